@@ -36,3 +36,8 @@ def browser(width=1280, height=900, dark=False):
 def waiting(driver, seconds):
     """Waits for conditions, also while the page exchanges the elements that they look at."""
     return WebDriverWait(driver, seconds, ignored_exceptions=[StaleElementReferenceException])
+
+
+def click(wait, *locator):
+    """Clicks an element once it is there; looks for it again where the page has exchanged it in between."""
+    wait.until(lambda driver: driver.find_element(*locator).click() or True)

@@ -15,7 +15,7 @@ import urllib.request
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
-from browser import browser, server, waiting
+from browser import browser, click, server, waiting
 
 run, pictures = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
 study = json.loads(sqlite3.connect(f"{run}/study-1/study.sqlite").execute("SELECT plan FROM study").fetchone()[0])
@@ -56,7 +56,7 @@ def judge(rater, link):
     wait.until(lambda _: driver.find_elements(By.CSS_SELECTOR, "main button"))
     if rater < 2:
         picture(driver, f"study-welcome-{rater}")
-    driver.find_element(By.CSS_SELECTOR, "main button").click()
+    click(wait, By.CSS_SELECTOR, "main button")
     for place, task in enumerate(study["raters"][rater]):
         wait.until(lambda _: driver.execute_script(
             "return document.querySelector('progress')?.value === arguments[0]"
@@ -73,7 +73,7 @@ def judge(rater, link):
         if place == 1 and rater in (1, 2, 3):
             picture(driver, f"study-{['', 'light', 'phone', 'dark'][rater]}")
         if rater % 3 != 0:
-            driver.find_element(By.CSS_SELECTOR, ".steps .main").click()
+            click(wait, By.CSS_SELECTOR, ".steps .main")
         if rater == 1 and place == 4:
             wait.until(lambda _: driver.find_element(By.TAG_NAME, "progress").get_property("value") == place + 1)
             driver.refresh()

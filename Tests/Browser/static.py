@@ -13,7 +13,7 @@ import threading
 
 from selenium.webdriver.common.by import By
 
-from browser import browser, waiting
+from browser import browser, click, waiting
 
 run, pages = sys.argv[1], 4
 
@@ -39,7 +39,7 @@ wait = waiting(driver, 60)
 saved = pathlib.Path("saved").resolve()
 driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(saved)})
 driver.get(f"http://127.0.0.1:{host.server_port}/{link[link.index('?'):]}")
-wait.until(lambda _: driver.find_elements(By.CSS_SELECTOR, "main button"))[0].click()
+click(wait, By.CSS_SELECTOR, "main button")
 for page in range(pages):
     wait.until(lambda _: driver.execute_script(
         "return document.querySelector('progress')?.value === arguments[0]"
@@ -47,12 +47,12 @@ for page in range(pages):
     for field in driver.find_elements(By.TAG_NAME, "fieldset"):
         # The last button says that neither is better.
         field.find_elements(By.TAG_NAME, "button")[page % 3].click()
-    driver.find_element(By.CSS_SELECTOR, ".steps .main").click()
+    click(wait, By.CSS_SELECTOR, ".steps .main")
     if page == 1:
         wait.until(lambda _: driver.find_element(By.TAG_NAME, "progress").get_property("value") == page + 1)
         driver.refresh()
 wait.until(lambda _: not driver.find_elements(By.TAG_NAME, "fieldset"))
-driver.find_element(By.CSS_SELECTOR, "main button").click()
+click(wait, By.CSS_SELECTOR, "main button")
 wait.until(lambda _: list(saved.glob("answers-*.json")))
 driver.quit()
 host.shutdown()

@@ -3,20 +3,21 @@
 Usage: watch.py RUNS [PICTURES]
 """
 
+import os
 import subprocess
 import sys
 import time
 
 from selenium.webdriver.common.by import By
 
-from browser import browser, server, waiting
+from browser import browser, click, server, waiting
 
 runs, pictures = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
 sweep = subprocess.Popen(
     ["i2vbench", "run", "demo", "--weights", "demo", "--limit", "8", "--steps", "8",
      "--metrics", "temporal_flickering,dynamic_degree", "--out", f"{runs}/live", "--quiet"],
     stdout=subprocess.DEVNULL)
-while sweep.poll() is None and not __import__("os").path.exists(f"{runs}/live/store.sqlite"):
+while sweep.poll() is None and not os.path.exists(f"{runs}/live/store.sqlite"):
     time.sleep(0.1)
 
 with server("view", runs, "--port", "0") as lines:
@@ -24,8 +25,7 @@ with server("view", runs, "--port", "0") as lines:
     driver = browser()
     wait = waiting(driver, 120)
     driver.get(address)
-    wait.until(lambda _: driver.find_elements(By.PARTIAL_LINK_TEXT, "live"))
-    driver.find_element(By.PARTIAL_LINK_TEXT, "live").click()
+    click(wait, By.PARTIAL_LINK_TEXT, "live")
     # The page brings itself up to date: videos appear and play without a reload.
     wait.until(lambda _: len(driver.find_elements(By.CSS_SELECTOR, ".clip video")) >= 3)
     if pictures:
@@ -35,13 +35,14 @@ with server("view", runs, "--port", "0") as lines:
     wait.until(lambda _: "finished" in driver.find_element(By.CSS_SELECTOR, "[data-live]").text)
     wait.until(lambda _: driver.execute_script(
         "return [...document.querySelectorAll('.clip video')].every(video => video.readyState > 2 && !video.paused)"))
-    driver.find_element(By.LINK_TEXT, "Full report").click()
+    click(wait, By.LINK_TEXT, "Full report")
     wait.until(lambda _: driver.execute_script(
         "return [...document.querySelectorAll('#gallery-list video')].some(video => video.readyState > 0)"))
     driver.get(address)
     if pictures:
         driver.save_screenshot(f"{pictures}/runs.png")
-    driver.find_element(By.TAG_NAME, "button").click()
-    assert "Comparison" in driver.find_element(By.TAG_NAME, "h1").text
+    click(wait, By.TAG_NAME, "button")
+    # A click returns before the next page is there.
+    wait.until(lambda _: "Comparison" in driver.execute_script("return document.querySelector('h1')?.textContent ?? ''"))
     driver.quit()
 print("watched a run from its first video to its report")
