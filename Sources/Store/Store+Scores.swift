@@ -52,9 +52,8 @@ extension Store {
             try database.insert(
                 or: .ignore, into: "feature",
                 [
-                    "extractor": try Int64.fetchOne(
-                        database, sql: "SELECT id FROM extractor WHERE hash = ?",
-                        arguments: [feature.address.extractor]),
+                    "extractor": try database.number(
+                        "SELECT id FROM extractor WHERE hash = ?", [feature.address.extractor]),
                     "preprocessing": feature.address.preprocessing, "kind": feature.address.kind.rawValue,
                     "content_sha256": feature.address.content, "row_count": feature.rows,
                     "column_count": feature.columns,

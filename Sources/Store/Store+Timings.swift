@@ -5,8 +5,7 @@ extension Store {
     static func insert(_ timings: [Timing], video: Int64, _ origin: Origin, in database: Database) throws {
         guard !timings.isEmpty else { return }
         let isKept = try isKept(video, besides: origin.run, in: database)
-        let session = try Int64.fetchOne(
-            database, sql: "SELECT session FROM run WHERE id = ?", arguments: [origin.run])
+        let session = try database.number("SELECT session FROM run WHERE id = ?", [origin.run])
         for timing in timings {
             try database.insert(
                 or: isKept ? .ignore : .replace, into: "timing",

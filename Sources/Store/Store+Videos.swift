@@ -34,13 +34,11 @@ extension Store {
 
     /// Current status of a video, the reason if it failed, and its file if it is finished.
     public func state(video: Int64) throws -> (status: RunUnit.Status, reason: String?, file: VideoFile?) {
-        try read { database in
-            guard
-                let row = try Row.fetchOne(
-                    database, sql: "SELECT * FROM video WHERE id = ?", arguments: [video])
-            else { preconditionFailure("videos are never deleted, and \(video) was listed") }
-            return (RunUnit.Status(rawValue: row["status"]) ?? .planned, row["reason"], try Self.file(row))
+        let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
+            (RunUnit.Status(rawValue: row["status"]) ?? .planned, row["reason"] as String?, try Self.file(row))
         }
+        precondition(found.count == 1, "videos are never deleted, and \(video) was listed")
+        return found[0]
     }
 
     /// A finished video file with this SHA-256, from any run.
@@ -118,12 +116,12 @@ extension Store {
 
 extension Store {
     static func update(_ video: Int64, file: VideoFile, _ origin: Origin, in database: Database) throws {
-        try database.execute(
-            sql: """
-                UPDATE video SET status = 'finished', reason = NULL, is_absent = 0, sha256 = ?, path = ?,
-                    frames = ?, width = ?, height = ?, frames_per_second = ?, notes = ?, engine = ? WHERE id = ?
-                """,
-            arguments: [
+        try database.run(
+            """
+            UPDATE video SET status = 'finished', reason = NULL, is_absent = 0, sha256 = ?, path = ?,
+                frames = ?, width = ?, height = ?, frames_per_second = ?, notes = ?, engine = ? WHERE id = ?
+            """,
+            [
                 file.sha256, file.path, file.frames, file.width, file.height, file.framesPerSecond,
                 try CanonicalJSON.text(file.notes), try identifier(origin.engine, in: database), video,
             ])
@@ -131,14 +129,13 @@ extension Store {
 
     /// Whether a run other than `run` that has ended has the video.
     static func isKept(_ video: Int64, besides run: Int64?, in database: Database) throws -> Bool {
-        try Bool.fetchOne(
-            database, sql: "SELECT EXISTS (\(endedRuns))", arguments: ["video": video, "run": run]) ?? false
+        try database.number(endedRuns + " LIMIT 1", ["video": video, "run": run]) != nil
     }
 
     /// The row for another answer to what a video was asked for. Runs that have ended keep the one that they have.
     static func renew(_ video: Int64, for run: Int64?, in database: Database) throws -> Int64 {
         guard try isKept(video, besides: run, in: database) else {
-            try database.execute(sql: "DELETE FROM score WHERE video = ?", arguments: [video])
+            try database.run("DELETE FROM score WHERE video = ?", [video])
             return video
         }
         try database.execute(

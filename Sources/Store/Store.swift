@@ -60,17 +60,25 @@ public final class Store: Sendable {
     /// The present moment as rows hold it, such as `2026-03-01T12:30:00Z`.
     func now() -> String { clock().formatted(.iso8601) }
 
+    /// Runs `body` on one state of the store. GRDB's own `read` switches `query_only` on and off, after which SQLite compiles
+    /// every cached statement again.
     func read<Result>(_ body: (Database) throws -> Result) throws -> Result {
-        try StoreError.translating(path, busySeconds) { try database.read(body) }
+        try transaction(.deferred, body)
     }
 
     /// Runs `body` in one immediate transaction.
     func write<Result>(_ body: (Database) throws -> Result) throws -> Result {
+        try transaction(.immediate, body)
+    }
+
+    private func transaction<Result>(_ kind: Database.TransactionKind, _ body: (Database) throws -> Result)
+        throws -> Result
+    {
         try StoreError.translating(path, busySeconds) {
             try database.unsafeReentrantWrite { connection in
                 if connection.isInsideTransaction { return try body(connection) }
                 var result: Result?
-                try connection.inTransaction(.immediate) {
+                try connection.inTransaction(kind) {
                     result = try body(connection)
                     return .commit
                 }
@@ -80,7 +88,7 @@ public final class Store: Sendable {
         }
     }
 
-    /// Stores all that `body` does in one transaction: everything or, if it throws, nothing. It must not read.
+    /// Stores all that `body` does in one transaction: everything or, if it throws, nothing.
     package func together(_ body: () throws -> Void) throws { try write { _ in try body() } }
 
     /// What is made of the rows of a query, one row after another: a copy of all rows takes many times the memory of what
@@ -88,11 +96,14 @@ public final class Store: Sendable {
     func fetch<Value>(
         _ sql: String, arguments: StatementArguments = [], _ make: (Row) throws -> Value
     ) throws -> [Value] {
-        try read { database in
-            let rows = try Row.fetchCursor(database.cachedStatement(sql: sql), arguments: arguments)
-            var found: [Value] = []
-            while let row = try rows.next() { found.append(try make(row)) }
-            return found
+        try StoreError.translating(path, busySeconds) {
+            // One statement is a transaction by itself.
+            try database.unsafeReentrantRead { database in
+                let rows = try Row.fetchCursor(database.cachedStatement(sql: sql), arguments: arguments)
+                var found: [Value] = []
+                while let row = try rows.next() { found.append(try make(row)) }
+                return found
+            }
         }
     }
 
@@ -111,6 +122,16 @@ public final class Store: Sendable {
 extension Database {
     typealias Columns = KeyValuePairs<String, (any DatabaseValueConvertible)?>
 
+    /// Runs a statement that is compiled once, for what is done with every video.
+    func run(_ sql: String, _ arguments: StatementArguments) throws {
+        try cachedStatement(sql: sql).execute(arguments: arguments)
+    }
+
+    /// The same for a query of one number.
+    func number(_ sql: String, _ arguments: StatementArguments) throws -> Int64? {
+        try Int64.fetchOne(cachedStatement(sql: sql), arguments: arguments)
+    }
+
     /// Adds a row.
     ///
     /// - Parameters:
@@ -121,23 +142,20 @@ extension Database {
     ) throws {
         let names = row.map(\.key).joined(separator: ", ")
         let places = row.map { _ in "?" }.joined(separator: ", ")
-        try cachedStatement(
-            sql: "INSERT OR \(conflict.rawValue) INTO \(table) (\(names)) VALUES (\(places)) \(clause)"
-        ).execute(arguments: StatementArguments(row.map(\.value)))
+        try run(
+            "INSERT OR \(conflict.rawValue) INTO \(table) (\(names)) VALUES (\(places)) \(clause)",
+            StatementArguments(row.map(\.value)))
     }
 
     /// The id of a row, which is added where it is not there yet.
     ///
     /// - Parameter keys: how many of its columns, from the first, tell it from others.
     func identifier(in table: String, keys: Int = 1, _ row: Columns) throws -> Int64 {
-        try insert(or: .ignore, into: table, row)
         let condition = row.prefix(keys).map { "\($0.key) = ?" }.joined(separator: " AND ")
-        let statement = try cachedStatement(sql: "SELECT id FROM \(table) WHERE \(condition)")
         let values = StatementArguments(row.prefix(keys).map(\.value))
-        guard let found = try Int64.fetchOne(statement, arguments: values) else {
-            preconditionFailure("a row of \(table) that was just written is there")
-        }
-        return found
+        if let known = try number("SELECT id FROM \(table) WHERE \(condition)", values) { return known }
+        try insert(into: table, row)
+        return lastInsertedRowID
     }
 }
 
