@@ -3,19 +3,20 @@ import Foundation
 
 /// All suites that the command line knows: the included ones and the user's own.
 public struct SuiteRegistry: Sendable {
-    /// All definitions, sorted by id.
-    public let definitions: [SuiteDefinition]
-    private let folders: [String: String]
+    /// By id.
+    private var folders: [String: String] = [:]
+    /// The user's definitions. Those of the program are read when they are asked for: most commands need one.
+    private var checked: [String: SuiteDefinition] = [:]
 
-    /// Reads every `ID/suite.yaml` below some folders.
+    /// Finds every `ID/suite.yaml` below some folders.
     ///
     /// - Parameters:
     ///   - root: the folder of the suites that come with the program; nil for its own.
     ///   - own: further folders of suites.
     /// - Throws: `SuiteError` for a folder or definition that cannot be used, and for an id that is there twice.
     public init(root: String? = nil, own: [String] = []) throws {
-        var (found, folders): ([SuiteDefinition], [String: String]) = ([], [:])
-        for root in [root ?? Bundle.module.bundleURL.appendingPathComponent("Suites").path] + own {
+        let bundled = Bundle.module.bundleURL.appendingPathComponent("Suites").path
+        for root in [root ?? bundled] + own {
             let names: [String]
             do {
                 names = try FileManager.default.contentsOfDirectory(atPath: root).sorted()
@@ -28,27 +29,39 @@ public struct SuiteRegistry: Sendable {
                     file: root, reason: "expected folders with a suite.yaml, found none")
             }
             for name in suites {
-                let file = "\(root)/\(name)/suite.yaml"
-                let definition = try SuiteDefinition(file: file)
-                guard definition.id == name else {
+                let other = folders.updateValue("\(root)/\(name)", forKey: name)
+                if root != bundled { checked[name] = try read(name) }
+                if let other {
                     throw SuiteError.definition(
-                        file: file,
-                        reason: "`id`: expected the folder's name “\(name)”, found “\(definition.id)”")
+                        file: "\(root)/\(name)/suite.yaml",
+                        reason: "`id`: duplicate suite “\(name)”, also in \(other)")
                 }
-                if let other = folders.updateValue("\(root)/\(name)", forKey: name) {
-                    throw SuiteError.definition(
-                        file: file, reason: "`id`: duplicate suite “\(name)”, also in \(other)")
-                }
-                found.append(definition)
             }
         }
-        (definitions, self.folders) = (found.sorted { $0.id < $1.id }, folders)
+    }
+
+    /// The ids of all suites, sorted.
+    package var ids: [String] { folders.keys.sorted() }
+
+    /// All definitions, sorted by id.
+    public var definitions: [SuiteDefinition] {
+        do {
+            return try ids.map(definition)
+        } catch {
+            preconditionFailure("the bundled suites are part of the program: \(error)")
+        }
     }
 
     /// Returns the definition with this id. Throws: `SuiteError.unknownSuite`.
-    public func definition(_ id: String) throws -> SuiteDefinition {
-        guard let definition = definitions.first(where: { $0.id == id }) else {
-            throw SuiteError.unknownSuite(id: id, known: definitions.map(\.id))
+    public func definition(_ id: String) throws -> SuiteDefinition { try checked[id] ?? read(id) }
+
+    private func read(_ id: String) throws -> SuiteDefinition {
+        guard let folder = folders[id] else { throw SuiteError.unknownSuite(id: id, known: ids) }
+        let file = "\(folder)/suite.yaml"
+        let definition = try SuiteDefinition(file: file)
+        guard definition.id == id else {
+            throw SuiteError.definition(
+                file: file, reason: "`id`: expected the folder's name “\(id)”, found “\(definition.id)”")
         }
         return definition
     }

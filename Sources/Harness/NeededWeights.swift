@@ -23,8 +23,8 @@ package struct NeededWeights: Sendable {
     ) throws {
         self.locator = locator
         for configuration in configurations {
-            let definition = suites.definitions.first { $0.id == configuration.task.suite }
-            guard let definition else { continue }
+            guard suites.ids.contains(configuration.task.suite) else { continue }
+            let definition = try suites.definition(configuration.task.suite)
             let weights = configuration.weights ?? definition.weights.rawValue
             if configuration.task.isGenerating {
                 for generator in configuration.generators {

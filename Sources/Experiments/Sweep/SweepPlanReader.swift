@@ -112,7 +112,7 @@ extension SweepPlanReader {
 
     private func suiteEntry(_ id: Placed<String>, _ fields: PlanFields?) -> SweepPlan.SuiteEntry? {
         guard let definition = suites.definitions.first(where: { $0.id == id.value }) else {
-            problems.addUnknown("suite", id.value, suites.definitions.map(\.id), at: id.line)
+            problems.addUnknown("suite", id.value, suites.ids, at: id.line)
             return nil
         }
         let data = fields?.text("data")

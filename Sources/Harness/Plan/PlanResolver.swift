@@ -117,8 +117,7 @@ public struct PlanResolver: Sendable {
         case .score(let videos, let prompts, let images):
             return try suites.systems(videos, prompts: prompts, images: images, by: configuration.match)
         case .generate(let id, let files):
-            let known = suites.definitions.map(\.id)
-            guard known.contains(id) else { throw RunnerError.unknownName(kind: "suite", id, known) }
+            guard suites.ids.contains(id) else { throw RunnerError.unknownName(kind: "suite", id, suites.ids) }
             return try suites.suite(id, files: files)
         }
     }

@@ -186,7 +186,7 @@ extension RunReport {
             let measured = Set(plan.metrics.filter { $0.unavailable == nil }.map(\.id))
             tables += PublishedResults.bundled.relevant(toSuite: plan.suite.id, metrics: measured)
         }
-        return PublishedResults.bundled.selecting(tables)
+        return tables.isEmpty ? nil : PublishedResults.bundled.selecting(tables)
     }
 }
 
