@@ -4,6 +4,7 @@ import Foundation
 import Media
 import Reports
 import Store
+import Tensor
 
 /// The files behind a run's gallery: videos as they lie on disk, input images, and copies of videos that browsers do
 /// not play.
@@ -56,12 +57,17 @@ struct GalleryFiles {
 
     /// Writes the input images of the first samples, as the run took them.
     func writeInputs(_ resolved: ResolvedPlan) throws {
-        for member in resolved.members.prefix(Self.sampleLimit) {
-            guard let name = Self.name(member), !exists(folder.appendingPathComponent(name)),
-                let image = try? decoder.firstFrame(of: member.sample, in: resolved.suite)
-            else { continue }
-            try makeFolder(Self.inputs)
-            try PNGWriter.write(image, to: folder.appendingPathComponent(name).path)
+        var missing = resolved.members.prefix(Self.sampleLimit).compactMap { member in
+            Self.name(member).map { (sample: member.sample, file: folder.appendingPathComponent($0)) }
+        }.uniqued(by: \.file).filter { !exists($0.file) }[...]
+        while !missing.isEmpty {
+            // Decoded one by one, so that a crash tells its file; compressed side by side.
+            let images = missing.prefix(Compute.current.threads).compactMap { sample, file in
+                (try? decoder.firstFrame(of: sample, in: resolved.suite)).map { (image: $0, path: file.path) }
+            }
+            missing = missing.dropFirst(Compute.current.threads)
+            if !images.isEmpty { try makeFolder(Self.inputs) }
+            _ = try Parallel.map(images.count) { try PNGWriter.write(images[$0].image, to: images[$0].path) }
         }
     }
 

@@ -80,12 +80,24 @@ public enum PNGWriter {
         return toLeft <= toUp && toLeft <= toCorner ? left : toUp <= toCorner ? up : corner
     }
 
+    /// Filtered rows repeat little but runs of one byte; looking for more takes several times as long.
     private static func deflated(_ bytes: [UInt8]) -> [UInt8] {
-        var size = compressBound(UInt(bytes.count))
-        return [UInt8](unsafeUninitializedCapacity: Int(size)) { target, count in
-            let status = compress2(target.baseAddress, &size, bytes, UInt(bytes.count), 6)
-            precondition(status == Z_OK, "zlib cannot compress: \(status)")
-            count = Int(size)
+        var (stream, source) = (z_stream(), bytes)
+        let size = Int32(MemoryLayout<z_stream>.size)
+        return withUnsafeMutablePointer(to: &stream) { stream in
+            let status = deflateInit2_(stream, Z_BEST_SPEED, Z_DEFLATED, 15, 8, Z_RLE, ZLIB_VERSION, size)
+            precondition(status == Z_OK, "zlib cannot begin: \(status)")
+            defer { deflateEnd(stream) }
+            let room = Int(deflateBound(stream, UInt(bytes.count)))
+            return [UInt8](unsafeUninitializedCapacity: room) { target, count in
+                source.withUnsafeMutableBufferPointer { source in
+                    (stream.pointee.next_in, stream.pointee.avail_in) = (source.baseAddress, UInt32(source.count))
+                    (stream.pointee.next_out, stream.pointee.avail_out) = (target.baseAddress, UInt32(room))
+                    let status = deflate(stream, Z_FINISH)
+                    precondition(status == Z_STREAM_END, "zlib cannot compress: \(status)")
+                }
+                count = Int(stream.pointee.total_out)
+            }
         }
     }
 }
