@@ -31,12 +31,21 @@ public enum Placeholder: Sendable, Hashable {
 }
 
 extension Placeholder: CustomStringConvertible {
-    public var description: String {
+    public var description: String { "\(matter). \(remedy)" }
+
+    package var matter: String {
         switch self {
-        case .gitLFS: "this is a Git LFS pointer, not the file itself. Run `git lfs pull` in its folder."
-        case .gitAnnex: "this is a git-annex pointer, not the file itself. Run `git annex get` in its folder."
-        case .webPage:
-            "this is a web page, perhaps one to log in, not the file itself. Download the file again."
+        case .gitLFS: "this is a Git LFS pointer, not the file itself"
+        case .gitAnnex: "this is a git-annex pointer, not the file itself"
+        case .webPage: "this is a web page, perhaps one to log in, not the file itself"
+        }
+    }
+
+    package var remedy: String {
+        switch self {
+        case .gitLFS: "Run `git lfs pull` in its folder."
+        case .gitAnnex: "Run `git annex get` in its folder."
+        case .webPage: "Download the file again."
         }
     }
 }

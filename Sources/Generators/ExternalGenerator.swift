@@ -208,12 +208,9 @@ extension ExternalGenerator {
         do {
             reader = try VideoReader(path: path)
             while let frame = try reader.next() { if !isKept { frames.append(frame) } }
-        } catch {
+        } catch let error as MediaError {
             // Where the file was on its way, and what to do with a user's own, help nobody here.
-            let text = "\(error)".replacing("\(path): ", with: "")
-            throw wrong(
-                "a complete video",
-                String(text.prefix(upTo: text.range(of: ". ")?.lowerBound ?? text.endIndex)))
+            throw wrong("a complete video", error.parts.matter)
         }
         let (width, height) = (reader.properties.width, reader.properties.height)
         if let wanted = description.frames, wanted != reader.frameCount {

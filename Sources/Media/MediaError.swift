@@ -34,38 +34,64 @@ extension MediaError: UserFacingError {
     }
 
     public var description: String {
+        let (path, matter, remedy) = parts
+        return "\(path): \(matter). \(remedy)"
+    }
+
+    /// The file, what is wrong with it, and what to do.
+    package var parts: (path: String, matter: String, remedy: String) {
         switch self {
-        case .missing(let path):
-            "\(path): no such file or folder. Check the path."
+        case .missing(let path): (path, "no such file or folder", "Check the path.")
         case .unreadable(let path, let reason):
-            "\(path): cannot be read (\(reason)). Check the permissions of the file and of its folder."
+            (path, "cannot be read (\(reason))", "Check the permissions of the file and of its folder.")
         case .notMedia(let path, let found):
-            "\(path): expected a video, an image, a folder of images or a NumPy array, found \(found). "
-                + "Check that this is the file you meant and that it was copied completely."
-        case .placeholder(let path, let placeholder): "\(path): \(placeholder)"
+            (
+                path, "expected a video, an image, a folder of images or a NumPy array, found \(found)",
+                "Check that this is the file you meant and that it was copied completely."
+            )
+        case .placeholder(let path, let placeholder): (path, placeholder.matter, placeholder.remedy)
         case .truncated(let path, let framesRead, let reason):
-            "\(path): expected a complete file, but decoding stopped after \(framesRead) "
-                + "frame\(framesRead == 1 ? "" : "s") (\(reason)). Copy, download or generate the file again."
+            (
+                path,
+                "expected a complete file, but decoding stopped after \(framesRead) "
+                    + "frame\(framesRead == 1 ? "" : "s") (\(reason))",
+                "Copy, download or generate the file again."
+            )
         case .noFrames(let path, let found):
-            "\(path): expected at least one video frame, found \(found). Generate or download the file again."
+            (
+                path, "expected at least one video frame, found \(found)",
+                "Generate or download the file again."
+            )
         case .tooLarge(let path, let found):
-            "\(path): expected at most \(Self.pixelLimit) pixels a frame, found \(found). Scale it down first."
+            (
+                path, "expected at most \(Self.pixelLimit) pixels a frame, found \(found)",
+                "Scale it down first."
+            )
         case .noMemory(let path, let found, let needed, let available):
-            "\(path): not enough memory for a frame of \(found): it takes about \(needed >> 20) MiB, "
-                + "\(available >> 20) MiB are free. Scale it down first, or use a machine with more memory."
-        case .unsupported(let path, let found, let advice):
-            "\(path): \(found) is not supported. \(advice)"
+            (
+                path,
+                "not enough memory for a frame of \(found): it takes about \(needed >> 20) MiB, "
+                    + "\(available >> 20) MiB are free",
+                "Scale it down first, or use a machine with more memory."
+            )
+        case .unsupported(let path, let found, let advice): (path, "\(found) is not supported", advice)
         case .sizeChanges(let path, let frame, let expected, let found):
-            "\(path): expected every frame to be \(expected) like the first, found \(found) at frame \(frame). "
-                + "Bring all frames to one size first."
+            (
+                path,
+                "expected every frame to be \(expected) like the first, found \(found) at frame \(frame)",
+                "Bring all frames to one size first."
+            )
         case .unwritable(let path, let reason):
-            "\(path): cannot be written (\(reason)). Check the free space and the permissions of the folder, "
-                + "or choose another one."
+            (
+                path, "cannot be written (\(reason))",
+                "Check the free space and the permissions of the folder, or choose another one."
+            )
         case .occupied(let path):
-            "\(path): the file exists and is not overwritten. Move or delete it, then run the same command "
-                + "again."
-        case .unencodable(let path, let found, let advice):
-            "\(path): cannot store \(found). \(advice)"
+            (
+                path, "the file exists and is not overwritten",
+                "Move or delete it, then run the same command again."
+            )
+        case .unencodable(let path, let found, let advice): (path, "cannot store \(found)", advice)
         }
     }
 

@@ -98,10 +98,7 @@ struct PlanText {
     }
 
     private static func label(_ metric: MetricInfo) -> String {
-        if let unavailable = metric.unavailable {
-            // Where it was looked for is told by `weights status`.
-            return " unavailable: " + (unavailable.reason.components(separatedBy: ". ").first ?? "")
-        }
+        if let unavailable = metric.unavailable { return " unavailable: " + unavailable.reason }
         return metric.weights.map { " (\($0.rawValue) weights)" } ?? ""
     }
 }
