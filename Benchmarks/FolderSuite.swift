@@ -79,13 +79,15 @@ extension SuiteRegistry {
     ///
     /// - Parameters:
     ///   - paths: as for `VideoSet`; folders also as `NAME=FOLDER`.
+    ///   - categories: those that the user asks for.
     ///   - choice: what the user says of all names.
     /// - Throws: `SuiteError`.
     public func systems(
-        _ paths: [String], prompts: String? = nil, images: String? = nil,
+        _ paths: [String], prompts: String? = nil, images: String? = nil, categories: [String] = [],
         by choice: SampleMatching.Choice? = nil
     ) throws -> FolderSuite {
-        let videos = try VideoSet(systems: paths, prompts: prompts, images: images, by: choice)
+        let videos = try VideoSet(
+            systems: paths, prompts: prompts, images: images, categories: categories, by: choice)
         return FolderSuite(videos, try definition("folder"))
     }
 }

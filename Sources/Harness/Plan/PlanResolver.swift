@@ -115,9 +115,13 @@ public struct PlanResolver: Sendable {
     private func suite(_ configuration: RunConfiguration) throws -> any Suite {
         switch configuration.task {
         case .score(let videos, let prompts, let images):
-            return try suites.systems(videos, prompts: prompts, images: images, by: configuration.match)
+            return try suites.systems(
+                videos, prompts: prompts, images: images, categories: configuration.categories,
+                by: configuration.match)
         case .generate(let id, let files):
-            guard suites.ids.contains(id) else { throw RunnerError.unknownName(kind: "suite", id, suites.ids) }
+            guard suites.ids.contains(id) else {
+                throw RunnerError.unknownName(kind: "suite", id, suites.ids)
+            }
             return try suites.suite(id, files: files)
         }
     }

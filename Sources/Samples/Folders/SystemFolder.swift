@@ -27,9 +27,21 @@ struct SystemFolder {
         }
     }
 
+    /// Whether the user has asked for a folder such as `seed_1` as a category.
+    private(set) var areSeedsCategories = false
+
+    mutating func takeSeedsAsCategories() {
+        areSeedsCategories = true
+        for index in videos.indices {
+            let folder = videos[index].video?.parentFolder.fileName ?? ""
+            if SeededName.isSeed(folder) { given.samples[index].category = folder }
+        }
+    }
+
     /// Whether a prompt, an input image or a real clip belongs to some seeds of a sample alone. Then they are samples, not seeds.
     var holdsSamples: Bool {
-        Dictionary(grouping: zip(videos, places), by: \.1.sample).values.contains { group in
+        if areSeedsCategories { return true }
+        return Dictionary(grouping: zip(videos, places), by: \.1.sample).values.contains { group in
             let videos = group.map(\.0)
             // A picture beside a video may be its own first frame, which differs from seed to seed.
             let images = videos.map { $0.imageGuess == nil ? $0.image : nil }
@@ -42,17 +54,14 @@ struct SystemFolder {
 
 // Several systems.
 extension SystemFolder {
-    /// The systems that somebody names, without places.
-    static func all(
+    /// The systems of several folders or of `NAME=FOLDER`, without places; nil for other words, which name videos together.
+    static func named(
         _ words: [String], prompts: String?, images: String?, by choice: SampleMatching.Choice?
-    ) throws -> [SystemFolder] {
+    ) throws -> [SystemFolder]? {
         let named = words.map(Word.init)
         let isAsked = named.contains { $0.name != nil }
-        func together() throws -> [SystemFolder] {
-            listed(try VideoSet(paths: words, prompts: prompts, images: images, by: choice), words)
-        }
         guard isAsked || named.count > 1 && named.allSatisfy({ PathKind(at: $0.path) == .folder }) else {
-            return try together()
+            return nil
         }
         var failure: SuiteError?
         let sets = try named.map { word -> VideoSet in
@@ -67,7 +76,7 @@ extension SystemFolder {
             }
         }
         let areFrames = zip(named, sets).allSatisfy { $1.samples.map(\.video) == [$0.path] }
-        if areFrames, !isAsked { return try together() }
+        if areFrames, !isAsked { return nil }
         if let failure, !sets.contains(where: { $0.samples.contains { $0.image != nil } }) { throw failure }
         let folders = zip(names(named), sets).map { SystemFolder(name: $0, isNamed: true, given: $1) }
         if let twice = folders.first(where: { one in folders.count { $0.name == one.name } > 1 }) {
@@ -81,7 +90,7 @@ extension SystemFolder {
     }
 
     /// The systems that a manifest names for its videos, else one of all.
-    private static func listed(_ videos: VideoSet, _ words: [String]) -> [SystemFolder] {
+    static func listed(_ videos: VideoSet, _ words: [String]) -> [SystemFolder] {
         let names = videos.samples.map { $0.system ?? "unnamed" }.uniqued()
         guard names.count > 1 else {
             var videos = videos
@@ -185,18 +194,10 @@ extension SystemFolder {
 
 // The samples of all videos together.
 extension VideoSet {
-    /// Videos by sample. Several folders are several systems. Files, a single folder, and folders that are each the frames of
-    /// one video are one system's; several of its videos may be of one sample, made from other seeds. Where samples that several
-    /// systems share cannot be told, every video is a sample of its own.
-    ///
-    /// - Parameter words: as `paths`, or `NAME=FOLDER`.
-    /// - Throws: `SuiteError` as for `paths`, and for two systems of one name.
-    package init(
-        systems words: [String], prompts: String? = nil, images: String? = nil,
-        by choice: SampleMatching.Choice? = nil
-    ) throws {
+    /// Videos by sample. Where samples that several systems share cannot be told, every video is a sample of its own.
+    init(_ folders: [SystemFolder], by choice: SampleMatching.Choice?) {
         self.init()
-        var folders = try SystemFolder.all(words, prompts: prompts, images: images, by: choice)
+        var folders = folders
         for set in folders.map(\.given) {
             counts.add(set.counts)
             matches += set.matches
@@ -245,7 +246,12 @@ extension VideoSet {
                     while members[id] != nil { id += "'" }
                     ids[place.sample] = id
                 }
-                members[id, default: []].append(sample)
+                var member = sample
+                // The folder of one seed says nothing of its sample.
+                if place.seed != nil, SeededName.isSeed(sample.category) {
+                    member.category = Manifest.defaultCategory
+                }
+                members[id, default: []].append(member)
                 guard let video = sample.video else { continue }
                 names[video] = sample.matchingNames[0].path
                 let hash = (try? FileHash.of(video)) ?? ""

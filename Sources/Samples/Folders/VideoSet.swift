@@ -4,8 +4,7 @@ import Glibc
 import Hashing
 import Media
 
-/// Finished videos to score: files, folders or patterns, with optional prompts and input images. `score` starts at `init(systems:)`, in
-/// `SystemFolder.swift`.
+/// Finished videos to score: files, folders or patterns, with optional prompts and input images.
 public struct VideoSet: Sendable {
     /// One for each video, unless they are read by sample.
     public internal(set) var samples: [Sample] = []
@@ -18,6 +17,27 @@ public struct VideoSet: Sendable {
     var matches: [MatchReport] = []
 
     init() {}
+
+    /// What `score` is given. Several folders are several systems. Files, a single folder, and folders that are each the frames of
+    /// one video are one system's; several of its videos may be of one sample, made from other seeds.
+    ///
+    /// - Parameters:
+    ///   - words: as `paths`, or `NAME=FOLDER`.
+    ///   - categories: those that the user asks for. A folder such as `seed_1` among them is a category, not a seed.
+    /// - Throws: `SuiteError` as for `paths`, and for two systems of one name.
+    package init(
+        systems words: [String], prompts: String? = nil, images: String? = nil,
+        categories: [String] = [], by choice: SampleMatching.Choice? = nil
+    ) throws {
+        var folders =
+            try SystemFolder.named(words, prompts: prompts, images: images, by: choice)
+            ?? SystemFolder.listed(
+                VideoSet(paths: words, prompts: prompts, images: images, by: choice), words)
+        if categories.contains(where: SeededName.isSeed) {
+            for index in folders.indices { folders[index].takeSeedsAsCategories() }
+        }
+        self.init(folders, by: choice)
+    }
 
     /// - Parameters:
     ///   - paths: files, folders or patterns with `*`, `?` and `[…]`. A folder's manifest is used when there is one.

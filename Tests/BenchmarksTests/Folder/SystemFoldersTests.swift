@@ -32,6 +32,14 @@ import Testing
         #expect(found.counts.notes.isEmpty)
     }
 
+    @Test func foldersOfSeedsAreCategoriesOnlyWhenAskedFor() throws {
+        let paths = try videos(["mine": ["seed_1/a", "seed_1/b", "seed_2/a", "seed_2/b"]])
+        let seeds = try VideoSet(systems: paths).samples
+        #expect(seeds.map { "\($0.id) \($0.category)" } == ["a all", "b all"])
+        let asked = try VideoSet(systems: paths, categories: ["seed_2"]).samples
+        #expect(asked.map(\.category) == ["seed_1", "seed_1", "seed_2", "seed_2"])
+    }
+
     @Test func promptsThatFitAnySystemFitAVideo() throws {
         let paths = try videos(["mine": ["a", "b"], "theirs": ["a", "b", "c"]])
         let prompts = try folder.write("a\tA cat\nb\tA dog\nc\tA fox\nd\tA cow\n", to: "prompts.txt")
