@@ -98,9 +98,11 @@ public enum MetricRegistry {
         return ids + families + groups.map(\.key) + ["all"]
     }
 
+    private static let byID = Dictionary(all.map { ($0.descriptor.id, $0) }) { first, _ in first }
+
     /// - Throws: `MetricError.unknownMetric` listing the known ids.
     public static func metric(_ id: String) throws -> any Metric {
-        guard let found = all.first(where: { $0.descriptor.id == id }) else {
+        guard let found = byID[id] else {
             throw MetricError.unknownMetric(id: id, known: all.map(\.descriptor.id))
         }
         return found

@@ -8,7 +8,7 @@ public struct FileStamp: Hashable, Sendable {
     public let text: String
 
     public init(path: String, _ status: stat) {
-        self.path = URL(fileURLWithPath: path).standardizedFileURL.path
+        self.path = Self.full(path)
         text =
             "\(status.st_size) \(status.st_ino) \(status.st_mtim.tv_sec).\(status.st_mtim.tv_nsec) "
             + "\(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec)"
@@ -23,12 +23,22 @@ public struct FileStamp: Hashable, Sendable {
 
     /// The state of a file, with an empty text where there is none.
     public static func current(_ path: String) -> FileStamp {
-        FileStamp(path: path)
-            ?? FileStamp(path: URL(fileURLWithPath: path).standardizedFileURL.path, text: "")
+        FileStamp(path: path) ?? FileStamp(path: full(path), text: "")
+    }
+
+    /// Every file is stamped a dozen times, and a `URL` takes far longer than the look at the file; most paths need none.
+    private static func full(_ path: String) -> String {
+        let full =
+            path.utf8.first == UInt8(ascii: "/")
+            ? path : FileManager.default.currentDirectoryPath + "/" + path
+        let isPlain =
+            path.utf8.first != UInt8(ascii: "~") && strstr(full, "/.") == nil && strstr(full, "//") == nil
+        return isPlain && full.utf8.last != UInt8(ascii: "/")
+            ? full : URL(fileURLWithPath: path).standardizedFileURL.path
     }
 
     /// Size in bytes.
-    var size: Int { Int(text.prefix { $0 != " " }) ?? 0 }
+    package var size: Int { Int(text.prefix { $0 != " " }) ?? 0 }
 
     /// Restores a stored stamp.
     public init(path: String, text: String) { (self.path, self.text) = (path, text) }

@@ -194,9 +194,10 @@ package enum ProcessMemory {
 
     /// A field of a file such as `/proc/meminfo`, in bytes.
     private static func kibibytes(_ name: String, in file: String) -> Int? {
+        // By bytes: this is asked for every video.
         guard let text = try? String(contentsOfFile: file, encoding: .utf8) else { return nil }
-        let line = text.split(separator: "\n").first { $0.hasPrefix(name + ":") }
-        let fields = line?.split(whereSeparator: \.isWhitespace) ?? []
-        return fields.count > 1 ? Int(fields[1]).map { $0 * 1024 } : nil
+        return text.withCString { text in
+            strstr(text, name + ":").map { 1024 * strtol($0 + name.utf8.count + 1, nil, 10) }
+        }
     }
 }
