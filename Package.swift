@@ -193,7 +193,8 @@ let package = Package(
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Benchmarks/Performance",
             exclude: [
-                "README.md", "compare_builds.py", "compare_score.py", "compare_torch.py",
+                "README.md", "compare_builds.py", "compare_estimates.py", "compare_score.py",
+                "compare_torch.py",
                 "requirements.txt", "requirements-libraries.txt", "torch_reference",
             ],
             swiftSettings: settings),

@@ -205,11 +205,12 @@ public final class FeatureExtractors: Sendable {
         return networks.map(\.registration).reduce(0) { $0 + (names.contains($1.id) ? $1.memory : 0) }
     }
 
-    /// Operations for a network's features of one video, two per multiply-add.
-    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> Double {
-        guard let key = keys.first, let network = try? network(of: key) else { return 0 }
+    /// Operations for a network's features of one video, two per multiply-add, and whether they gain from AVX-512.
+    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> (count: Double, isWide: Bool) {
+        guard let key = keys.first, let network = try? network(of: key) else { return (0, true) }
         let operations = network.registration.operations
-        return (size == .demo ? operations.demo : operations.published)(clip, keys)
+        return size == .demo
+            ? (operations.demo(clip, keys), false) : (operations.published(clip, keys), operations.isWide)
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.
@@ -229,8 +230,8 @@ public final class FeatureExtractors: Sendable {
             }
         }
         let place = room.place(for: parts.reduce(0) { $0 + $1.memory })
-        let available = ProcessMemory.available
-        for index in parts.indices where parts[index].memory > available {
+        lazy var available = ProcessMemory.available
+        for index in parts.indices where parts[index].memory > 0 && parts[index].memory > available {
             parts[index].work = .failure(
                 MetricError.tooLarge(
                     network: parts[index].network, width: video.width, height: video.height,
@@ -315,6 +316,8 @@ package final class VideoFeatureAccumulator {
         let memory: Int
         /// What takes the frames, or why it does not.
         var work: Swift.Result<any FeatureAccumulator, any Error>
+
+        var isPaired: Bool { keys[0].isPaired }
     }
 
     private var parts: [Part]
@@ -325,19 +328,34 @@ package final class VideoFeatureAccumulator {
     init(_ parts: [Part], _ place: AnyObject) { (self.parts, self.place) = (parts, place) }
 
     /// Adds the next frames.
-    package func append(_ frames: [RGBImage]) {
-        for index in parts.indices {
+    ///
+    /// - Parameter pair: puts a frame together with its real one, for features of pairs; nil for a frame without.
+    package func append(_ frames: [RGBImage], pair: (RGBImage) throws -> RGBImage? = { _ in nil }) {
+        func append(_ frames: Swift.Result<[RGBImage], any Error>, to index: Int) {
             parts[index].work = measured(parts[index]) { accumulator in
-                try accumulator.append(frames)
+                try accumulator.append(frames.get())
                 return accumulator
             }
+        }
+        for index in parts.indices where !parts[index].isPaired { append(.success(frames), to: index) }
+        // One at a time: pairs are twice as large, and no network gains from several.
+        for frame in frames {
+            let open = parts.indices.filter { parts[$0].isPaired && (try? parts[$0].work.get()) != nil }
+            if open.isEmpty { break }
+            let pairs = Swift.Result { try pair(frame).map { [$0] } ?? [] }
+            for index in open { append(pairs, to: index) }
         }
     }
 
     /// The features of the whole video. Called once, after the last frame.
-    package func finish() -> Result {
+    ///
+    /// - Parameter checkPairs: throws why there are no features of pairs.
+    package func finish(checkPairs: () throws -> Void = {}) -> Result {
         for part in parts {
-            let features = measured(part) { try $0.finish() }
+            let features = measured(part) { accumulator in
+                if part.isPaired { try checkPairs() }
+                return try accumulator.finish()
+            }
             for key in part.keys {
                 result.found[key] = features.flatMap { features in
                     guard let feature = features[key] else {

@@ -6,13 +6,18 @@ public struct FeatureOperations: Sendable {
     let published: Count
     /// Of the demo's, most of which see frames of at most 64×64.
     let demo: Count
+    /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
+    let isWide: Bool
 
-    init(demo: @escaping Count = { clip, _ in clip.length * 1e8 }, _ published: @escaping Count) {
-        (self.published, self.demo) = (published, demo)
+    init(
+        isWide: Bool = true, demo: @escaping Count = { clip, _ in clip.length * 1e8 },
+        _ published: @escaping Count
+    ) {
+        (self.published, self.demo, self.isWide) = (published, demo, isWide)
     }
 
     /// For what takes no network, in the demo as elsewhere.
-    public static func pixels(_ count: @escaping Count) -> Self { Self(demo: count, count) }
+    public static func pixels(_ count: @escaping Count) -> Self { Self(isWide: false, demo: count, count) }
 
     /// For networks that see all frames at one size, each once for every feature.
     static func frames(_ each: Double) -> Self {

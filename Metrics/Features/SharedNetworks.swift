@@ -37,7 +37,7 @@ final class MemoryRoom: @unchecked Sendable {
     /// large however many are scored at once.
     func place(for bytes: Int) -> Place {
         condition.withLock {
-            while taken > 0, bytes > ProcessMemory.available - taken { condition.wait() }
+            while taken > 0, bytes > 0, bytes > ProcessMemory.available - taken { condition.wait() }
             taken += bytes
         }
         return Place(self, bytes)

@@ -35,7 +35,10 @@ extension Store {
     /// Current status of a video, the reason if it failed, and its file if it is finished.
     public func state(video: Int64) throws -> (status: RunUnit.Status, reason: String?, file: VideoFile?) {
         let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
-            (RunUnit.Status(rawValue: row["status"]) ?? .planned, row["reason"] as String?, try Self.file(row))
+            (
+                RunUnit.Status(rawValue: row["status"]) ?? .planned, row["reason"] as String?,
+                try Self.file(row)
+            )
         }
         precondition(found.count == 1, "videos are never deleted, and \(video) was listed")
         return found[0]

@@ -46,7 +46,7 @@ import Testing
         let metadata = VideoMetadata(
             width: pairs[0].0.width, height: pairs[0].0.height, frames: pairs.count, framesPerSecond: 8)
         let accumulator = try extractors.begin(keys, of: metadata)
-        for (frame, real) in pairs { accumulator.append([PairedFrame.joined(frame, real)]) }
+        for (frame, real) in pairs { accumulator.append([frame]) { PairedFrame.joined($0, real) } }
         let found = accumulator.finish()
         for failure in found.failures.values { throw failure }
         return ClipFeatures(sampleID: "pair", metadata: metadata, frames: found.features)

@@ -6,7 +6,8 @@ import Tensor
 extension ExtractorRegistration {
     /// How far odd frames lie from what AMT-S interpolates between their neighbours.
     static let amt = ExtractorRegistration(
-        AMT.name, frames: [.amtMidpoints], operations: FeatureOperations(demo: operations, operations),
+        AMT.name, frames: [.amtMidpoints],
+        operations: FeatureOperations(isWide: false, demo: { 0.6 * operations($0, $1) }, operations),
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try AMT.load(config, from: weights)
@@ -22,7 +23,7 @@ extension ExtractorRegistration {
     }
 
     private static let operations: FeatureOperations.Count = { clip, _ in
-        max(1, clip.length / 2 - 1) * (9e9 * clip.area + 0.4e9 * clip.area * clip.area)
+        max(1, ((clip.length - 1) / 2).rounded(.down)) * (9e9 * clip.area + 0.4e9 * clip.area * clip.area)
     }
 }
 

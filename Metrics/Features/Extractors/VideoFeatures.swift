@@ -52,7 +52,7 @@ extension ExtractorRegistration {
 
     /// Class scores of C3D for the first 16 frames of a video, prepared as TGANv2 does.
     static let c3d = ExtractorRegistration(
-        C3D.name, frames: [.c3dLogits], companion: C3DMean.fileID, work: 440, operations: .video(0.03e12),
+        C3D.name, frames: [.c3dLogits], companion: C3DMean.fileID, work: 440, operations: .video(0.036e12),
         published: C3DConfig(), demo: .demo
     ) { config, weights, mean, onForward in
         let (network, mean) = (try C3D.load(config, from: weights), try C3DMean(from: mean, config: config))
@@ -82,8 +82,7 @@ extension ExtractorRegistration {
     /// Captions of Tag2Text for 16 frames spread over a video, or for those whose captions count.
     static let tag2text = ExtractorRegistration(
         Tag2Text.name, frames: [.tag2textCaptions, .tag2textEarlyCaptions], work: 430,
-        // With the time to load the large network.
-        operations: FeatureOperations { _, keys in keys.contains(.tag2textCaptions) ? 4e12 : 2.2e12 },
+        operations: FeatureOperations { _, keys in keys.contains(.tag2textCaptions) ? 3.6e12 : 1.6e12 },
         published: Tag2TextConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let captioner = try ImageCaptioner(network: Tag2Text.load(config, from: weights))

@@ -87,13 +87,17 @@ package struct SystemVideos: Sendable {
         videos = Dictionary(grouping: found, by: \.sample)
     }
 
-    func hashes(of samples: [String]) -> [String] {
-        samples.flatMap { videos[$0]?.map(\.sha256) ?? [] }.filter { !$0.isEmpty }
+    func readable(of samples: [String]) -> [ImportedSystem.Video] {
+        samples.flatMap { videos[$0] ?? [] }.filter { !$0.sha256.isEmpty }
+    }
+
+    func video(of sample: String, number: Int) -> ImportedSystem.Video? {
+        videos[sample]?.first { $0.index == number }
     }
 
     /// Throws: `MissingVideo` where the system has no such video.
     func path(sample: String, number: Int) throws -> String {
-        guard let video = videos[sample]?.first(where: { $0.index == number }) else {
+        guard let video = video(of: sample, number: number) else {
             throw MissingVideo(system: name, number: number)
         }
         return video.file
@@ -134,7 +138,7 @@ public struct ResolvedPlan: Sendable {
     package var reference = ReferenceSource.none
     var realClips: RealClips?
     /// Filled while videos are scored.
-    let shown = ShownFrames()
+    let shown: ShownFrames
 
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
@@ -144,7 +148,7 @@ public struct ResolvedPlan: Sendable {
         precondition(sources.count == plan.systems.count, "every system has one source of videos")
         (self.plan, self.suite, self.members, self.sources) = (plan, suite, members, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
-        self.reference = reference
+        (self.reference, shown) = (reference, ShownFrames(members))
     }
 }
 
@@ -155,6 +159,38 @@ extension ResolvedPlan {
             preconditionFailure("the plan lists every metric, found \(metric.descriptor.id)")
         }
         return found
+    }
+
+    /// Whether any videos are made, not found.
+    var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
+
+    /// Where the file of a video is. Throws: `MissingVideo`.
+    func path(of unit: RunUnit, in store: Store) throws -> String {
+        guard case .files(let videos) = sources[unit.system].producer else {
+            return unit.file.map { store.absolute($0.path) } ?? ""
+        }
+        return try videos.path(sample: unit.sample, number: unit.seed)
+    }
+
+    /// SHA-256 of a video's file, as far as it is known without reading it.
+    func content(of unit: RunUnit) -> String? {
+        guard case .files(let videos) = sources[unit.system].producer else { return unit.file?.sha256 }
+        return videos.video(of: unit.sample, number: unit.seed)?.sha256
+    }
+
+    /// How many videos are scored at once.
+    ///
+    /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
+    func lanes(_ jobs: Int?) -> Int {
+        let most = 32
+        // Judges are asked one question at a time.
+        if metrics.contains(where: { $0 is ExternalJudge }) { return 1 }
+        if let jobs { return min(jobs, most) }
+        // Without networks the time goes into decoding, which takes one thread a file.
+        let hasNetworks = plan.metrics.contains { $0.components?.isEmpty == false }
+        if hasNetworks, Compute.current.device != .cpu { return 1 }
+        let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
+        return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
     }
 
     func request(_ environment: RunEnvironment) throws -> RunRequest {

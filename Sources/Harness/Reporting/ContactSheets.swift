@@ -13,8 +13,9 @@ struct ContactSheets {
     let resolved: ResolvedPlan
     let decoder: GuardedDecoder
 
-    /// Rows of one sheet at most.
-    private static let rowLimit = 16
+    /// Rows of one sheet at most, and of one category in it.
+    fileprivate static let rowLimit = 16
+    fileprivate static let categoryLimit = 3
 
     /// Draws the sheets into `folder/assets`. A sheet's name follows from the videos on it, so one that is there
     /// already is not drawn again.
@@ -55,7 +56,7 @@ struct ContactSheets {
     private func bySample() -> [RunUnit] {
         let units = finished.filter { $0.system == 0 }
         let groups = Dictionary(grouping: units) { report.key($0).category }
-        let each = max(1, min(3, Self.rowLimit / max(1, groups.count)))
+        let each = max(1, min(Self.categoryLimit, Self.rowLimit / max(1, groups.count)))
         var taken: [String: Int] = [:]
         return Array(
             units.filter { unit in
@@ -124,11 +125,8 @@ extension ContactSheets {
 
     /// Input and frames of one video; nil when its file cannot be read any more.
     private func row(_ unit: RunUnit, label: String, withInput: Bool) throws -> ContactSheet.Row? {
-        guard let sample = member(unit)?.sample, let file = unit.file else { return nil }
-        var path = report.store.absolute(file.path)
-        if case .files(let videos) = resolved.sources[unit.system].producer {
-            path = try videos.path(sample: sample.id, number: unit.seed)
-        }
+        guard member(unit) != nil, let file = unit.file else { return nil }
+        let path = try resolved.path(of: unit, in: report.store)
         // A file that was changed since has no value here, and no picture.
         guard (try? FileHash.of(path)) == file.sha256,
             var images = try? resolved.shown.frames(ShownFrames.places(file.frames), of: file.sha256)
@@ -234,7 +232,7 @@ extension ContactSheets {
 }
 
 /// Keeps the frames that a report shows, so that the first videos are not decoded twice.
-package final class ShownFrames: Sendable {
+final class ShownFrames: Sendable {
     private struct State {
         /// By SHA-256 of the video, then by place.
         var frames: [String: [Int: RGBImage]] = [:]
@@ -244,10 +242,20 @@ package final class ShownFrames: Sendable {
     private let state = Mutex(State())
     private static let byteLimit = 1 << 28
 
-    package init() {}
+    /// Those that sheets show unless videos fail: the first of the first categories.
+    private let samples: Set<String>
 
-    /// Keeps frames while there is room.
-    func keep(_ frames: [Int: RGBImage], of video: String) {
+    init(_ members: [SampleRecord]) {
+        let groups = Dictionary(grouping: members, by: \.category)
+        samples = Set(
+            members.map(\.category).uniqued().prefix(ContactSheets.rowLimit).flatMap { category in
+                groups[category, default: []].prefix(ContactSheets.categoryLimit).map(\.id)
+            })
+    }
+
+    /// Keeps the frames of a sample that is shown, while there is room.
+    func keep(_ frames: [Int: RGBImage], of video: String, sample: String) {
+        guard samples.contains(sample) else { return }
         let bytes = frames.values.map(\.pixels.count).reduce(0, +)
         state.withLock { state in
             guard !frames.isEmpty, state.bytes + bytes <= Self.byteLimit else { return }

@@ -44,8 +44,8 @@ struct FeatureCache: Sendable {
     /// What a feature describes.
     enum Subject {
         /// The frames of a video, by their content. Some files do not state their rate, so that alone does not tell
-        /// features apart that depend on it.
-        case frames(String, VideoMetadata)
+        /// features apart that depend on it. Features of pairs belong to `pair`: the video with its real clip.
+        case frames(String, VideoMetadata, pair: String? = nil)
         /// An input image, by its hash.
         case image(String)
         case prompt(String)
@@ -55,8 +55,11 @@ struct FeatureCache: Sendable {
     func address(_ key: FeatureKey, of subject: Subject) -> FeatureRecord.Address {
         let (kind, content, rate): (FeatureRecord.Kind, String, String) =
             switch subject {
-            case .frames(let content, let video):
-                (.frames, content, key.isTimed ? "@\(video.framesPerSecond)fps" : "")
+            case .frames(let content, let video, let pair):
+                (
+                    .frames, key.isPaired ? pair ?? content : content,
+                    key.isTimed ? "@\(video.framesPerSecond)fps" : ""
+                )
             case .image(let hash): (.firstFrame, hash, "")
             case .prompt(let text): (.prompt, SHA256.hex(of: text.utf8), "")
             }
@@ -65,14 +68,10 @@ struct FeatureCache: Sendable {
             content: content)
     }
 
-    /// Which features of the frames of several videos are not there yet, in one look at the store.
-    func missing(_ keys: [FeatureKey], of videos: [(content: String, video: VideoMetadata)]) throws
-        -> [[FeatureKey]]
-    {
-        let addresses = videos.map { content, video in
-            keys.map {
-                [$0, $0.whole].compactMap(\.self).map { address($0, of: .frames(content, video)) }
-            }
+    /// Which features of several videos are not there yet, in one look at the store.
+    func missing(_ keys: [FeatureKey], of videos: [Subject]) throws -> [[FeatureKey]] {
+        let addresses = videos.map { video in
+            keys.map { [$0, $0.whole].compactMap(\.self).map { address($0, of: video) } }
         }
         let present = try store.present(addresses.joined().flatMap { $0 })
         return addresses.map { ofVideo in

@@ -51,11 +51,6 @@ extension PlanResolver {
 
 /// The real clips that videos continue or should have.
 struct RealClips: Sendable {
-    private enum Clip {
-        case file(String)
-        case frames([RGBImage])
-    }
-
     /// Finished videos of one system, or samples whose videos are yet to be made.
     struct Subjects {
         /// Paths of videos, or ids of samples.
@@ -142,19 +137,29 @@ struct RealClips: Sendable {
         return suite.definition.source == .procedural ? nil : .lacks(.realClip)
     }
 
-    private func clip(of sample: Sample, for video: String) throws -> Clip? {
-        if let file = file(of: sample, for: video) { return .file(file) }
-        return try suite.referenceFrames(of: sample).map(Clip.frames)
-    }
-
-    /// Identifies a video together with its real clip, from the frame on that they are compared.
+    /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
-    /// - Parameter hash: SHA-256 of the video.
-    func content(of video: String, hash digest: String, _ sample: Sample) throws -> String {
-        let real = try file(of: sample, for: video).map(FileHash.of) ?? "\(hash) \(sample.id)"
-        let start = suite.definition.conditioningFrame == .first ? 0 : try suite.start(inClipOf: sample)
-        return SHA256.hex(
-            of: "pair \(digest) \(real) \(fitting.label)\(start == 0 ? "" : " from \(start)")".utf8)
+    /// - Parameter digest: SHA-256 of the video.
+    func clip(of sample: Sample, for video: String, hash digest: String) -> RealClip {
+        let file = file(of: sample, for: video)
+        do {
+            let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
+            let start = suite.definition.conditioningFrame == .first ? 0 : try suite.start(inClipOf: sample)
+            let pair = "pair \(digest) \(real) \(fitting.label)\(start == 0 ? "" : " from \(start)")"
+            return RealClip(pair: SHA256.hex(of: pair.utf8), fitting) { [suite] in
+                if let file {
+                    let reader = try VideoReader(path: file)
+                    for _ in 0..<start { _ = try reader.next() }
+                    return { try reader.next() }
+                }
+                guard var rest = try suite.referenceFrames(of: sample)?[...] else {
+                    throw MetricError.missingInput(sample: sample.id, input: .realClip)
+                }
+                return { rest.popFirst() }
+            }
+        } catch {
+            return RealClip(pair: nil, fitting) { throw error }
+        }
     }
 
     /// Looks up what the real clips of some videos hold, as far as they are files.
@@ -173,49 +178,43 @@ struct RealClips: Sendable {
         guard !pairs.isEmpty else { return nil }
         return SHA256.hex(of: pairs.map { "\($0.sample) \($0.content)" }.joined(separator: "\n").utf8)
     }
+}
 
-    /// Reads a video and its real clip side by side, a frame of each at a time.
-    ///
-    /// - Returns: features, and reasons for missing ones.
-    /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unsuitableFrames` for clips that do not fit.
-    func features(
-        _ keys: [FeatureKey], of path: String, _ metadata: VideoMetadata, _ sample: Sample,
-        by networks: FeatureExtractors
-    ) throws -> VideoFeatureAccumulator.Result {
-        guard let clip = try clip(of: sample, for: path) else {
-            throw MetricError.missingInput(sample: sample.id, input: .realClip)
-        }
-        var joined = metadata
-        joined.height *= 2
-        let accumulator = try networks.begin(keys, of: joined)
-        let video = try VideoReader(path: path)
-        let next = try Self.frames(of: clip, from: suite.start(inClipOf: sample))
-        while let frame = try video.next() {
-            guard let real = try next() else {
-                guard fitting.matchesLength, video.frameCount > 1 else {
-                    throw MetricError.unlikeClips(
-                        expected:
-                            "a real clip of at least \(metadata.frames.map(String.init) ?? "as many") frames",
-                        found: "\(video.frameCount - 1)",
-                        advice: "--match-length compares the frames that both have")
-                }
-                break
-            }
-            accumulator.append([PairedFrame.joined(frame, try fitted(real, to: frame))])
-        }
-        return accumulator.finish()
+/// The real clip of one video, read a frame at a time beside it.
+final class RealClip {
+    typealias Frames = () throws -> RGBImage?
+
+    /// Identifies the video together with the clip, from the frame on that they are compared; nil for a clip that cannot be read.
+    let pair: String?
+    private let fitting: PairFitting
+    private let open: () throws -> Frames
+    private var next: Frames?
+    private var framesRead = 0
+
+    /// - Parameter open: is called when the first frame is wanted.
+    fileprivate init(pair: String?, _ fitting: PairFitting, open: @escaping () throws -> Frames) {
+        (self.pair, self.fitting, self.open) = (pair, fitting, open)
     }
 
-    private static func frames(of clip: Clip, from start: Int) throws -> () throws -> RGBImage? {
-        switch clip {
-        case .file(let path):
-            let reader = try VideoReader(path: path)
-            for _ in 0..<start { _ = try reader.next() }
-            return { try reader.next() }
-        case .frames(let frames):
-            var rest = frames[...]
-            return { rest.popFirst() }
+    /// The video's next frame together with the clip's; nil where the clip has ended.
+    ///
+    /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unlikeClips` for frames of another size.
+    func joined(to frame: RGBImage) throws -> RGBImage? {
+        if next == nil { next = try open() }
+        guard let real = try next?() else {
+            next = { nil }
+            return nil
         }
+        framesRead += 1
+        return PairedFrame.joined(frame, try fitted(real, to: frame))
+    }
+
+    /// Throws: `MetricError.unlikeClips` where the clip has ended before a video of so many frames.
+    func check(frames: Int) throws {
+        guard framesRead < frames, !fitting.matchesLength || framesRead == 0 else { return }
+        throw MetricError.unlikeClips(
+            expected: "a real clip of at least \(frames) frames", found: "\(framesRead)",
+            advice: "--match-length compares the frames that both have")
     }
 
     /// Source: covers the video by antialiased bicubic scaling, then the centre; values rounded half to even.

@@ -70,20 +70,19 @@ struct ReferenceVideos {
         guard MediaPath(path).exists else { throw MediaError.missing(path: path) }
         defer { FileHash.release(path) }
         let hash = try FileHash.of(path)
-        let content = FeatureReader.content(hash, under: comparison)
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
         let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
-        if let pass {
+        if pass.wasDecoded {
             decoded += 1
             let features = pass.made.features
             try cache.store.keep(
-                features.map { cache.record($1, $0, of: .frames(content, pass.metadata)) },
+                features.map { cache.record($1, $0, of: pass.subject) },
                 extractors: cache.extractors(of: features.keys), notes: [hash: pass.notes])
-            video.failures = pass.made.failures
         }
-        video.member = SetMember(content: content, metadata: pass?.metadata ?? metadata)
-        video.notes = try pass?.notes ?? cache.store.notes(content: hash)
+        video.failures = pass.made.failures
+        video.member = SetMember(content: pass.content, metadata: pass.metadata)
+        video.notes = pass.wasDecoded ? pass.notes : try cache.store.notes(content: hash)
     }
 }
 
@@ -139,21 +138,5 @@ extension ReferenceVideos {
                 return
                     "Reference videos, \(group.videos.count) of \(videos.count): not used, \(names)\(group.reason)"
             }
-    }
-}
-
-extension FeatureReader {
-    /// Identifies what is seen of a file: under a protocol, that is other content than the file.
-    static func content(_ hash: String, under comparison: ComparisonProtocol?) -> String {
-        comparison.map { SHA256.hex(of: "\(hash) \($0.id)".utf8) } ?? hash
-    }
-
-    /// What the container says. Throws: `MediaError`.
-    func metadata(of path: String, hash: String, under comparison: ComparisonProtocol?) throws
-        -> VideoMetadata
-    {
-        try decoder.decode(path, content: hash) {
-            metadata(try environment.decoder.video(at: path).properties, comparison)
-        }
     }
 }

@@ -31,13 +31,13 @@ struct SetEvaluation {
         }
     }
 
-    let resolved: ResolvedPlan
-    let sets: VideoSets
+    private let run: RecordedRun
+    private let sets: VideoSets
     /// The user's real videos.
-    let references: ReferenceVideos
+    private let references: ReferenceVideos
     /// Values of an earlier evaluation.
-    let known: [SetScore]
-    let engine: EngineRecord?
+    private let known: [SetScore]
+    private var resolved: ResolvedPlan { run.resolved }
 
     private(set) var values: [SetScore] = []
     private(set) var failures: [SetFailure] = []
@@ -45,9 +45,15 @@ struct SetEvaluation {
     private(set) var pruned: Set<String> = []
 
     /// Evaluates every metric for every system; no reference is compared with itself.
-    mutating func evaluate(_ interruption: Interruption, _ observer: any RunObserver) throws {
+    init(
+        _ run: RecordedRun, against references: ReferenceVideos, known: [SetScore],
+        _ interruption: Interruption, _ observer: any RunObserver
+    ) throws {
+        (self.run, self.references, self.known) = (run, references, known)
+        sets = VideoSets(
+            run.store, run.resolved.plan, run.resolved.members, try run.store.units(run: run.id),
+            try run.store.scores(run: run.id))
         let metrics = resolved.metrics.compactMap { $0 as? any SetMetric }
-        guard !metrics.isEmpty else { return }
         observer.begin(.sets, total: metrics.count * resolved.plan.systems.count, done: 0)
         defer { observer.end(.sets) }
         for metric in metrics {
@@ -101,7 +107,8 @@ struct SetEvaluation {
         return SetScore(
             system: system, metric: descriptor.id, count: max(1, value.videos),
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
-            biasCorrected: value.biasCorrected, details: try CanonicalJSON.text(details), engine: engine)
+            biasCorrected: value.biasCorrected, details: try CanonicalJSON.text(details),
+            engine: run.origin.engine)
     }
 
     private func reference(of metric: any SetMetric) -> ReferenceSet? {

@@ -4,20 +4,36 @@ import Store
 import Tensor
 
 /// Divides videos among the processes that work with a store, and among the threads of this one.
-struct SharedWork {
-    let store: Store
+final class SharedWork {
+    private let store: Store
     let observer: any RunObserver
     let interruption: Interruption
-    let environment: RunEnvironment
-    /// Guards the observer, and what several videos change that are worked on at once.
-    let turn = NSRecursiveLock()
+    /// Seconds of a monotonic clock.
+    let uptime: @Sendable () -> Double
+    /// What this process has done so far.
+    private(set) var done = RunOutcome.Work()
+    /// Guards that and the observer while several videos are worked on at once.
+    private let turn = NSRecursiveLock()
+
+    init(
+        _ store: Store, _ observer: any RunObserver, _ interruption: Interruption,
+        uptime: @escaping @Sendable () -> Double
+    ) {
+        (self.store, self.observer, self.interruption, self.uptime) = (store, observer, interruption, uptime)
+    }
+
+    /// Adds to what was done, from any thread.
+    func count(_ body: (inout RunOutcome.Work) -> Void) { turn.withLock { body(&done) } }
+
+    /// Tells the observer something, from any thread.
+    func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
 
     /// Works through `units`. Units held by another process are retried when it releases them.
     ///
     /// - Parameters:
     ///   - lanes: how many groups are worked on at once; the threads are divided among them.
     ///   - together: how many of the first of the units that are left go together.
-    ///   - remaining: what there is to do for a unit; nil for nothing. Called under `turn`.
+    ///   - remaining: what there is to do for a unit; nil for nothing. Called by one thread at a time.
     ///   - attempt: is called with the claims held and must give them up; never without units.
     func work<Task>(
         _ stage: RunStage, _ units: [RunUnit], done: Int, total: Int, lanes: Int = 1,
@@ -28,7 +44,7 @@ struct SharedWork {
         observer.begin(stage, total: total, done: done)
         defer { observer.end(stage) }
         var (pending, finished) = (units, done)
-        var waiting = Waiting(since: environment.uptime())
+        var waiting = Waiting(since: uptime())
         while !pending.isEmpty {
             var (held, left): ([RunUnit], ArraySlice<RunUnit>) = ([], pending[...])
             func advance(_ count: Int) {
@@ -63,7 +79,7 @@ struct SharedWork {
                 }
                 return nil
             }
-            try inLanes(lanes) {
+            try inLanes(lanes) { [self] in
                 do {
                     while let open = try turn.withLock(next) {
                         try releasing(open.map(\.unit)) { try attempt(open) }
@@ -76,10 +92,10 @@ struct SharedWork {
                 }
             }
             if held.count == pending.count {
-                waiting.announce(at: environment.uptime(), observer)
+                waiting.announce(at: uptime(), observer)
                 Thread.sleep(forTimeInterval: 0.2)
             } else {
-                waiting = Waiting(since: environment.uptime())
+                waiting = Waiting(since: uptime())
             }
             pending = held
         }

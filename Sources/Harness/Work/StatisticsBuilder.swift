@@ -60,9 +60,8 @@ package struct StatisticsBuilder {
         let cache = FeatureCache(
             store, try descriptors.flatMap(features.weights(of:)), arithmetic: compute.scoring.arithmeticLabel
         )
-        let reader = FeatureReader(
-            cache: cache, networks: features,
-            decoder: try GuardedDecoder(store, code: environment.codeVersion), environment: environment,
+        let reader = try FeatureReader(
+            cache, features, environment,
             framesPerSecond: try suites.definition("folder").protocolSettings.framesPerSecond)
         let read = try ReferenceVideos(
             set.samples.compactMap(\.video), for: descriptors, reader, interruption, observer)

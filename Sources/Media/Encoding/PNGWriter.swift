@@ -91,7 +91,9 @@ public enum PNGWriter {
             let room = Int(deflateBound(stream, UInt(bytes.count)))
             return [UInt8](unsafeUninitializedCapacity: room) { target, count in
                 source.withUnsafeMutableBufferPointer { source in
-                    (stream.pointee.next_in, stream.pointee.avail_in) = (source.baseAddress, UInt32(source.count))
+                    (stream.pointee.next_in, stream.pointee.avail_in) = (
+                        source.baseAddress, UInt32(source.count)
+                    )
                     (stream.pointee.next_out, stream.pointee.avail_out) = (target.baseAddress, UInt32(room))
                     let status = deflate(stream, Z_FINISH)
                     precondition(status == Z_STREAM_END, "zlib cannot compress: \(status)")

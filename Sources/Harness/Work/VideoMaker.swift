@@ -7,12 +7,24 @@ import Media
 import Store
 import Tensor
 
-extension Runner {
-    /// Makes the videos that the store lacks.
-    func makeVideos() throws {
+/// Makes the videos of a run's generators, and writes those of a suite's real clips.
+struct VideoMaker {
+    let run: RecordedRun
+    let share: SharedWork
+    let decoder: GuardedDecoder
+    /// The folders for the videos, and for what external programs print.
+    let videoRoot: String
+    let logs: String
+
+    private var resolved: ResolvedPlan { run.resolved }
+    private var store: Store { run.store }
+
+    /// Makes those that the store lacks.
+    func makeMissing() throws {
         PartialFile.removeAbandoned(in: videoRoot, isDeep: true)
-        let units = try ownUnits().filter { resolved.plan.systems[$0.system].kind != .imported }
-        let missing = try units.filter(lacksFile)
+        guard resolved.makesVideos else { return }
+        let units = try run.units().filter { !run.isImported($0) }
+        let missing = units.filter(lacksFile)
         guard !missing.isEmpty else { return }
         let loaded = LoadedGenerator(resolved)
         defer { loaded.rest() }
@@ -23,14 +35,14 @@ extension Runner {
                 let most = try loaded.generator(of: system)?.videosAtOnce ?? 1
                 return min(most, left.prefix { $0.system == system }.count)
             },
-            remaining: { [self] in try lacksFile($0) ? () : nil },
-            attempt: { [self] open in
+            remaining: { lacksFile($0) ? () : nil },
+            attempt: { open in
                 try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.system))
             })
     }
 
     /// A finished video whose file was deleted counts as missing.
-    private func lacksFile(_ unit: RunUnit) throws -> Bool {
+    private func lacksFile(_ unit: RunUnit) -> Bool {
         guard unit.status == .finished, let file = unit.file else { return true }
         return !FileManager.default.fileExists(atPath: store.absolute(file.path))
     }
@@ -53,11 +65,12 @@ extension Runner {
             }
         }
         guard let generator, !wanted.isEmpty else { return }
-        let label = units.count == 1 ? describe(units[0]) : "\(units.count) videos"
+        let label = units.count == 1 ? run.describe(units[0]) : "\(units.count) videos"
         let context = GenerationContext(
             folder: videoRoot, log: "\(logs)/\(VideoFolder.safe(generator.abilities.title ?? "")).log",
-            check: interruption.check,
-            progress: { [observer] in observer.step(.generate, unit: label, step: $0, of: $1) })
+            check: share.interruption.check,
+            progress: { [observer = share.observer] in observer.step(.generate, unit: label, step: $0, of: $1)
+            })
         try generator.generate(wanted.map(\.request), in: context) { place, result in
             let (unit, path, _) = wanted[place]
             try keepingFailure(of: unit) { try keep(result.get(), of: unit, at: path) }
@@ -69,24 +82,24 @@ extension Runner {
         do {
             try body()
         } catch  where !error.endsRun {
-            try store.fail(video: unit.video, reason: "\(error)", origin: origin)
-            observer.note("failed: \(describe(unit)): \(error)")
+            try store.fail(video: unit.video, reason: "\(error)", origin: run.origin)
+            share.observer.note("failed: \(run.describe(unit)): \(error)")
         }
     }
 
     private func realClip(of unit: RunUnit) throws -> GeneratedVideo {
-        let begin = environment.uptime()
+        let begin = share.uptime()
         guard case .reference(let clip) = resolved.sources[unit.system].producer,
-            let frames = try clip(member(unit).sample), !frames.isEmpty
+            let frames = try clip(run.member(unit).sample), !frames.isEmpty
         else { throw MissingReference(sample: unit.sample) }
         var video = GeneratedVideo(
             frames: frames, framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
-        video.duration = environment.uptime() - begin
+        video.duration = share.uptime() - begin
         return video
     }
 
     private func request(_ unit: RunUnit) throws -> GenerationRequest {
-        let sample = member(unit).sample
+        let sample = run.member(unit).sample
         return GenerationRequest(
             firstFrame: try decoder.firstFrame(of: sample, in: resolved.suite), prompt: sample.prompt ?? "",
             negativePrompt: resolved.sources[unit.system].negativePrompt,
@@ -102,7 +115,7 @@ extension Runner {
         let plain = folder.path(of: unit.sample, seed: unit.seed)
         guard try store.holds(plain, forOtherThan: unit.video) else { return plain }
         // An earlier run made the file from another image or prompt, or stored it in another encoding.
-        let content = SHA256.hex(of: "\(member(unit).hash) \(resolved.plan.encoding)".utf8)
+        let content = SHA256.hex(of: "\(run.member(unit).hash) \(resolved.plan.encoding)".utf8)
         return folder.path(of: "\(unit.sample)-\(content.prefix(8))", seed: unit.seed)
     }
 
@@ -124,7 +137,7 @@ extension Runner {
 
     /// Writes a made video and records it.
     private func keep(_ video: GeneratedVideo, of unit: RunUnit, at path: String) throws {
-        let begin = environment.uptime()
+        let begin = share.uptime()
         let file: VideoFile
         if let finished = video.file {
             file = try take(finished, video.framesPerSecond, to: path)
@@ -137,23 +150,23 @@ extension Runner {
                 place, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
                 video.framesPerSecond)
         }
-        try finish(unit, video, file, writing: environment.uptime() - begin)
+        try finish(unit, video, file, writing: share.uptime() - begin)
     }
 
     /// Makes a long video straight into its file; what an interrupted run has left of it is taken up.
     private func stream(
         _ unit: RunUnit, _ request: GenerationRequest, with generator: any StreamingGenerator, to path: String
     ) throws {
-        let begin = environment.uptime()
+        let begin = share.uptime()
         let place = Self.freePlace(for: path)
         var writer: VideoWriter?
         var frames = 0
         var video = try generator.generate(
             request, output: path,
             progress: { step, steps in
-                observer.step(.generate, unit: describe(unit), step: step, of: steps)
+                share.observer.step(.generate, unit: run.describe(unit), step: step, of: steps)
                 // Finished chunks are kept, so a long video need not be waited for.
-                try interruption.check()
+                try share.interruption.check()
             },
             frame: { frame in
                 let open =
@@ -170,7 +183,7 @@ extension Runner {
         try writer.finish()
         let file = try recorded(
             place, for: path, frames, writer.width, writer.height, generator.framesPerSecond)
-        video.duration = environment.uptime() - begin
+        video.duration = share.uptime() - begin
         try finish(unit, video, file, writing: 0)
         // Only now, so that hours of work survive a kill before. Parts that stay take room and do no harm.
         try? generator.discardParts(of: path)
@@ -219,8 +232,9 @@ extension Runner {
             profiledFlops: cost?.profiledFlopsPerForward, operations: operations > 0 ? operations : nil)
         try store.finish(
             video: unit.video, file: file,
-            timings: [whole] + stages + [Timing(stage: "generate.write", seconds: writing)], origin: origin)
-        work.generated += 1
+            timings: [whole] + stages + [Timing(stage: "generate.write", seconds: writing)],
+            origin: run.origin)
+        share.count { $0.generated += 1 }
     }
 }
 

@@ -1,0 +1,68 @@
+import Foundation
+import Media
+import Tensor
+
+/// Finds out how fast this machine is now, by trying small pieces of work.
+final class MachineSpeed {
+    /// Operations a second of every round so far, and what all rounds took.
+    private var trials: [Compute: (rates: [Double], seconds: Double)] = [:]
+
+    /// Seconds that networks take for so many operations. The more there are, the longer the processor is tried: for a hundredth
+    /// of that time, and half a second at most.
+    ///
+    /// - Throws: `AcceleratorError` of a device that does not answer.
+    func seconds(for operations: Double, _ compute: Compute) throws -> Double {
+        guard operations > 0 else { return 0 }
+        var trial = trials[compute] ?? ([], 0)
+        var seconds: Double { operations / trial.rates.sorted()[trial.rates.count / 2] }
+        try Compute.$current.withValue(compute) {
+            guard compute.device == .cpu else {
+                if trial.rates.isEmpty { trial.rates = [try Self.deviceRate()] }
+                return
+            }
+            while trial.rates.count < 3 || trial.seconds < min(0.5, seconds / 100) {
+                let round = ContinuousClock().measure { _ = layer(input) } / .seconds(1)
+                // Networks reach three quarters of a single product's rate.
+                trial.rates.append(0.75 * 2 * Double(input.count * input.width) / max(round, 1e-6))
+                trial.seconds += round
+            }
+        }
+        trials[compute] = trial
+        return seconds
+    }
+
+    private lazy var layer = Linear(weight: Tensor([768, 768], filledWith: 0.01), bias: nil)
+    private lazy var input = Tensor([768, 768], filledWith: 0.5)
+
+    /// The rate of a device: of products large enough that the way there and back does not count.
+    private static func deviceRate() throws -> Double {
+        var width = 512
+        while true {
+            let (layers, graph) = (8, DeviceGraph(capacity: 1, followsPrecision: true))
+            // Without denormals or zeros.
+            let matrix = Tensor([width, width], (0..<width * width).map { Float($0 % 97) / 97 - 0.5 })
+            let linear = Linear(weight: matrix, bias: nil)
+            func run() throws { _ = try graph(matrix) { (0..<layers).reduce($0) { x, _ in linear(x) } } }
+            try run()
+            let seconds = max(try ContinuousClock().measure(run) / .seconds(1), 1e-6)
+            // Networks reach about a third of a single product's rate there.
+            if seconds > 0.02 || width == 8192 {
+                return 0.33 * 2 * Double(layers * width * width * width) / seconds
+            }
+            width *= 2
+        }
+    }
+
+    /// From the first frames of a file, decoded so many times at once. Throws: `MediaError`.
+    static func secondsPerPixel(decoding path: String, lanes: Int) throws -> Double {
+        // The first reader of a process loads the codecs.
+        _ = try VideoReader(path: path)
+        let start = ContinuousClock.now
+        let pixels = try Parallel.map(lanes, lanes: lanes) { _ in
+            let reader = try VideoReader(path: path)
+            while reader.frameCount < 16, try reader.next() != nil {}
+            return reader.frameCount * reader.properties.width * reader.properties.height
+        }
+        return (ContinuousClock.now - start) / .seconds(1) / Double(max(1, pixels.reduce(0, +)))
+    }
+}

@@ -1,0 +1,251 @@
+import Benchmarks
+import Foundation
+import Hashing
+import Media
+import Metrics
+import Store
+import Tensor
+
+/// How long it takes to score what the stores lack: networks, decoding, values of sets.
+struct ScoringEstimate {
+    private let resolved: ResolvedPlan
+    private let store: Store?
+    /// Videos without scores.
+    private let unscored: Double
+    /// The metrics that some sample can have.
+    private let metrics: [any Metric]
+    private var scored: Workload
+    /// Reference videos and real clips, which may be far larger.
+    private var real: Workload?
+
+    /// Of a typical video.
+    var frames: Int { scored.frames }
+
+    /// - Parameter others: stores whose features a new one would take over.
+    init(_ resolved: ResolvedPlan, unscored: Double, store: Store?, others: [Store]) throws {
+        (self.resolved, self.unscored, self.store) = (resolved, unscored, store)
+        metrics = resolved.metrics.filter { resolved.share(of: [$0]) > 0 }
+        let caches = ([store].compactMap(\.self) + others).map { FeatureCache($0, resolved.plan) }
+        let settings = resolved.plan.suite.settings
+        let made = VideoMetadata(
+            width: settings.width, height: settings.height, frames: settings.frames,
+            framesPerSecond: settings.framesPerSecond)
+        let files = resolved.files.map { Workload.File($0.file, $0.sha256) }
+        scored = try Workload(files, like: made, looks: !resolved.makesVideos, store)
+        let all = metrics.map(\.descriptor).frameFeatures
+        let (keys, paired) = (all.filter { !$0.isPaired }, all.filter(\.isPaired))
+        try scored.count(keys, caches)
+        if resolved.makesVideos {
+            scored.add(keys, for: unscored * (1 - Double(files.count) / Double(resolved.plan.videoCount)))
+        }
+        if !paired.isEmpty {
+            for key in paired { scored.videos[key.extractor] = unscored }
+            scored.decoded = max(scored.decoded, unscored)
+        }
+        let compared = metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.frameFeatures
+        guard case .videos(let paths, let comparison) = resolved.reference, unscored > 0,
+            !(compared + paired).isEmpty
+        else { return }
+        let references = paths.compactMap { path in (try? FileHash.of(path)).map { Workload.File(path, $0) } }
+        var real = try Workload(references, like: made, looks: comparison == nil, store)
+        try real.count(compared, under: comparison, caches)
+        // Real clips are read as far as their videos go.
+        if !paired.isEmpty { real.decoded += unscored * min(1, Double(scored.frames) / Double(real.frames)) }
+        self.real = real
+    }
+
+    private var workloads: [Workload] { [scored, real].compactMap(\.self) }
+
+    /// Seconds of every network with its loading, slowest first.
+    ///
+    /// Where the store has timed a network, its mean counts; else the operations that the size of the frames asks for.
+    func networks(on machine: MachineSpeed) throws -> [PlanEstimate.NetworkCost] {
+        let all = metrics.map(\.descriptor).frameFeatures
+        // Networks of other weights may be of another size.
+        let areAlike = try store?.runs().allSatisfy {
+            (try? RunPlan(stored: $0.plan))?.weights == resolved.plan.weights
+        }
+        let measured = areAlike == true ? try store?.meanSeconds(ofStages: "extract.") ?? [:] : [:]
+        return try all.map(\.extractor).uniqued().map { network in
+            let keys = all.filter { $0.extractor == network }
+            let readers = metrics.filter { $0.descriptor.features.contains { $0.extractor == network } }
+            let share = resolved.share(of: readers)
+            var seconds = try workloads.reduce(0.0) { seconds, workload in
+                let videos = workload.videos[network, default: 0] * share
+                if workload.form == scored.form, let mean = measured["extract.\(network)"] {
+                    return seconds + videos * mean
+                }
+                let (operations, isWide) = resolved.features.operations(of: keys, in: workload.form)
+                var compute = Compute.current.scoring
+                if !isWide { compute.tier = min(compute.tier, .avx2) }
+                return try seconds + machine.seconds(for: videos * operations, compute)
+            }
+            if seconds > 0 {
+                seconds += Double(resolved.features.memory(of: keys)) / Self.loadedBytesPerSecond
+            }
+            return .init(network: network, seconds: seconds, metrics: readers.map(\.descriptor.id))
+        }.sorted { ($0.seconds, $1.network) > ($1.seconds, $0.network) }
+    }
+
+    private static let loadedBytesPerSecond = 1e9
+    /// To claim a video and to commit its scores; to write a small report.
+    private static let storingSeconds = 0.003
+    private static let reportSeconds = 0.3
+
+    /// Seconds for everything.
+    func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
+        var computing = networks.reduce(0) { $0 + $1.seconds }
+        // Values of sets that no new video changes are there already.
+        guard unscored > 0 else { return computing }
+        computing += try machine.seconds(for: setOperations, Compute.current.scoring)
+        let lanes = resolved.lanes(nil)
+        return try workloads.reduce(computing + unscored * Self.storingSeconds + Self.reportSeconds) {
+            try $0 + $1.decodingSeconds(in: lanes, beside: computing, store)
+        }
+    }
+
+    /// Operations for the values of sets with their errors and curves, which are some fifty distances each. They take a
+    /// product of the two sets' vectors and an eigenproblem, in 64-bit floats.
+    private var setOperations: Double {
+        let systems = Double(resolved.plan.systems.count)
+        let videos = Double(resolved.plan.videoCount) / max(1, systems)
+        let others = real.map { Double($0.files.count) } ?? videos
+        return metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.reduce(0) {
+            let (frames, width) = $1.takesImages ? ((frames, real?.frames ?? frames), 2048.0) : ((1, 1), 400)
+            let (ours, theirs) = (
+                min(videos * Double(frames.0), width), min(others * Double(frames.1), width)
+            )
+            return $0 + 100 * systems * (2 * ours * theirs * width + 10 * pow(min(ours, theirs), 3))
+        }
+    }
+}
+
+/// Videos that are taken to be alike, and what is to be done with them.
+private struct Workload {
+    struct File {
+        let path: String
+        /// SHA-256.
+        let content: String
+
+        init(_ path: String, _ content: String) { (self.path, self.content) = (path, content) }
+    }
+
+    /// Those that are there already.
+    let files: [File]
+    /// Their mean size and length.
+    private(set) var form: VideoMetadata
+    /// How many go through each network, and how many are decoded.
+    var videos: [String: Double] = [:]
+    var decoded = 0.0
+
+    var frames: Int { max(1, form.frames ?? 16) }
+
+    /// A few from all over the list: videos of one size often lie side by side.
+    private var typical: [File] {
+        let count = min(files.count, 8)
+        return (0..<count).map { files[$0 * files.count / count] }
+    }
+
+    /// - Parameter looks: whether the files say what they are like. They are opened only where the store knows none.
+    init(_ files: [File], like form: VideoMetadata, looks: Bool, _ store: Store?) throws {
+        (self.files, self.form) = (files, form)
+        guard looks else { return }
+        var found = try typical.compactMap { try store?.file(sha256: $0.content).map(VideoMetadata.init) }
+        if found.isEmpty {
+            let decoder = try store.map { try GuardedDecoder($0) }
+            found = typical.compactMap { file in
+                Self.tried(file, decoder) { try VideoReader(path: file.path).properties }
+            }.map {
+                VideoMetadata(
+                    width: $0.width, height: $0.height, frames: $0.declaredFrames,
+                    framesPerSecond: $0.frameRate?.value ?? form.framesPerSecond)
+            }
+        }
+        guard !found.isEmpty else { return }
+        self.form.width = found.reduce(0) { $0 + $1.width } / found.count
+        self.form.height = found.reduce(0) { $0 + $1.height } / found.count
+        self.form.framesPerSecond = found[0].framesPerSecond
+        let frames = found.compactMap(\.frames)
+        if !frames.isEmpty { self.form.frames = frames.reduce(0, +) / frames.count }
+    }
+
+    /// nil for a file that cannot be read: it fails, with its reason, when it is scored.
+    private static func tried<Value>(_ file: File, _ decoder: GuardedDecoder?, _ body: () throws -> Value)
+        -> Value?
+    {
+        guard decoder?.hasKilled(file.content) != true else { return nil }
+        return try? decoder?.decode(file.path, content: file.content, body) ?? body()
+    }
+
+    mutating func add(_ keys: some Collection<FeatureKey>, for count: Double) {
+        for network in Set(keys.map(\.extractor)) { videos[network, default: 0] += count }
+        if !keys.isEmpty { decoded += count }
+    }
+
+    /// Adds the files whose features no store has.
+    mutating func count(
+        _ keys: [FeatureKey], under comparison: ComparisonProtocol? = nil, _ caches: [FeatureCache]
+    )
+        throws
+    {
+        let atOnce = 1024
+        for start in stride(from: 0, to: keys.isEmpty ? 0 : files.count, by: atOnce) {
+            let contents = files[start..<min(start + atOnce, files.count)].map {
+                FeatureReader.content($0.content, under: comparison)
+            }
+            var lacking = contents.map { _ in Set(keys) }
+            for cache in caches {
+                let known = try cache.store.files(sha256: contents)
+                let subjects = contents.map {
+                    FeatureCache.Subject.frames($0, known[$0].map(VideoMetadata.init) ?? form)
+                }
+                for (place, keys) in try cache.missing(keys, of: subjects).enumerated() {
+                    lacking[place].formIntersection(keys)
+                }
+            }
+            for keys in lacking { add(keys, for: 1) }
+        }
+    }
+
+    /// Decoding takes 5 to 100 ns a pixel, by codec, bit rate and processor. Where that matters, the file of the middle size is
+    /// tried.
+    ///
+    /// - Parameter computing: seconds of the other work.
+    func decodingSeconds(in lanes: Int, beside computing: Double, _ store: Store?) throws -> Double {
+        let pixels = decoded * Double(form.width * form.height * frames)
+        let rough = 3e-8 * pixels / Double(lanes)
+        guard rough > max(0.5, computing / 20), !files.isEmpty else { return rough }
+        let sorted = typical.map { (file: $0, size: FileStamp(path: $0.path)?.size ?? 0) }
+            .sorted { $0.size < $1.size }
+        let file = sorted[sorted.count / 2].file
+        let each = Self.tried(file, try store.map { try GuardedDecoder($0) }) {
+            try MachineSpeed.secondsPerPixel(decoding: file.path, lanes: lanes)
+        }
+        return each.map { $0 * pixels } ?? rough
+    }
+}
+
+extension ResolvedPlan {
+    /// The part of the samples that one of the metrics is computed on.
+    fileprivate func share(of metrics: [any Metric]) -> Double {
+        let columns = metrics.map { (planned($0), $0.descriptor.inputs.contains(.cameraMovement)) }
+        let computed = members.count { member in
+            columns.contains { column, needsMovement in
+                plan.lack(of: column, on: member) == nil
+                    && !(needsMovement && CameraMovement(requestedBy: member.sample.request) == nil)
+            }
+        }
+        return Double(computed) / Double(max(1, members.count))
+    }
+
+    /// The finished videos that the plan brings, as far as they can be read.
+    fileprivate var files: [ImportedSystem.Video] {
+        sources.flatMap { source -> [ImportedSystem.Video] in
+            guard case .files(let videos) = source.producer else { return [] }
+            return videos.readable(of: members.map(\.sample.id))
+        }
+    }
+
+    /// Their SHA-256.
+    var contents: [String] { files.map(\.sha256) }
+}

@@ -1,0 +1,192 @@
+import Benchmarks
+import Foundation
+import Hashing
+import Media
+import Metrics
+import Store
+import Tensor
+
+/// Makes features of videos' frames: what the store lacks of a video, in one pass over it.
+struct FeatureReader {
+    let cache: FeatureCache
+    let networks: FeatureExtractors
+    let decoder: GuardedDecoder
+    /// Of videos that do not say.
+    let framesPerSecond: Double
+    private let environment: RunEnvironment
+
+    init(
+        _ cache: FeatureCache, _ networks: FeatureExtractors, _ environment: RunEnvironment,
+        framesPerSecond: Double
+    ) throws {
+        (self.cache, self.networks, self.environment) = (cache, networks, environment)
+        self.framesPerSecond = framesPerSecond
+        decoder = try GuardedDecoder(cache.store, code: environment.codeVersion)
+    }
+
+    /// What was found out about a video.
+    struct Pass {
+        /// Identifies what is seen of the file, and that together with its real clip.
+        let content: String
+        let pair: String?
+        /// With the true number of frames.
+        var metadata: VideoMetadata
+        var made = VideoFeatureAccumulator.Result()
+        /// nil where the store had everything.
+        var decodeSeconds: Double?
+        /// What changes numbers of the video without being visible.
+        var notes: [String] = []
+        /// Frames that a report would show, by place.
+        var shown: [Int: RGBImage] = [:]
+
+        var wasDecoded: Bool { decodeSeconds != nil }
+        var subject: FeatureCache.Subject { .frames(content, metadata, pair: pair) }
+
+        var timings: [Timing] {
+            (decodeSeconds.map { [Timing(stage: "decode", seconds: $0)] } ?? [])
+                + made.seconds.sorted { $0.key < $1.key }.map { Timing(stage: "extract.\($0)", seconds: $1) }
+        }
+    }
+
+    /// Frames that go through the networks together, while as many are decoded.
+    private static let batch = 16
+
+    /// - Parameters:
+    ///   - hash: SHA-256 of the file.
+    ///   - comparison: brings the video to this size, length and rate; nil leaves it as it is.
+    ///   - known: what was found out about the video before; nil for nothing.
+    ///   - keys: the features that are wanted.
+    ///   - real: what those of pairs compare the frames with. A crash while it is decoded counts as one of the video.
+    /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
+    func read(
+        _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
+        _ keys: [FeatureKey], beside real: RealClip? = nil
+    ) throws -> Pass {
+        let content = Self.content(hash, under: comparison)
+        func start(_ video: VideoMetadata) throws -> (pass: Pass, missing: [FeatureKey]) {
+            let pass = Pass(content: content, pair: real?.pair, metadata: video)
+            return (pass, try cache.missing(keys, of: [pass.subject])[0])
+        }
+        if let known = try known.map(start), known.missing.isEmpty { return known.pass }
+        return try decoder.decode(path, content: hash) {
+            var result = try pass(over: path, comparison, frames: known?.frames, beside: real, start)
+            let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
+            guard !miscounted.isEmpty else { return result }
+            // The container lied about its length, which chosen frames depend on; now the truth is known.
+            let again = try pass(over: path, comparison, frames: result.metadata.frames, beside: nil) {
+                (Pass(content: content, pair: nil, metadata: $0), miscounted)
+            }
+            result.made.found.merge(again.made.found) { $1 }
+            result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
+            result.decodeSeconds? += again.decodeSeconds ?? 0
+            return result
+        }
+    }
+
+    /// Identifies what is seen of a file: under a protocol, that is other content than the file.
+    static func content(_ hash: String, under comparison: ComparisonProtocol?) -> String {
+        comparison.map { SHA256.hex(of: "\(hash) \($0.id)".utf8) } ?? hash
+    }
+
+    /// What the container says. Throws: `MediaError`.
+    func metadata(of path: String, hash: String, under comparison: ComparisonProtocol?) throws
+        -> VideoMetadata
+    {
+        try decoder.decode(path, content: hash) {
+            metadata(try environment.decoder.video(at: path).properties, comparison)
+        }
+    }
+
+    /// What is known of a video before its frames are read.
+    private func metadata(_ properties: MediaProperties, _ comparison: ComparisonProtocol?) -> VideoMetadata {
+        if let comparison {
+            return VideoMetadata(
+                width: comparison.width, height: comparison.height, frames: comparison.frames,
+                framesPerSecond: comparison.framesPerSecond)
+        }
+        return VideoMetadata(
+            width: properties.width, height: properties.height, frames: properties.declaredFrames,
+            framesPerSecond: properties.frameRate?.value ?? framesPerSecond,
+            areImages: properties.notes.contains(MediaProperties.setOfImages))
+    }
+
+    /// - Parameter start: what is known and what is missing of a video with this metadata.
+    private func pass(
+        over path: String, _ comparison: ComparisonProtocol?, frames known: Int?, beside real: RealClip?,
+        _ start: (VideoMetadata) throws -> (pass: Pass, missing: [FeatureKey])
+    ) throws -> Pass {
+        let begin = environment.uptime()
+        let source = try environment.decoder.video(at: path)
+        var metadata = metadata(source.properties, comparison)
+        if let known { metadata.frames = known }
+        var (result, keys) = try start(metadata)
+        var (seconds, read) = (environment.uptime() - begin, 0)
+        let ahead = FramesAhead { [environment] in
+            let begin = environment.uptime()
+            defer { seconds += environment.uptime() - begin }
+            var images: [RGBImage] = []
+            let room = min(Self.batch, (comparison?.frames ?? .max) - read)
+            while images.count < room, let image = try source.next() {
+                images.append(comparison?.frame(image) ?? image)
+            }
+            read += images.count
+            return images
+        }
+        defer { ahead.stop() }
+        let accumulator = try networks.begin(keys, of: metadata)
+        let shown = Set(metadata.frames.map(ShownFrames.places) ?? [])
+        var frames = 0
+        while case let images = try ahead.next(), let first = images.first {
+            if frames == 0 { (result.metadata.width, result.metadata.height) = (first.width, first.height) }
+            for (place, image) in zip(frames..., images) where shown.contains(place) {
+                result.shown[place] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
+            }
+            frames += images.count
+            accumulator.append(images) { try real?.joined(to: $0) }
+        }
+        guard frames > 0 else { throw MediaError.noFrames(path: path, found: "none") }
+        if let comparison, frames < comparison.frames {
+            throw SuiteError.tooShort(file: path, expected: comparison.frames, found: frames)
+        }
+        result.metadata.frames = frames
+        (result.decodeSeconds, result.notes, result.made) = (
+            seconds, source.properties.notes, accumulator.finish { try real?.check(frames: frames) }
+        )
+        for (key, tensor) in result.made.features where !tensor.isFinite {
+            result.made.found[key] = .failure(MetricError.notFinite(sample: path, key: key))
+        }
+        return result
+    }
+}
+
+/// Reads frames while those before them are worked on, and while networks are loaded.
+private final class FramesAhead: @unchecked Sendable {
+    private let queue = DispatchQueue(label: "frames")
+    private let read: () throws -> [RGBImage]
+    /// Touched on the queue alone.
+    private var frames = Result<[RGBImage], any Error>.success([])
+
+    /// - Parameter read: returns the next frames, none after the last.
+    init(_ read: @escaping () throws -> [RGBImage]) {
+        self.read = read
+        begin()
+    }
+
+    private func begin() {
+        let (digests, compute) = (FileDigests.current, Compute.current)
+        queue.async {
+            FileDigests.$current.withValue(digests) {
+                Compute.$current.withValue(compute) { self.frames = Result(catching: self.read) }
+            }
+        }
+    }
+
+    func next() throws -> [RGBImage] {
+        let next = try queue.sync { frames }.get()
+        if !next.isEmpty { begin() }
+        return next
+    }
+
+    /// Waits for what is being read.
+    func stop() { queue.sync {} }
+}

@@ -1,0 +1,73 @@
+import Foundation
+import Store
+import TestSupport
+import Testing
+
+@Suite("Videos beside their real clips")
+struct PairProcessTests {
+    let workspace: Workspace
+
+    /// Twenty frames are more than are decoded at once.
+    init() throws {
+        workspace = try Workspace()
+        _ = try workspace.clip("made.mp4", frames: 20)
+    }
+
+    private func score(against real: String, _ options: String...) throws -> (ChildProcess, [String]) {
+        try workspace.write("video,reference\nmade.mp4,\(real)\n", to: "list.csv")
+        let out = workspace.path(UUID().uuidString + "/out")
+        let result = try Tool.run(
+            ["score", workspace.path("list.csv"), "--metrics", "psnr,temporal_flickering", "--out", out]
+                + options)
+        let rows = try Store(path: out + "/store.sqlite", access: .readOnly).rows(
+            "SELECT metric, status, ifnull(json_array_length(parts, '$.per_frame'), 0) FROM score ORDER BY 1")
+        return (result, rows)
+    }
+
+    private static let flicker = "temporal_flickering | finished | 0"
+
+    @Test("Every frame meets its own real one")
+    func frameByFrame() throws {
+        let (result, rows) = try score(against: "made.mp4")
+        #expect(rows == ["psnr | finished | 20", Self.flicker])
+        #expect(result.status == 0 && result.output.contains("100.00"))
+    }
+
+    @Test("A real clip that ends early fails its metrics, unless the common frames are asked for")
+    func shorter() throws {
+        _ = try workspace.clip("short.mp4", frames: 17)
+        let (result, rows) = try score(against: "short.mp4")
+        #expect(rows == ["psnr | failed | 0", Self.flicker])
+        #expect(result.status == 2 && result.output.contains("at least 20 frames, found 17"))
+        #expect(
+            try score(against: "short.mp4", "--match-length").1 == ["psnr | finished | 17", Self.flicker])
+    }
+
+    @Test("A real clip that cannot be read costs its own metrics alone")
+    func unreadable() throws {
+        try workspace.write("this is a text", to: "text.mp4")
+        let (result, rows) = try score(against: "text.mp4")
+        #expect(rows == ["psnr | failed | 0", Self.flicker])
+        #expect(result.status == 2 && result.output.contains("text.mp4"))
+    }
+
+    /// Both of the demo's networks count as much for a frame, so their ratio does not depend on the machine.
+    @Test("The estimate counts reference videos with their own length")
+    func estimate() throws {
+        struct Estimate: Decodable {
+            struct Network: Decodable {
+                let network: String
+                let seconds: Double
+            }
+            let networks: [Network]
+        }
+        let result = try Tool.run([
+            "score", workspace.path("made.mp4"), "--reference", try workspace.clip("long.mp4", frames: 400),
+            "--metrics", "fid,background_consistency", "--weights", "demo", "--dry-run", "--json", "--out",
+            workspace.path("out"),
+        ])
+        let networks = try JSONDecoder().decode(Estimate.self, from: Data(result.output.utf8)).networks
+        try #require(networks.map(\.network) == ["inception_v3_fid", "clip_vit_b32"])
+        #expect(networks[0].seconds > 5 * networks[1].seconds)
+    }
+}
