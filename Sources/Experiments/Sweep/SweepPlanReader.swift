@@ -111,8 +111,14 @@ extension SweepPlanReader {
     }
 
     private func suiteEntry(_ id: Placed<String>, _ fields: PlanFields?) -> SweepPlan.SuiteEntry? {
-        guard let definition = suites.definitions.first(where: { $0.id == id.value }) else {
+        let definition: SuiteDefinition
+        do {
+            definition = try suites.definition(id.value)
+        } catch SuiteError.unknownSuite {
             problems.addUnknown("suite", id.value, suites.ids, at: id.line)
+            return nil
+        } catch {
+            problems.add("\(error)", at: id.line)
             return nil
         }
         let data = fields?.text("data")
