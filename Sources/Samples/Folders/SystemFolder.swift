@@ -33,8 +33,8 @@ struct SystemFolder {
     mutating func takeSeedsAsCategories() {
         areSeedsCategories = true
         for index in videos.indices {
-            let folder = videos[index].video?.parentFolder.fileName ?? ""
-            if SeededName.isSeed(folder) { given.samples[index].category = folder }
+            let folders = videos[index].id.split(separator: "/").dropLast().map(String.init)
+            if let seed = folders.last(where: SeededName.isSeed) { given.samples[index].category = seed }
         }
     }
 

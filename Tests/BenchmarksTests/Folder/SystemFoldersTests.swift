@@ -38,6 +38,11 @@ import Testing
         #expect(seeds.map { "\($0.id) \($0.category)" } == ["a all", "b all"])
         let asked = try VideoSet(systems: paths, categories: ["seed_2"]).samples
         #expect(asked.map(\.category) == ["seed_1", "seed_1", "seed_2", "seed_2"])
+        let deep = try videos(["deep": ["seed_1/videos/a", "seed_2/videos/a"]])
+        #expect(
+            try VideoSet(systems: deep, categories: ["seed_2"]).samples.map(\.category) == [
+                "seed_1", "seed_2",
+            ])
     }
 
     @Test func promptsThatFitAnySystemFitAVideo() throws {
