@@ -1,4 +1,6 @@
 import Foundation
+import GRDB
+import Hashing
 import Store
 import TestSupport
 import Testing
@@ -49,6 +51,29 @@ struct PairProcessTests {
         let (result, rows) = try score(against: "text.mp4")
         #expect(rows == ["psnr | failed | 0", Self.flicker])
         #expect(result.status == 2 && result.output.contains("text.mp4"))
+    }
+
+    @Test("After a crash beside its real clip, a video is scored without the clip")
+    func crash() throws {
+        let (made, real) = (workspace.path("made.mp4"), try workspace.clip("real.mp4", frames: 20, start: 3))
+        try workspace.write("video,reference\nmade.mp4,real.mp4\n", to: "list.csv")
+        func score(_ metrics: String) throws -> ChildProcess {
+            try Tool.run([
+                "score", workspace.path("list.csv"), "--metrics", metrics, "--weights", "demo", "--out",
+                workspace.path("out"),
+            ])
+        }
+        #expect(try score("background_consistency").status == 0)
+        let pair = "pair \(try SHA256.hex(ofFile: made)) \(try SHA256.hex(ofFile: real)) "
+        try DatabaseQueue(path: workspace.path("out/store.sqlite")).write {
+            try $0.execute(
+                sql: "INSERT INTO crash SELECT ?, 11, code FROM engine",
+                arguments: [SHA256.hex(of: pair.utf8)])
+        }
+        let next = try score("psnr,temporal_flickering")
+        #expect(next.status == 2 && next.output.contains("real.mp4: skipped, because it crashed"), "\(next)")
+        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+        #expect(try store.rows("SELECT metric FROM score WHERE status <> 'finished'") == ["psnr"])
     }
 
     /// Both of the demo's networks count as much for a frame, so their ratio does not depend on the machine.

@@ -56,7 +56,7 @@ struct FeatureReader {
     ///   - comparison: brings the video to this size, length and rate; nil leaves it as it is.
     ///   - known: what was found out about the video before; nil for nothing.
     ///   - keys: the features that are wanted.
-    ///   - real: what those of pairs compare the frames with. A crash while it is decoded counts as one of the video.
+    ///   - real: what those of pairs compare the frames with.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
         _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
@@ -68,7 +68,7 @@ struct FeatureReader {
             return (pass, try cache.missing(keys, of: [pass.subject])[0])
         }
         if let known = try known.map(start), known.missing.isEmpty { return known.pass }
-        return try decoder.decode(path, content: hash) {
+        return try decoder.decode(path, content: hash, pair: real?.pair) {
             var result = try pass(over: path, comparison, frames: known?.frames, beside: real, start)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
             guard !miscounted.isEmpty else { return result }

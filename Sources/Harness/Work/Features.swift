@@ -177,15 +177,27 @@ struct GuardedDecoder {
         (self.store, self.code, crashes) = (store, code, try store.crashes())
     }
 
-    /// - Parameter content: SHA-256 of the file; nil where it has none.
+    /// - Parameters:
+    ///   - content: SHA-256 of the file; nil where it has none.
+    ///   - pair: identifies the file together with another that `body` decodes. A crash is then laid to the pair.
     /// - Throws: `CrashedBefore`, and what `body` throws.
-    func decode<Result>(_ path: String, content: String?, _ body: () throws -> Result) throws -> Result {
+    func decode<Result>(_ path: String, content: String?, pair: String? = nil, _ body: () throws -> Result)
+        throws -> Result
+    {
         guard let content else { return try body() }
+        try check(path, content: content)
+        return try store.noting(content: pair ?? content, code: code, body)
+    }
+
+    /// Throws: `CrashedBefore`.
+    func check(_ path: String, content: String) throws {
         if let crash = crashes[content], let signal = crash.signal, crash.code == code {
             throw CrashedBefore(path: path, signal: signal)
         }
-        return try store.noting(content: content, code: code, body)
     }
+
+    /// Whether any process has ended while it decoded a file.
+    var knowsOfDeaths: Bool { !crashes.isEmpty }
 
     /// The image that a sample's video begins with: a file, or cut out of a video.
     func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {

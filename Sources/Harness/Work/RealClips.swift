@@ -140,13 +140,18 @@ struct RealClips: Sendable {
     /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
     /// - Parameter digest: SHA-256 of the video.
-    func clip(of sample: Sample, for video: String, hash digest: String) -> RealClip {
+    func clip(of sample: Sample, for video: String, hash digest: String, _ decoder: GuardedDecoder)
+        -> RealClip
+    {
         let file = file(of: sample, for: video)
         do {
             let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
             let start = suite.definition.conditioningFrame == .first ? 0 : try suite.start(inClipOf: sample)
-            let pair = "pair \(digest) \(real) \(fitting.label)\(start == 0 ? "" : " from \(start)")"
-            return RealClip(pair: SHA256.hex(of: pair.utf8), fitting) { [suite] in
+            let pair = SHA256.hex(
+                of: "pair \(digest) \(real) \(fitting.label)\(start == 0 ? "" : " from \(start)")".utf8)
+            // The video is then read alone, which tells whether the fault was its own.
+            try decoder.check(file ?? video, content: pair)
+            return RealClip(pair: pair, fitting) { [suite] in
                 if let file {
                     let reader = try VideoReader(path: file)
                     for _ in 0..<start { _ = try reader.next() }

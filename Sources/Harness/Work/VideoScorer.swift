@@ -33,9 +33,7 @@ struct VideoScorer {
         defer { for metric in resolved.metrics { (metric as? ExternalJudge)?.rest() } }
         // Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep
         // the others waiting.
-        let groups = Dictionary(grouping: open) {
-            resolved.content(of: $0).map(reader.decoder.hasKilled) ?? false
-        }
+        let groups = Dictionary(grouping: open, by: hasKilled)
         var done = units.count - open.count
         for (group, lanes) in [(groups[false], resolved.lanes(jobs)), (groups[true], 1)] {
             guard let group else { continue }
@@ -45,6 +43,16 @@ struct VideoScorer {
                 attempt: { for (unit, metrics) in $0 { try commit(unit, metrics) } })
             done += group.count
         }
+    }
+
+    /// Whether a process was killed while it read a video, alone or beside its real clip.
+    private func hasKilled(_ unit: RunUnit) -> Bool {
+        guard reader.decoder.knowsOfDeaths, let content = resolved.content(of: unit),
+            let path = try? resolved.path(of: unit, in: store)
+        else { return false }
+        let real = resolved.realClips?.clip(
+            of: run.member(unit).sample, for: path, hash: content, reader.decoder)
+        return [content, real?.pair].compactMap(\.self).contains(where: reader.decoder.hasKilled)
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
@@ -102,7 +110,9 @@ struct VideoScorer {
         let omissions = try omissions(of: metrics, path, member.sample)
         let scored = metrics.map(\.descriptor).filter { omissions[$0.id] == nil }
         let isPaired = scored.frameFeatures.contains(where: \.isPaired)
-        let real = isPaired ? resolved.realClips?.clip(of: member.sample, for: path, hash: content) : nil
+        let real =
+            isPaired
+            ? resolved.realClips?.clip(of: member.sample, for: path, hash: content, reader.decoder) : nil
         let pass = try reader.read(
             path, hash: content, known: file.map(VideoMetadata.init), scored.frameFeatures, beside: real)
         resolved.shown.keep(pass.shown, of: content, sample: unit.sample)
