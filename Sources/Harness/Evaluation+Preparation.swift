@@ -20,7 +20,7 @@ extension Evaluation {
             observer.note("note: none of these metrics uses the reference videos; add --metrics fvd,fid")
         }
         try noteChanges(in: store, plan, observer)
-        observer.plan(plan.plan, try PlanEstimate(plan, store: store))
+        observer.plan(plan.plan, try PlanEstimate(plan, store: store, jobs: jobs))
     }
 
     /// Lets results count that were computed when the same weights had another identity, and takes features of these videos from

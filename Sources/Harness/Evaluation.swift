@@ -88,7 +88,7 @@ public struct Evaluation: Sendable {
             let known = FileManager.default.fileExists(atPath: storePath)
             let store = known ? try Store(path: storePath, access: .readOnly) : nil
             let others = known ? [] : storesAround.compactMap { try? Store(path: $0, access: .readOnly) }
-            return (resolved, try PlanEstimate(resolved, store: store, others: others))
+            return (resolved, try PlanEstimate(resolved, store: store, others: others, jobs: jobs))
         }
     }
 

@@ -76,23 +76,40 @@ struct PairProcessTests {
         #expect(try store.rows("SELECT metric FROM score WHERE status <> 'finished'") == ["psnr"])
     }
 
+    private struct Estimate: Decodable {
+        struct Network: Decodable {
+            let network: String
+            let seconds: Double
+        }
+        let networks: [Network]
+    }
+
+    private func scoreSets(against real: String, _ options: String...) throws -> ChildProcess {
+        try Tool.run(
+            [
+                "score", workspace.path("made.mp4"), "--reference", real, "--metrics",
+                "fid,background_consistency",
+                "--weights", "demo", "--out", workspace.path("out"),
+            ] + options)
+    }
+
+    private func estimate(against real: String) throws -> [Estimate.Network] {
+        let output = try scoreSets(against: real, "--dry-run", "--json").output
+        return try JSONDecoder().decode(Estimate.self, from: Data(output.utf8)).networks
+    }
+
     /// Both of the demo's networks count as much for a frame, so their ratio does not depend on the machine.
     @Test("The estimate counts reference videos with their own length")
-    func estimate() throws {
-        struct Estimate: Decodable {
-            struct Network: Decodable {
-                let network: String
-                let seconds: Double
-            }
-            let networks: [Network]
-        }
-        let result = try Tool.run([
-            "score", workspace.path("made.mp4"), "--reference", try workspace.clip("long.mp4", frames: 400),
-            "--metrics", "fid,background_consistency", "--weights", "demo", "--dry-run", "--json", "--out",
-            workspace.path("out"),
-        ])
-        let networks = try JSONDecoder().decode(Estimate.self, from: Data(result.output.utf8)).networks
+    func longReference() throws {
+        let networks = try estimate(against: workspace.clip("long.mp4", frames: 400))
         try #require(networks.map(\.network) == ["inception_v3_fid", "clip_vit_b32"])
-        #expect(networks[0].seconds > 5 * networks[1].seconds)
+        #expect(networks[0].seconds > 3 * networks[1].seconds)
+    }
+
+    @Test("The estimate counts new reference videos of videos that are scored")
+    func newReference() throws {
+        #expect(try scoreSets(against: workspace.clip("first.mp4", start: 7)).status == 0)
+        let networks = try estimate(against: workspace.clip("second.mp4", start: 9))
+        #expect(networks.filter { $0.seconds > 0 }.map(\.network) == ["inception_v3_fid"])
     }
 }

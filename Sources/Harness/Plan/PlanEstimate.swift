@@ -38,8 +38,9 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     /// - Parameters:
     ///   - store: what is there already; its timings are better than any estimate.
     ///   - others: stores whose features a new one would take over.
+    ///   - jobs: how many videos are scored at once; nil for as many as are good for this machine.
     /// - Throws: `StoreError`.
-    public init(_ resolved: ResolvedPlan, store: Store?, others: [Store] = []) throws {
+    public init(_ resolved: ResolvedPlan, store: Store?, others: [Store] = [], jobs: Int? = nil) throws {
         let plan = resolved.plan
         samples = plan.selection.count
         videos = plan.videoCount
@@ -52,16 +53,9 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         }
         let known = try store?.units(of: request) ?? []
         missingVideos = videos - known.count { $0.status == .finished }
-        let missing = MissingScores(resolved)
-        let settled = try store?.settledMetrics(videos: known.map(\.video)) ?? [:]
-        let members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
-        let all = members.mapValues { missing.metrics(for: $0, nil).count }
-        missingScores = known.reduce(all.values.reduce(0, +) * videos / max(1, samples)) { count, unit in
-            guard let member = members[unit.sample], let all = all[unit.sample] else { return count }
-            return count - all + missing.metrics(for: member, settled[unit.video]).count
-        }
-        let unscored = Double(videos) * Double(missingScores) / Double(max(1, scores))
-        let scoring = try ScoringEstimate(resolved, unscored: unscored, store: store, others: others)
+        let open = try Self.unscored(resolved, known, store)
+        missingScores = open.values.reduce(0, +)
+        let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
         disk = Self.disk(resolved, missing: missingVideos, frames: scoring.frames)
         guard Compute.current.hasDevice else { return }
         let machine = MachineSpeed()
@@ -82,6 +76,29 @@ extension PlanEstimate {
     /// - Throws: `AcceleratorError` of a device that does not answer.
     public static func seconds(of cost: GenerationCost) throws -> Double {
         try MachineSpeed().seconds(for: operations(of: cost), Compute.current)
+    }
+
+    /// How many videos lack a value that they can have, by metric.
+    ///
+    /// - Parameter known: the videos that the store has.
+    private static func unscored(_ resolved: ResolvedPlan, _ known: [RunUnit], _ store: Store?) throws
+        -> [String: Int]
+    {
+        let missing = MissingScores(resolved)
+        let settled = try store?.settledMetrics(videos: known.map(\.video)) ?? [:]
+        let units = Dictionary(grouping: known, by: \.sample)
+        let each = resolved.plan.videoCount / max(1, resolved.members.count)
+        var open: [String: Int] = [:]
+        for member in resolved.members {
+            let own = units[member.id] ?? []
+            for (values, count) in own.map({ (settled[$0.video], 1) }) + [(nil, each - own.count)]
+            where count > 0 {
+                for metric in missing.metrics(for: member, values) {
+                    open[metric.descriptor.id, default: 0] += count
+                }
+            }
+        }
+        return open
     }
 
     private static func operations(of cost: GenerationCost) -> Double {

@@ -21,9 +21,14 @@ struct ScoringEstimate {
     /// Of a typical video.
     var frames: Int { scored.frames }
 
-    /// - Parameter others: stores whose features a new one would take over.
-    init(_ resolved: ResolvedPlan, unscored: Double, store: Store?, others: [Store]) throws {
-        (self.resolved, self.unscored, self.store) = (resolved, unscored, store)
+    /// - Parameters:
+    ///   - open: how many videos lack a value, by metric.
+    ///   - others: stores whose features a new one would take over.
+    ///   - jobs: how many videos the user wants scored at once.
+    init(_ resolved: ResolvedPlan, unscored open: [String: Int], store: Store?, others: [Store], jobs: Int?)
+        throws
+    {
+        (self.resolved, self.store, unscored) = (resolved, store, Double(open.values.max() ?? 0))
         metrics = resolved.metrics.filter { resolved.share(of: [$0]) > 0 }
         let caches = ([store].compactMap(\.self) + others).map { FeatureCache($0, resolved.plan) }
         let settings = resolved.plan.suite.settings
@@ -35,23 +40,34 @@ struct ScoringEstimate {
         let all = metrics.map(\.descriptor).frameFeatures
         let (keys, paired) = (all.filter { !$0.isPaired }, all.filter(\.isPaired))
         try scored.count(keys, caches)
-        if resolved.makesVideos {
-            scored.add(keys, for: unscored * (1 - Double(files.count) / Double(resolved.plan.videoCount)))
+        scored.lanes = resolved.lanes(jobs)
+        // Videos that are yet to be made have no content to look features up by, and pairs are not looked up.
+        let videos = Double(resolved.plan.videoCount)
+        let unmade = resolved.makesVideos ? 1 - Double(files.count) / videos : 0
+        for key in all.uniqued(by: \.extractor) {
+            let readers = Self.readers(of: key.extractor, among: metrics)
+            let share = resolved.share(of: readers)
+            let lacking = min(
+                share * videos, Double(readers.compactMap { open[$0.descriptor.id] }.max() ?? 0))
+            scored.videos[key.extractor] =
+                key.isPaired ? lacking : scored.videos[key.extractor, default: 0] * share + lacking * unmade
         }
-        if !paired.isEmpty {
-            for key in paired { scored.videos[key.extractor] = unscored }
-            scored.decoded = max(scored.decoded, unscored)
-        }
+        scored.decoded = max(scored.decoded, scored.videos.values.max() ?? 0)
         let compared = metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.frameFeatures
-        guard case .videos(let paths, let comparison) = resolved.reference, unscored > 0,
-            !(compared + paired).isEmpty
+        guard case .videos(let paths, let comparison) = resolved.reference, !(compared + paired).isEmpty
         else { return }
         let references = paths.compactMap { path in (try? FileHash.of(path)).map { Workload.File(path, $0) } }
         var real = try Workload(references, like: made, looks: comparison == nil, store)
         try real.count(compared, under: comparison, caches)
-        // Real clips are read as far as their videos go.
-        if !paired.isEmpty { real.decoded += unscored * min(1, Double(scored.frames) / Double(real.frames)) }
+        // Reference videos are read one after another, real clips beside their videos and as far as those go.
+        if real.decoded == 0 { real.lanes = scored.lanes }
+        let pairs = paired.compactMap { scored.videos[$0.extractor] }.max() ?? 0
+        real.decoded += pairs * min(1, Double(scored.frames) / Double(real.frames))
         self.real = real
+    }
+
+    private static func readers(of network: String, among metrics: [any Metric]) -> [any Metric] {
+        metrics.filter { $0.descriptor.features.contains { $0.extractor == network } }
     }
 
     private var workloads: [Workload] { [scored, real].compactMap(\.self) }
@@ -68,10 +84,9 @@ struct ScoringEstimate {
         let measured = areAlike == true ? try store?.meanSeconds(ofStages: "extract.") ?? [:] : [:]
         return try all.map(\.extractor).uniqued().map { network in
             let keys = all.filter { $0.extractor == network }
-            let readers = metrics.filter { $0.descriptor.features.contains { $0.extractor == network } }
-            let share = resolved.share(of: readers)
+            let readers = Self.readers(of: network, among: metrics)
             var seconds = try workloads.reduce(0.0) { seconds, workload in
-                let videos = workload.videos[network, default: 0] * share
+                let videos = workload.videos[network, default: 0]
                 if workload.form == scored.form, let mean = measured["extract.\(network)"] {
                     return seconds + videos * mean
                 }
@@ -96,11 +111,10 @@ struct ScoringEstimate {
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
         var computing = networks.reduce(0) { $0 + $1.seconds }
         // Values of sets that no new video changes are there already.
-        guard unscored > 0 else { return computing }
+        guard unscored > 0 || workloads.contains(where: { $0.decoded > 0 }) else { return computing }
         computing += try machine.seconds(for: setOperations, Compute.current.scoring)
-        let lanes = resolved.lanes(nil)
         return try workloads.reduce(computing + unscored * Self.storingSeconds + Self.reportSeconds) {
-            try $0 + $1.decodingSeconds(in: lanes, beside: computing, store)
+            try $0 + $1.decodingSeconds(beside: computing, store)
         }
     }
 
@@ -137,6 +151,8 @@ private struct Workload {
     /// How many go through each network, and how many are decoded.
     var videos: [String: Double] = [:]
     var decoded = 0.0
+    /// How many are decoded at once.
+    var lanes = 1
 
     var frames: Int { max(1, form.frames ?? 16) }
 
@@ -177,11 +193,6 @@ private struct Workload {
         return try? decoder?.decode(file.path, content: file.content, body) ?? body()
     }
 
-    mutating func add(_ keys: some Collection<FeatureKey>, for count: Double) {
-        for network in Set(keys.map(\.extractor)) { videos[network, default: 0] += count }
-        if !keys.isEmpty { decoded += count }
-    }
-
     /// Adds the files whose features no store has.
     mutating func count(
         _ keys: [FeatureKey], under comparison: ComparisonProtocol? = nil, _ caches: [FeatureCache]
@@ -203,7 +214,10 @@ private struct Workload {
                     lacking[place].formIntersection(keys)
                 }
             }
-            for keys in lacking { add(keys, for: 1) }
+            for keys in lacking where !keys.isEmpty {
+                for network in Set(keys.map(\.extractor)) { videos[network, default: 0] += 1 }
+                decoded += 1
+            }
         }
     }
 
@@ -211,7 +225,7 @@ private struct Workload {
     /// tried.
     ///
     /// - Parameter computing: seconds of the other work.
-    func decodingSeconds(in lanes: Int, beside computing: Double, _ store: Store?) throws -> Double {
+    func decodingSeconds(beside computing: Double, _ store: Store?) throws -> Double {
         let pixels = decoded * Double(form.width * form.height * frames)
         let rough = 3e-8 * pixels / Double(lanes)
         guard rough > max(0.5, computing / 20), !files.isEmpty else { return rough }
