@@ -23,7 +23,7 @@ struct PairProcessTests {
                 + options)
         let rows = try Store(path: out + "/store.sqlite", access: .readOnly).rows(
             "SELECT metric, status, ifnull(json_array_length(parts, '$.per_frame'), 0) FROM score ORDER BY 1")
-        return (result, rows)
+        return (result, rows.map { $0.replacing("\"", with: "") })
     }
 
     private static let flicker = "temporal_flickering | finished | 0"
@@ -73,7 +73,7 @@ struct PairProcessTests {
         let next = try score("psnr,temporal_flickering")
         #expect(next.status == 2 && next.output.contains("real.mp4: skipped, because it crashed"), "\(next)")
         let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
-        #expect(try store.rows("SELECT metric FROM score WHERE status <> 'finished'") == ["psnr"])
+        #expect(try store.rows("SELECT metric FROM score WHERE status <> 'finished'") == ["\"psnr\""])
     }
 
     private struct Estimate: Decodable {
