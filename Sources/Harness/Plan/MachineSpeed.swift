@@ -22,8 +22,8 @@ final class MachineSpeed {
             }
             while trial.rates.count < 3 || trial.seconds < min(0.5, seconds / 100) {
                 let round = ContinuousClock().measure { _ = layer(input) } / .seconds(1)
-                // Networks reach three quarters of a single product's rate.
-                trial.rates.append(0.75 * 2 * Double(input.count * input.width) / max(round, 1e-6))
+                // Networks reach five sixths of a single product's rate.
+                trial.rates.append(0.83 * 2 * Double(input.count * input.width) / max(round, 1e-6))
                 trial.seconds += round
             }
         }
