@@ -11,7 +11,7 @@ package struct ZipWriter {
 
     /// The next member as it stands in the file.
     package mutating func member(_ name: String, _ content: [UInt8], isDeflated: Bool = false) -> [UInt8] {
-        let stored = isDeflated ? Self.deflated(content) : content
+        let stored = isDeflated ? Deflate.raw(content) : content
         // Version 2.0, UTF-8 names, the method, and the first date that a zip can hold instead of today's.
         var facts: [UInt8] = [20, 0, 0, 8, isDeflated ? 8 : 0, 0, 0, 0, 0x21, 0]
         facts += Self.little(UInt32(truncatingIfNeeded: crc32_z(0, content, content.count)))
@@ -35,14 +35,28 @@ package struct ZipWriter {
     private static func little(_ number: some FixedWidthInteger) -> [UInt8] {
         withUnsafeBytes(of: number.littleEndian) { Array($0) }
     }
+}
 
-    /// A raw deflate stream at zlib's default level; the same bytes give the same stream.
-    private static func deflated(_ bytes: [UInt8]) -> [UInt8] {
-        var stream = z_stream()
+/// Compresses bytes with zlib; the same bytes give the same stream.
+package enum Deflate {
+    /// At zlib's default level and without a header, as archives hold it.
+    static func raw(_ bytes: [UInt8]) -> [UInt8] {
         // Negative window bits: no zlib header around the stream.
-        deflateInit2_(
-            &stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, -15, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION,
+        stream(bytes, level: Z_DEFAULT_COMPRESSION, windowBits: -15, strategy: Z_DEFAULT_STRATEGY)
+    }
+
+    /// With zlib's header, looking for runs of one byte alone.
+    package static func runs(_ bytes: [UInt8]) -> [UInt8] {
+        stream(bytes, level: Z_BEST_SPEED, windowBits: 15, strategy: Z_RLE)
+    }
+
+    private static func stream(_ bytes: [UInt8], level: Int32, windowBits: Int32, strategy: Int32) -> [UInt8]
+    {
+        var stream = z_stream()
+        let status = deflateInit2_(
+            &stream, level, Z_DEFLATED, windowBits, 8, strategy, ZLIB_VERSION,
             Int32(MemoryLayout<z_stream>.size))
+        precondition(status == Z_OK, "zlib cannot begin: \(status)")
         defer { deflateEnd(&stream) }
         let bound = Int(deflateBound(&stream, uLong(bytes.count)))
         return [UInt8](unsafeUninitializedCapacity: bound) { target, count in

@@ -7,7 +7,8 @@ public enum PNGWriter {
     public static func encode(_ image: RGBImage) -> [UInt8] {
         var bytes: [UInt8] = [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A]
         append("IHDR", bigEndian(image.width) + bigEndian(image.height) + [8, 2, 0, 0, 0], to: &bytes)
-        append("IDAT", deflated(filtered(image)), to: &bytes)
+        // Filtered rows repeat little but runs of one byte; looking for more takes several times as long.
+        append("IDAT", Deflate.runs(filtered(image)), to: &bytes)
         append("IEND", [], to: &bytes)
         return bytes
     }
@@ -78,28 +79,5 @@ public enum PNGWriter {
         let toUp = abs(left &- corner)
         let toCorner = abs(left &+ up &- 2 &* corner)
         return toLeft <= toUp && toLeft <= toCorner ? left : toUp <= toCorner ? up : corner
-    }
-
-    /// Filtered rows repeat little but runs of one byte; looking for more takes several times as long.
-    private static func deflated(_ bytes: [UInt8]) -> [UInt8] {
-        var (stream, source) = (z_stream(), bytes)
-        let size = Int32(MemoryLayout<z_stream>.size)
-        return withUnsafeMutablePointer(to: &stream) { stream in
-            let status = deflateInit2_(stream, Z_BEST_SPEED, Z_DEFLATED, 15, 8, Z_RLE, ZLIB_VERSION, size)
-            precondition(status == Z_OK, "zlib cannot begin: \(status)")
-            defer { deflateEnd(stream) }
-            let room = Int(deflateBound(stream, UInt(bytes.count)))
-            return [UInt8](unsafeUninitializedCapacity: room) { target, count in
-                source.withUnsafeMutableBufferPointer { source in
-                    (stream.pointee.next_in, stream.pointee.avail_in) = (
-                        source.baseAddress, UInt32(source.count)
-                    )
-                    (stream.pointee.next_out, stream.pointee.avail_out) = (target.baseAddress, UInt32(room))
-                    let status = deflate(stream, Z_FINISH)
-                    precondition(status == Z_STREAM_END, "zlib cannot compress: \(status)")
-                }
-                count = Int(stream.pointee.total_out)
-            }
-        }
     }
 }
