@@ -85,7 +85,7 @@ enum ElementConversion {
             UnsafeMutableRawPointer(target).copyMemory(from: base, byteCount: source.count)
         case .float16: HalfPrecision.ieee.widen(source, into: target)
         case .bfloat16: HalfPrecision.bfloat16.widen(source, into: target)
-        case .float64: map(source, UInt64.self, into: target) { Float(Double(bitPattern: $0)) }
+        case .float64: StoredElements.narrow(source, into: target)
         case .int8: map(source, Int8.self, into: target) { Float($0) }
         case .int16: map(source, Int16.self, into: target) { Float($0) }
         case .int32: map(source, Int32.self, into: target) { Float($0) }
@@ -101,14 +101,12 @@ enum ElementConversion {
 
     /// Little-endian elements as Double, exact but for 64-bit integers beyond 2^53; nil for complex types.
     static func doubles(_ source: UnsafeRawBufferPointer, _ type: ElementType) -> [Double]? {
-        if type == .float64 { return collect(source, UInt64.self) { Double(bitPattern: $0) } }
+        if type == .float64 { return StoredElements.doubles(source) }
         if let integers = integers(source, type) { return integers.map(Double.init) }
         guard !type.isComplex else { return nil }
-        let count = source.count / type.byteCount
-        return [Float](unsafeUninitializedCapacity: count) { buffer, initialised in
-            if let base = buffer.baseAddress { widen(source, type, into: base) }
-            initialised = count
-        }.map(Double.init)
+        let floats = Tensor([source.count / type.byteCount])
+        widen(source, type, into: floats.pointer)
+        return floats.doubles
     }
 
     /// Little-endian integers; nil for other types and for values that do not fit 64 bits with a sign.

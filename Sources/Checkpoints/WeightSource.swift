@@ -106,8 +106,7 @@ final class WeightLedger: @unchecked Sendable {
 
 /// Weights computed from tensor names, for parity tests and experiments.
 ///
-/// `key = FNV-1a 64 (salt + name)`, `bits(i) = splitmix64(key + (i + 1) · 0x9E3779B97F4A7C15)`,
-/// `v(i) = (bits(i) >> 40) / 2^23 - 1`, scaled according to the tensor's name and rank.
+/// `Tensor.noise` with the key `FNV-1a 64 (salt + name)`, scaled according to the tensor's name and rank.
 package struct SyntheticWeights: WeightSource {
     /// Different salts give different weights.
     package let salt: String
@@ -125,36 +124,13 @@ package struct SyntheticWeights: WeightSource {
     package func shape(of name: String) -> [Int]? { nil }
 
     package func tensor(_ name: String, shape: [Int]) -> Tensor {
-        let result = Self.unit(name, shape: shape, salt: salt)
         let (scale, bias) = Self.affine(name, shape: shape)
-        if scale != 1 || bias != 0 {
-            nonisolated(unsafe) let elements = result.pointer
-            Parallel.ranges(result.count, grain: 1 << 16) { range in
-                if bias == 0 {
-                    for index in range { elements[index] = elements[index] * scale }
-                } else {
-                    for index in range { elements[index] = bias + elements[index] * scale }
-                }
-            }
-        }
-        return result
+        return .noise(shape, key: Self.key(name, salt: salt), scale: scale, bias: bias)
     }
 
     /// Unscaled pseudorandom values `v(i)` in [-1, 1), row-major.
     package static func unit(_ name: String, shape: [Int], salt: String = "") -> Tensor {
-        let result = Tensor(shape)
-        let key = key(name, salt: salt)
-        nonisolated(unsafe) let elements = result.pointer
-        Parallel.ranges(result.count, grain: 1 << 14) { range in
-            for index in range {
-                var z = key &+ UInt64(index + 1) &* 0x9E37_79B9_7F4A_7C15
-                z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-                z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-                z ^= z >> 31
-                elements[index] = Float(Int32(truncatingIfNeeded: z >> 40)) / 8_388_608 - 1
-            }
-        }
-        return result
+        .noise(shape, key: key(name, salt: salt))
     }
 
     static func key(_ name: String, salt: String) -> UInt64 {

@@ -50,26 +50,15 @@ struct PositionGrid: Sendable {
     func table(height: Int, width: Int, isSquare: Bool) -> Tensor {
         let depth = table.width
         if height * width == side * side && isSquare { return table.reshaped([1 + side * side, depth]) }
-        let result = Tensor([1 + height * width, depth])
-        result.pointer.update(from: table.pointer, count: depth)
-        let rows = taps(height)
         let columns = taps(width)
-        let grid = table.pointer + depth
-        var sums = [Double](repeating: 0, count: depth)
-        for (row, vertical) in rows.enumerated() {
-            for (column, horizontal) in columns.enumerated() {
-                for index in 0..<depth { sums[index] = 0 }
-                for (y, weightY) in vertical {
-                    for (x, weightX) in horizontal {
-                        let (cell, weight) = (grid + (y * side + x) * depth, weightY * weightX)
-                        for index in 0..<depth { sums[index] += weight * Double(cell[index]) }
-                    }
+        let cells = taps(height).flatMap { vertical in
+            columns.map { horizontal in
+                vertical.flatMap { y in
+                    horizontal.map { x in (row: 1 + y.cell * side + x.cell, weight: y.weight * x.weight) }
                 }
-                let target = result.pointer + (1 + row * width + column) * depth
-                for index in 0..<depth { target[index] = Float(sums[index]) }
             }
         }
-        return withExtendedLifetime(table) { result }
+        return table.weightedRows([[(row: 0, weight: 1)]] + cells)
     }
 
     /// The four cells that each of `count` target cells reads along one axis, and their weights.

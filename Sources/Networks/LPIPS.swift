@@ -103,14 +103,9 @@ package struct LPIPS: Sendable {
         trace?.recordImages("input", images)
         let features = try graph([images]) { self.features(of: $0[0]) }
         for (place, map) in features.enumerated() { trace?.recordImages("relu\(place + 1)", map) }
-        let maps = zip(features, stages).map { Self.difference($0, head: $1.head) }
+        let maps = zip(features, stages).map { $0.unitDifference(weights: $1.head) }
         for (place, map) in maps.enumerated() { trace?.record("map\(place + 1)", map) }
-        return Distances(maps: maps, layers: maps.map(Self.mean))
-    }
-
-    private static func mean(_ map: Tensor) -> Double {
-        let sum = map.withElements { elements in elements.reduce(0.0) { $0 + Double($1) } }
-        return sum / Double(map.count)
+        return Distances(maps: maps, layers: maps.map(\.mean))
     }
 
     private func features(of images: Tensor) -> [Tensor] {
@@ -120,32 +115,6 @@ package struct LPIPS: Sendable {
             for convolution in stage.convolutions { x = convolution(x, activation: .relu) }
             return x
         }
-    }
-
-    /// The weighted squared difference of unit feature vectors, `[2, H, W, C]` to `[H, W]`.
-    private static func difference(_ features: Tensor, head: [Double]) -> Tensor {
-        let (height, width, channels) = (features.shape[1], features.shape[2], features.shape[3])
-        let result = Tensor([height, width])
-        nonisolated(unsafe) let (first, target) = (features.pointer, result.pointer)
-        nonisolated(unsafe) let second = first + result.count * channels
-        Parallel.ranges(result.count, grain: 64) { positions in
-            for position in positions {
-                let (f, g) = (first + position * channels, second + position * channels)
-                var (squaresF, squaresG) = (0.0, 0.0)
-                for channel in 0..<channels {
-                    squaresF += Double(f[channel]) * Double(f[channel])
-                    squaresG += Double(g[channel]) * Double(g[channel])
-                }
-                let (normF, normG) = (squaresF.squareRoot() + 1e-10, squaresG.squareRoot() + 1e-10)
-                var sum = 0.0
-                for channel in 0..<channels {
-                    let difference = Double(f[channel]) / normF - Double(g[channel]) / normG
-                    sum += head[channel] * difference * difference
-                }
-                target[position] = Float(sum)
-            }
-        }
-        return withExtendedLifetime(features) { result }
     }
 }
 

@@ -1,3 +1,5 @@
+import Tensor
+
 /// Mean and covariance of a growing set of feature vectors, in constant memory.
 ///
 ///     m = Σx / N,  M = Σ(x − m)(x − m)ᵀ
@@ -55,6 +57,9 @@ public struct FeatureMoments: Sendable {
     package mutating func add(_ features: some Sequence<Float>) throws {
         try add(features.lazy.map(Double.init))
     }
+
+    /// The same for the rows of a tensor. Unlike a sequence of any type, it is as fast where the caller is not optimised.
+    package mutating func add(rows: Tensor) throws { try rows.withElements { try add($0) } }
 
     /// Adds one or more vectors in Double.
     package mutating func add(_ features: some Sequence<Double>) throws {

@@ -59,14 +59,12 @@ struct CoTrackerTables: Sendable {
             places = try scope.tensor("pos_emb", [1, width, height, across]).transposed([0, 2, 3, 1])
             return
         }
-        let waves = (0..<max(height, across)).map { Self.waves($0, count: width / 4) }
-        places = Tensor([1, height, across, width])
-        for place in 0..<height * across {
-            let target = places.pointer + place * width
-            for (index, value) in (waves[place % across] + waves[place / across]).enumerated() {
-                target[index] = value
-            }
-        }
+        let side = max(height, across)
+        let waves = Tensor([side, width / 2], (0..<side).flatMap { Self.waves($0, count: width / 4) })
+        let cells = 0..<height * across
+        places = Tensor.joined([
+            waves.gathered(rows: cells.map { $0 % across }), waves.gathered(rows: cells.map { $0 / across }),
+        ]).reshaped([1, height, across, width])
     }
 
     /// Shapes: positions `[1, N, 2]` in the window's first frame, result `[8, N, D]`.

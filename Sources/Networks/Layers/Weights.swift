@@ -112,37 +112,13 @@ extension WeightScope {
         -> (weight: Tensor, bias: Tensor)
     {
         let channels = weight.shape[0]
-        func values(_ name: String) throws -> [Double] {
-            try tensor(name, [channels]).values.map(Double.init)
-        }
+        func values(_ name: String) throws -> [Double] { try tensor(name, [channels]).doubles }
         let (mean, variance) = (try values("running_mean"), try values("running_var"))
         let (scale, term) = (try values("weight"), try values("bias"))
         ignore("num_batches_tracked")
-        let (kernel, shift) = (weight.copy(), bias?.copy() ?? Tensor([channels], filledWith: 0))
-        let each = weight.count / channels
-        for channel in 0..<channels {
-            let factor = scale[channel] / (variance[channel] + epsilon).squareRoot()
-            for index in channel * each..<(channel + 1) * each {
-                kernel.pointer[index] = Float(Double(kernel.pointer[index]) * factor)
-            }
-            shift.pointer[channel] = Float(
-                (Double(shift.pointer[channel]) - mean[channel]) * factor + term[channel])
-        }
-        return (kernel, shift)
-    }
-}
-
-extension Tensor {
-    /// Every row divided by its Euclidean norm, at least 1e-12. Norms are summed in Double.
-    public func unitRows() -> Tensor {
-        let result = Tensor(shape)
-        for row in 0..<rows {
-            let (source, target) = (pointer + row * width, result.pointer + row * width)
-            var squares = 0.0
-            for column in 0..<width { squares += Double(source[column]) * Double(source[column]) }
-            let norm = max(squares.squareRoot(), 1e-12)
-            for column in 0..<width { target[column] = Float(Double(source[column]) / norm) }
-        }
-        return withExtendedLifetime(self) { result }
+        let factors = zip(scale, variance).map { $0 / ($1 + epsilon).squareRoot() }
+        let before = bias?.doubles ?? Array(repeating: 0, count: channels)
+        let shift = (0..<channels).map { Float((before[$0] - mean[$0]) * factors[$0] + term[$0]) }
+        return (weight.scalingEntries(by: factors), Tensor([channels], shift))
     }
 }

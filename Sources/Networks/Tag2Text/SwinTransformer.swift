@@ -160,14 +160,22 @@ struct WindowPartition: Sendable {
     /// Terms for the scores of every head: relative positions, and -100 between tokens of different regions.
     /// - Parameter table: `[(2 window - 1)², heads]`.
     func bias(_ table: Tensor) -> AttentionBias {
-        guard shift > 0 else { return AttentionBias(terms(table) { _, _ in true }) }
+        let (cells, span) = ((0..<area).map { (row: $0 / window, column: $0 % window) }, 2 * window - 1)
+        let distances = cells.flatMap { query in
+            cells.map { key in
+                (query.row - key.row + window - 1) * span + query.column - key.column + window - 1
+            }
+        }
+        let terms = table.gathered(rows: distances).transposed([1, 0]).reshaped([1, table.width, area, area])
+        guard shift > 0 else { return AttentionBias(terms) }
         // Windows differ only in whether they are the last of their row or column, where the roll brings the other
         // end of the grid in.
         let kinds = [(false, false), (false, true), (true, false), (true, true)].map { lower, right in
-            terms(table) { query, key in
-                (!lower || region(query / window) == region(key / window))
-                    && (!right || region(query % window) == region(key % window))
+            let regions = cells.map {
+                (lower && region($0.row) ? 2 : 0) + (right && region($0.column) ? 1 : 0)
             }
+            let mask = regions.flatMap { query in regions.map { $0 == query ? Float(0) : -100 } }
+            return terms + Tensor([1, area, area], mask).tiled(table.width).reshaped(terms.shape)
         }
         let last = across - 1
         return AttentionBias(
@@ -179,23 +187,4 @@ struct WindowPartition: Sendable {
 
     /// Whether a row or column of a last window comes from the other end of the grid.
     private func region(_ index: Int) -> Bool { index >= window - shift }
-
-    /// `[1, heads, area, area]`.
-    private func terms(_ table: Tensor, attends: (Int, Int) -> Bool) -> Tensor {
-        let (heads, span) = (table.width, 2 * window - 1)
-        let result = Tensor([1, heads, area, area])
-        for query in 0..<area {
-            for key in 0..<area {
-                let (down, right) = (
-                    query / window - key / window + window - 1, query % window - key % window + window - 1
-                )
-                let (row, mask) = (down * span + right, attends(query, key) ? Float(0) : -100)
-                for head in 0..<heads {
-                    result.pointer[(head * area + query) * area + key] =
-                        table.pointer[row * heads + head] + mask
-                }
-            }
-        }
-        return withExtendedLifetime(table) { result }
-    }
 }

@@ -82,17 +82,7 @@ struct TagHead: Sendable {
     }
 
     /// `[1, K, D]` to `[1, K]`. Sums in Double.
-    private func logits(_ hidden: Tensor) -> Tensor {
-        let (count, width) = (hidden.shape[1], hidden.width)
-        return Tensor(
-            [1, count],
-            (0..<count).map { tag in
-                let (x, w) = (hidden.pointer + tag * width, weight.pointer + tag * width)
-                var sum = Double(bias.pointer[tag])
-                for column in 0..<width { sum += Double(x[column]) * Double(w[column]) }
-                return Float(sum)
-            })
-    }
+    private func logits(_ hidden: Tensor) -> Tensor { hidden.rowProducts(with: weight, bias: bias) }
 }
 
 /// Reads the list of tags beside the image, for the decoder to put into words.
