@@ -205,12 +205,16 @@ public final class FeatureExtractors: Sendable {
         return networks.map(\.registration).reduce(0) { $0 + (names.contains($1.id) ? $1.memory : 0) }
     }
 
-    /// Operations for a network's features of one video, two per multiply-add, and whether they gain from AVX-512.
-    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> (count: Double, isWide: Bool) {
-        guard let key = keys.first, let network = try? network(of: key) else { return (0, true) }
+    /// Operations for a network's features of one video, two per multiply-add; whether they gain from AVX-512; how many times as
+    /// many some videos take.
+    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> (
+        count: Double, isWide: Bool, most: Double
+    ) {
+        guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1) }
         let operations = network.registration.operations
         return size == .demo
-            ? (operations.demo(clip, keys), false) : (operations.published(clip, keys), operations.isWide)
+            ? (operations.demo(clip, keys), false, operations.most(keys))
+            : (operations.published(clip, keys), operations.isWide, operations.most(keys))
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.

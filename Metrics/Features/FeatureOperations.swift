@@ -8,12 +8,15 @@ public struct FeatureOperations: Sendable {
     let demo: Count
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
     let isWide: Bool
+    /// How many times as many some videos take, by what they show.
+    let most: @Sendable ([FeatureKey]) -> Double
 
     init(
-        isWide: Bool = true, demo: @escaping Count = { clip, _ in clip.length * 1e8 },
+        isWide: Bool = true, most: @escaping @Sendable ([FeatureKey]) -> Double = { _ in 1 },
+        demo: @escaping Count = { clip, _ in clip.length * 1e8 },
         _ published: @escaping Count
     ) {
-        (self.published, self.demo, self.isWide) = (published, demo, isWide)
+        (self.published, self.demo, self.isWide, self.most) = (published, demo, isWide, most)
     }
 
     /// For what takes no network, in the demo as elsewhere.

@@ -25,7 +25,7 @@ extension ExtractorRegistration {
 
     /// I3D for the first 16 frames of a video, in the forms of TATS and of StyleGAN-V.
     static let i3d = ExtractorRegistration(
-        I3D.name, frames: [.i3dTATS, .i3dStyleGANV], work: 300, operations: .video(0.03e12),
+        I3D.name, frames: [.i3dTATS, .i3dStyleGANV], work: 300, operations: .video(0.036e12),
         published: I3DConfig(), demo: .demo
     ) { config, weights, _, onForward in
         // StyleGAN-V's port follows the original graph, whose batch normalisation has another ε.
@@ -70,7 +70,8 @@ extension ExtractorRegistration {
     static let grit = ExtractorRegistration(
         GRiT.name, frames: [.gritObjects],
         // The frames, and what is found in them.
-        operations: FeatureOperations { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 90e9) },
+        operations: FeatureOperations(
+            most: { _ in 2 }, { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 90e9) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing
     ) { config, weights, _, onForward in
         let detector = try ObjectDetector(network: GRiT.load(config, from: weights))
