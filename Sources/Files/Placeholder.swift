@@ -19,13 +19,15 @@ public enum Placeholder: Sendable, Hashable {
     /// - Parameter head: the first bytes of the file, 64 if it has them.
     /// - Returns: nil for any other file.
     public init?(head: some Collection<UInt8>) {
-        let text = String(decoding: head.prefix(64), as: UTF8.self).drop { $0.isWhitespace }.lowercased()
+        // Every video is asked, and its bytes are no text.
+        let text = head.prefix(64).drop { $0 == 32 || (9...13).contains($0) }
+            .map { (65...90).contains($0) ? $0 + 32 : $0 }
         let beginnings: [(String, Placeholder)] = [
             ("version https://git-lfs", .gitLFS), ("/annex/objects/", .gitAnnex),
             ("<!doctype html", .webPage),
             ("<html", .webPage),
         ]
-        guard let found = beginnings.first(where: { text.hasPrefix($0.0) }) else { return nil }
+        guard let found = beginnings.first(where: { text.starts(with: $0.0.utf8) }) else { return nil }
         self = found.1
     }
 }

@@ -21,7 +21,7 @@ public final class SHA256 {
     public func hexDigest() -> String {
         var digest = [UInt8](repeating: 0, count: 32)
         EVP_DigestFinal_ex(context, &digest, nil)
-        return digest.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return digest.hex
     }
 
     /// Returns the digest of `bytes` in lower-case hexadecimal.
@@ -113,6 +113,19 @@ public enum GitBlobID {
         try handle.readPieces { EVP_DigestUpdate(context, $0.baseAddress, $0.count) }
         var digest = [UInt8](repeating: 0, count: 20)
         EVP_DigestFinal_ex(context, &digest, nil)
-        return digest.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return digest.hex
+    }
+}
+
+extension [UInt8] {
+    /// In lower-case hexadecimal.
+    fileprivate var hex: String {
+        String(unsafeUninitializedCapacity: 2 * count) { text in
+            for place in text.indices.prefix(2 * count) {
+                let digit = place % 2 == 0 ? self[place / 2] >> 4 : self[place / 2] & 15
+                text[place] = digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
+            }
+            return 2 * count
+        }
     }
 }

@@ -40,6 +40,14 @@ package enum MediaContents: Sendable, Hashable {
             self = try ImageStructure(path: path.file, signature).isAnimated ? .video : .image
         }
     }
+
+    /// Whether a file holds unrelated images, which only archives do. Throws: as the initialiser.
+    package static func areImages(at path: String) throws -> Bool {
+        guard try FileSignature(path: MediaPath(path).file) == .zip, case .images = try Self(of: path) else {
+            return false
+        }
+        return true
+    }
 }
 
 /// A path to media: a file, a folder of images, or one video in an array file (`batch.npy#3`, counted from 0).
@@ -52,12 +60,11 @@ package struct MediaPath: Sendable, Hashable {
     /// If a file with exactly this name exists, a `#` in it is part of the name.
     package init(_ path: String) {
         let files = FileManager.default
-        let parts = path.split(separator: "#", omittingEmptySubsequences: false)
-        if let last = parts.last, parts.count > 1, !last.isEmpty,
-            last.allSatisfy({ ("0"..."9").contains($0) }),
-            let video = Int(last), !files.fileExists(atPath: path)
+        if let mark = path.utf8.lastIndex(of: UInt8(ascii: "#")), case let number = path[mark...].dropFirst(),
+            number.allSatisfy({ ("0"..."9").contains($0) }), let video = Int(number),
+            !files.fileExists(atPath: path)
         {
-            let file = String(path.dropLast(last.count + 1))
+            let file = String(path[..<mark])
             if files.fileExists(atPath: file) {
                 (self.file, self.video) = (file, video)
                 return
@@ -91,14 +98,13 @@ enum FileSignature {
 
     /// Throws: `MediaError.missing`, `.unreadable`, or `.notMedia` for an empty or no regular file.
     init(path: String) throws {
-        guard let kind = PathKind(at: path) else { throw MediaError.missing(path: path) }
-        guard kind == .file else {
+        var status = stat()
+        guard stat(path, &status) == 0 else { throw MediaError.missing(path: path) }
+        guard status.st_mode & S_IFMT != S_IFDIR else {
             self = .folder
             return
         }
-        let attributes = try? FileManager.default.attributesOfItem(
-            atPath: URL(fileURLWithPath: path).resolvingSymlinksInPath().path)
-        guard attributes?[.type] as? FileAttributeType == .typeRegular else {
+        guard status.st_mode & S_IFMT == S_IFREG else {
             throw MediaError.notMedia(path: path, found: "a device, pipe or socket")
         }
         let head = try FileBytes(path: path).read(Self.headSize)

@@ -19,6 +19,7 @@ public final class Store: Sendable {
 
     /// Path of the file.
     public let path: String
+    private let folder: String
     let database: DatabaseQueue
     let claims: ClaimFile?
     let busySeconds: Double
@@ -37,6 +38,7 @@ public final class Store: Sendable {
         clock: @escaping @Sendable () -> Date = { Date() }
     ) throws {
         (self.path, self.busySeconds, self.clock) = (path, busySeconds, clock)
+        folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
         guard URL(fileURLWithPath: path).path.utf8.count <= Self.longestPath else {
             throw StoreError.longPath(path: path, limit: Self.longestPath)
         }
@@ -198,10 +200,6 @@ extension Store {
     public func recorded(_ path: String) -> String {
         let full = URL(fileURLWithPath: path).standardizedFileURL.path
         return full.hasPrefix(folder + "/") ? String(full.dropFirst(folder.count + 1)) : full
-    }
-
-    private var folder: String {
-        URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
     }
 }
 

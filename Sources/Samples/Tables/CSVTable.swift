@@ -27,6 +27,7 @@ enum CSVTable {
         // NumPy marks a header as a comment.
         if names[0].hasPrefix("#") { names[0] = String(names[0].dropFirst()).trimmed }
         while names.count > 1, names.last?.isEmpty == true { names.removeLast() }
+        let columns = names.map { ManifestRecord.Field(name: $0, line: 0, value: .null) }
         let records = try rows.dropFirst().filter { !$0.isComment }.map { row in
             let cells = row.cells[..<max(row.end, min(names.count, row.cells.count))]
             guard cells.count == names.count else {
@@ -35,8 +36,9 @@ enum CSVTable {
                     reason: "expected \(names.count) fields (\(names.joined(separator: ", "))), found "
                         + "\(cells.count); put texts that hold a separator in double quotes")
             }
-            let fields = zip(names, cells.map(\.trimmed)).map { name, cell in
-                ManifestRecord.Field(name: name, line: row.line, value: cell.isEmpty ? .null : .text(cell))
+            var fields = columns
+            for (place, cell) in cells.map(\.trimmed).enumerated() {
+                (fields[place].line, fields[place].value) = (row.line, cell.isEmpty ? .null : .text(cell))
             }
             return ManifestValue.record(ManifestRecord(file: file, line: row.line, fields: fields))
         }

@@ -85,12 +85,15 @@ extension [ManifestValue] {
 /// Named values with the line they stand on.
 package struct ManifestRecord: Sendable, Hashable {
     package struct Field: Sendable, Hashable {
-        package var name: String
+        package let name: String
+        /// The name as `ManifestColumns` spells it.
+        let column: String
         package var line: Int
         package var value: ManifestValue
 
         package init(name: String, line: Int, value: ManifestValue) {
             (self.name, self.line, self.value) = (name, line, value)
+            column = ManifestColumns.normalized(name)
         }
     }
 
@@ -105,7 +108,7 @@ package struct ManifestRecord: Sendable, Hashable {
     /// The first column of the list that holds something.
     package func field(_ names: [String]) -> Field? {
         names.lazy.compactMap { name in
-            fields.first { ManifestColumns.normalized($0.name) == name && $0.value != .null }
+            fields.first { $0.column == name && $0.value != .null }
         }.first
     }
 
@@ -119,7 +122,7 @@ package struct ManifestRecord: Sendable, Hashable {
             guard !text.utf8.contains(0) else {
                 throw wrong(field, expected: "text", found: "text with a NUL character")
             }
-            return (ManifestColumns.normalized(field.name), text, field.line)
+            return (field.column, text, field.line)
         default: throw wrong(field, expected: "text")
         }
     }
@@ -244,6 +247,9 @@ package enum ManifestText {
 
 extension StringProtocol {
     var trimmed: String {
-        String(drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
+        guard let start = firstIndex(where: { !$0.isWhitespace }),
+            let end = lastIndex(where: { !$0.isWhitespace })
+        else { return "" }
+        return String(self[start...end])
     }
 }

@@ -45,7 +45,7 @@ enum PublishedLists {
         var columns: [(name: String, values: [ManifestValue])] = []
         for field in record.fields {
             guard case .list(let values) = field.value else { continue }
-            let name = ManifestColumns.normalized(field.name)
+            let name = field.column
             if name == "n_prompts" || name == "negative_prompts" {
                 // The generator has one for all samples.
                 guard values.allSatisfy({ $0 == .text("") || $0 == .null }) else {

@@ -98,7 +98,7 @@ package struct ScoreTable: Sendable {
     /// The ratings of a row: one where a column names the metric, else one in every column that says nothing else.
     private static func ratings(in record: ManifestRecord) throws -> [Rating] {
         func has(_ names: [String]) -> Bool {
-            record.fields.contains { names.contains(ManifestColumns.normalized($0.name)) }
+            record.fields.contains { names.contains($0.column) }
         }
         let video = try record.require(Self.video).text
         func rating(_ names: [String], _ metric: String) throws -> Rating {
@@ -113,10 +113,10 @@ package struct ScoreTable: Sendable {
         }
         let others = Set(Self.video + judge + ManifestColumns.system + index)
         let columns = record.fields.filter {
-            !$0.name.isEmpty && !others.contains(ManifestColumns.normalized($0.name))
+            !$0.name.isEmpty && !others.contains($0.column)
         }
         guard !columns.isEmpty else { throw record.lacks(metric) }
-        return try columns.map { try rating([ManifestColumns.normalized($0.name)], $0.name) }
+        return try columns.map { try rating([$0.column], $0.name) }
     }
 
     /// The samples of all videos. Those of one folder are one system's.

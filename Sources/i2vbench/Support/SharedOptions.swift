@@ -87,8 +87,10 @@ struct OutputOptions: ParsableArguments {
     func note(_ text: String) { if !quiet { printToStandardError(text) } }
 
     /// Prints the result, as JSON or as text.
-    func show(_ result: some Encodable, _ text: @autoclosure () throws -> String) throws {
-        print(json ? try jsonText(result) : try text())
+    func show(_ result: @autoclosure () throws -> some Encodable, _ text: @autoclosure () throws -> String)
+        throws
+    {
+        print(json ? try jsonText(result()) : try text())
     }
 }
 
