@@ -115,7 +115,8 @@ let package = Package(
             "Samples",
             ["Records", "Files", "Hashing", "Media", "Tensor", .product(name: "Yams", package: "Yams")]),
         module(
-            "Media", ["CKernels", "Tensor", "Files", "Hashing", "CImageIO", "CLibAV", "CWebP", "CZlib"]),
+            "Media",
+            ["CKernels", "Records", "Tensor", "Files", "Hashing", "CImageIO", "CLibAV", "CWebP", "CZlib"]),
         module("Checkpoints", ["Records", "Tensor", "Files", "Hashing", "CZlib"]),
         module("Downloads", ["Checkpoints", "Files", "Hashing", "Tensor", "CCurl"]),
         module("Statistics", ["CKernels", "COpenBLAS", "Tensor"]),

@@ -51,9 +51,7 @@ extension Suite {
 
     /// Number of samples per category, in the suite's order.
     public var categoryCounts: [(name: String, samples: Int)] {
-        let counts = Dictionary(grouping: samples, by: \.category).mapValues(\.count)
-        var known: Set<String> = []
-        return samples.map(\.category).filter { known.insert($0).inserted }.map { ($0, counts[$0] ?? 0) }
+        samples.map(\.category).grouped(by: \.self).map { ($0[0], $0.count) }
     }
 
     public var files: FileCounts? { nil }

@@ -32,18 +32,7 @@ extension MetricError {
     }
 }
 
-extension MetricError {
-    /// The error as a reason for the lack of a value.
-    package var reason: Reason {
-        switch self {
-        case .missingInput(_, let input): .lacks(input)
-        case .leftOut(let metric, let reason): .leftOut(metric: metric, reason)
-        default: .other(description)
-        }
-    }
-}
-
-extension MetricError: UserFacingError {
+extension MetricError: UserFacingError, ReasonedError {
     public var exitCode: Int32 {
         switch self {
         case .unknownMetric, .unknownFeature: 64
@@ -51,29 +40,39 @@ extension MetricError: UserFacingError {
         }
     }
 
-    public var description: String {
+    public var description: String { reason.description }
+
+    package var reason: Reason {
         switch self {
         case .outOfRange(let sample, let metric, let value, let range):
-            "\(sample): \(metric) is \(value), expected \(range.lowerBound) to \(range.upperBound). "
-                + "Weights or cached features are damaged; check the checkpoint and clear the feature cache."
+            .about(
+                sample,
+                """
+                \(metric) is \(value), expected \(range.lowerBound) to \(range.upperBound). Weights or cached \
+                features are damaged; check the checkpoint and clear the feature cache.
+                """)
         case .tooFewFrames(let sample, let metric, let needed, let found):
-            "\(sample): video too short: \(metric) needs at least \(needed) frames, found \(found)."
+            .about(sample, .tooShort(for: metric, needed: needed, found: found))
         case .unusableStatistics(let file, let expected, let found):
             "\(file): expected \(expected), found \(found). Build the statistics again with i2vbench stats build."
         case .mismatchedStatistics(let file, let differences, let expected, let found):
-            "\(file) was computed with different settings: \(differences.joined(separator: ", ")). "
-                + "Expected: \(expected). Found: \(found). Build the statistics again with `i2vbench stats "
-                + "build`."
-        case .missingInput, .leftOut: reason.description
+            """
+            \(file) was computed with different settings: \(differences.joined(separator: ", ")). Expected: \
+            \(expected). Found: \(found). Build the statistics again with `i2vbench stats build`.
+            """
+        case .missingInput(_, let input): .lacks(input)
+        case .leftOut(let metric, let reason): .leftOut(metric: metric, reason)
         case .missingFeature(let sample, let key):
-            "\(sample): the feature \(key.extractor)/\(key.preprocessing) was not computed. "
-                + "List it in the metric's descriptor."
+            .about(
+                sample,
+                "the feature \(key.extractor)/\(key.preprocessing) was not computed. List it in the metric's descriptor."
+            )
         case .unsuitableFrames(let expected, let found):
             "frames unsuitable: expected \(expected), found \(found). Resize or crop the video first."
         case .unlikeClips(let expected, let found, let advice):
             "expected \(expected), found \(found); \(advice)."
         case .tooShort(let network, let needed, let found):
-            "video too short: \(network) needs at least \(needed) frames, found \(found)."
+            .tooShort(for: network, needed: needed, found: found)
         case .tooSmall(let expected, let found):
             "video too small: expected \(expected), found \(found)."
         case .tooLarge(let network, let width, let height, let needed, let available):
@@ -90,8 +89,12 @@ extension MetricError: UserFacingError {
         case .noReference(let reason):
             "no reference video can be used: \(reason)"
         case .notFinite(let sample, let key):
-            "\(sample): the feature \(key.extractor)/\(key.preprocessing) has values that are not finite."
-                + " The weights are probably damaged; check the checkpoint."
+            .about(
+                sample,
+                """
+                the feature \(key.extractor)/\(key.preprocessing) has values that are not finite. The weights are \
+                probably damaged; check the checkpoint.
+                """)
         case .unknownMetric(let id, let known):
             "unknown metric \(id). Known metrics: \(known.joined(separator: ", "))."
         case .unknownFeature(let key):

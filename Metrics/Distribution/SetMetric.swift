@@ -96,13 +96,11 @@ package struct SetFeatures: FeatureSource {
         var result = [Double](repeating: 0, count: indices.count * columns)
         // Every video is read once, whatever the order of the rows.
         for (video, places) in Dictionary(grouping: indices.indices, by: { video(of: indices[$0]) }) {
-            try videos.features(key, of: video).withElements { elements in
-                for place in places {
-                    let start = (indices[place] - units[video].lowerBound) * columns
-                    for column in 0..<columns {
-                        result[place * columns + column] = Double(elements[start + column])
-                    }
-                }
+            let features = try videos.features(key, of: video)
+            for place in places {
+                let row = indices[place] - units[video].lowerBound
+                result.replaceSubrange(
+                    place * columns..<(place + 1) * columns, with: features[row..<row + 1].doubles)
             }
         }
         return result
@@ -130,11 +128,7 @@ extension FeatureSet {
         for video in videos {
             let features = try features(key, of: video)
             if moments == nil { moments = FeatureMoments(name: name, dimension: features.width) }
-            try features.withElements { elements in
-                for row in 0..<features.rows {
-                    try moments?.add(elements[row * features.width..<(row + 1) * features.width])
-                }
-            }
+            try moments?.add(rows: features)
         }
         guard let moments else {
             throw StatisticsError.tooFewVectors(set: name, purpose: "a covariance", needed: 2, found: 0)
@@ -172,6 +166,6 @@ extension SetValue {
     }
 
     mutating func warn(_ warnings: [StatisticsWarning]) {
-        self.warnings += warnings.map(\.description).filter { !self.warnings.contains($0) }
+        cautions += warnings.map(\.caution).filter { !cautions.contains($0) }
     }
 }

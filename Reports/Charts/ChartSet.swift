@@ -39,7 +39,7 @@ struct ChartSet {
         grids = GridView.all(report.content, report.aggregates).map { $0.chart(&names) }
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
-        curves = report.curves.map(\.id).uniqued().map { id in lines(report.curves.filter { $0.id == id }) }
+        curves = report.curves.grouped(by: \.id).map { lines($0) }
     }
 
     /// Marks what was made with weights that say nothing about a published model.

@@ -147,10 +147,20 @@ extension ReportContent {
         /// The failed stage: `generate`, `decode`, or a metric id.
         public var stage: String
         /// What happened and what to do.
-        public var reason: String
+        public var reason: String {
+            get { cause.description }
+            set { cause = .other(newValue) }
+        }
+        package var cause: Reason
+
+        private enum CodingKeys: String, CodingKey { case video, stage, cause = "reason" }
 
         public init(video: VideoKey, stage: String, reason: String) {
-            (self.video, self.stage, self.reason) = (video, stage, reason)
+            self.init(video: video, stage: stage, cause: .other(reason))
+        }
+
+        package init(video: VideoKey, stage: String, cause: Reason) {
+            (self.video, self.stage, self.cause) = (video, stage, cause)
         }
     }
 

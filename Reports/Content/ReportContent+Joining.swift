@@ -4,13 +4,12 @@ extension ReportContent {
     /// What a report of several runs calls their systems, so that different ones have different names: by their folders, with as
     /// much of the paths as tells them apart.
     ///
-    /// - Parameter rows: the systems of all runs, each with its run as commands name it: `runs/demo:1`.
-    package static func names(of rows: [(system: System, run: String)]) -> [String] {
+    /// - Parameter rows: the systems of all runs, each with the place of its store and the number of its run.
+    package static func names(of rows: [(system: System, store: String, run: Int64)]) -> [String] {
         // Where a run made the videos, its own folder says more.
-        let folders = rows.map { system, run -> [String] in
+        let folders = rows.map { system, store, _ -> [String] in
             let own = system.weights == nil ? system.folder : nil
-            let place = own ?? run.split(separator: ":").first.map(String.init) ?? system.id
-            return place.split(separator: "/").map(String.init)
+            return (own ?? store).split(separator: "/").map(String.init)
         }
         var names = rows.map(\.system.id)
         func places(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
@@ -29,7 +28,7 @@ extension ReportContent {
             }
             for place in places {
                 // Two runs over the same folder differ in what it held.
-                let run = enough == nil ? ["run \(rows[place].run.split(separator: ":").last ?? "?")"] : []
+                let run = enough == nil ? ["run \(rows[place].run)"] : []
                 let folder = (folders[place].suffix(enough ?? 1) + run).joined(separator: "-")
                 names[place] = folders[place].last == name ? folder : "\(name) (\(folder))"
             }

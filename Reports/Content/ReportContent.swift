@@ -238,8 +238,7 @@ extension ReportContent {
                 score.status == .failed && !whole.contains(score.video)
                     && !listed.contains(score.place)
             }.map {
-                Failure(
-                    video: $0.video, stage: $0.metric, reason: $0.reason?.description ?? "no reason given")
+                Failure(video: $0.video, stage: $0.metric, cause: $0.reason ?? "no reason given")
             }
     }
 }
@@ -269,9 +268,11 @@ extension [System] {
         let full = filter { $0.toggles == Ablation() }
         guard full.count == 1 else { return self }
         return map { system in
-            guard system.title.hasPrefix(full[0].title + " w/o ") else { return system }
+            guard let toggles = system.toggles, let label = toggles.label,
+                system.title == toggles.title(of: full[0].title)
+            else { return system }
             var short = system
-            short.title.removeFirst(full[0].title.count + 1)
+            short.title = label
             return short
         }
     }

@@ -68,8 +68,11 @@ public struct Table: Sendable, Equatable {
         var above: String
     }
 
-    /// Printed with the table; says N and what the marks mean.
-    package var caption: [Span]
+    /// The first sentence of the caption.
+    package var title: [Span]
+    /// The rest, from the space on: says N and what the marks mean.
+    package var explanation: [Span]
+    package var caption: [Span] { title + explanation }
     package var columns: [Column]
     /// Each as long as `columns`.
     package var rows: [[Cell]]
@@ -79,24 +82,24 @@ public struct Table: Sendable, Equatable {
     package var note: [Span]
 
     package init(
-        caption: [Span], columns: [Column], rows: [[Cell]], groupStarts: [Int] = [], note: [Span] = []
+        title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]], groupStarts: [Int] = [],
+        note: [Span] = []
     ) {
         precondition(rows.allSatisfy { $0.count == columns.count }, "a cell for every column")
-        (self.caption, self.columns, self.rows) = (caption, columns, rows)
+        (self.title, self.explanation, self.columns, self.rows) = (title, explanation, columns, rows)
         (self.groupStarts, self.note) = (groupStarts, note)
     }
 
     /// - Parameters:
-    ///   - title: the caption's first words, in bold.
+    ///   - title: the caption's first sentence, in bold.
     ///   - text: the rest of the caption.
     init(
         _ title: String, _ text: String = "", _ columns: [Column], _ rows: [[Cell]],
         groupStarts: [Int] = [], note: [Span] = []
     ) {
         self.init(
-            caption: [.strong(title)] + (text.isEmpty ? [] : [.text(" " + text)]), columns: columns,
-            rows: rows,
-            groupStarts: groupStarts, note: note)
+            title: [.strong(title)], explanation: text.isEmpty ? [] : [.text(" " + text)], columns: columns,
+            rows: rows, groupStarts: groupStarts, note: note)
     }
 
     static func texts(_ titles: String...) -> [Column] { titles.map { Column($0) } }
@@ -143,7 +146,7 @@ extension Table {
     func explained(_ bold: Report.Bold?) -> Table {
         var table = self
         let legend = (bold.map(legend) ?? "") + table.explainRemarks()
-        if !legend.isEmpty { table.caption.append(.text(legend)) }
+        if !legend.isEmpty { table.explanation.append(.text(legend)) }
         return table
     }
 }

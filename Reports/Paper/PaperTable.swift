@@ -62,7 +62,8 @@ extension PaperTable {
         }
         let ours = rows.indices.map { place in [Table.Cell(rows[place].title)] + cells.map { $0[place] } }
         return Table(
-            caption: caption(columns, subject: "Rows", by: "column"),
+            title: [.strong(table.title + ".")],
+            explanation: explanation(columns, subject: "Rows", by: "column"),
             columns: Table.texts("Model")
                 + table.columns.map {
                     .init($0.title + ($0.direction?.arrow ?? ""), $0.decimals == nil ? .leading : .trailing)
@@ -205,7 +206,8 @@ extension PaperTable {
         }
         let direction = table.columns.first?.direction
         return Table(
-            caption: caption(found, subject: "Columns", by: "row"),
+            title: [.strong(table.title + ".")],
+            explanation: explanation(found, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { ReportSections.published($0.title) }),
             rows: zip(names, found).map { name, found in
@@ -238,7 +240,7 @@ extension PaperTable {
 // MARK: - Captions
 
 extension PaperTable {
-    private func caption(_ found: [[Measured?]], subject: String, by line: String) -> [Span] {
+    private func explanation(_ found: [[Measured?]], subject: String, by line: String) -> [Span] {
         let measured = found.joined().compactMap(\.self)
         /// `N = 32 videos of Toy worlds (version 1.2)`
         let runs = rows.flatMap(\.members).map { member in
@@ -262,9 +264,7 @@ extension PaperTable {
                         : " in bold; underlined: not significantly worse.") : nil,
             results.note(on: table, subject: subject),
         ]
-        return [
-            .strong(table.title + "."), .text(" " + sentences.compactMap(\.self).joined(separator: " ")),
-        ]
+        return [.text(" " + sentences.compactMap(\.self).joined(separator: " "))]
     }
 }
 

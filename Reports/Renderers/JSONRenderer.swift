@@ -61,6 +61,15 @@ package struct JSONRenderer: Sendable {
 package struct WrittenReport: Decodable {
     package var provenance: ReportContent.Provenance
     package var pictures: [ReportContent.Picture]
+    private var published: Published?
+
+    private struct Published: Decodable {
+        struct Table: Decodable { var id: String }
+        var tables: [Table]
+    }
+
+    /// Ids of the tables of papers that it shows.
+    package var publishedTables: [String]? { published?.tables.map(\.id) }
 
     /// - Returns: nil where there is no such file.
     package static func read(in folder: URL) -> WrittenReport? {

@@ -30,8 +30,8 @@ struct LaTeXTable {
             sizes.first { width(Array(columns.indices), at: $0) <= points }
         }
         let size = size(within: Self.textWidth) ?? size(within: widest) ?? Size.all[Size.all.count - 1]
-        let (title, explanation) = Self.firstSentence(table.caption)
-        let notes = [explanation, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
+        let title = table.title.map(\.plain).joined()
+        let notes = [table.explanation, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
             .map { "\n  \\par\\smallskip\\parbox{\\linewidth}{\\footnotesize\\raggedright \($0)}" }.joined()
         // With a star, a table is as wide as the page where an article has two columns.
         let (kind, place) = label == nil ? ("table", "H") : ("table*", "t")
@@ -47,20 +47,6 @@ struct LaTeXTable {
                 \\end{\(kind)}
                 """
         }.joined(separator: "\n")
-    }
-
-    private static func firstSentence(_ caption: [Span]) -> (title: String, rest: [Span]) {
-        var title = ""
-        for (place, span) in caption.enumerated() {
-            let text = span.plain + " "
-            guard let end = text.firstRange(of: ". ") else {
-                title += span.plain
-                continue
-            }
-            let rest = String(text[end.upperBound...].dropLast())
-            return (title + text[..<end.lowerBound] + ".", [.text(rest)] + caption[(place + 1)...])
-        }
-        return (title, [])
     }
 
     // MARK: - What fits

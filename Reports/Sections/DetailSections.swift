@@ -14,10 +14,8 @@ extension ReportSections {
                     Table.Cell([.strong("All")]), Table.Cell([.strong("\(content.suite.samples)")]),
                 ]
                 let table = Table(
-                    caption: [
-                        Self.name(metric),
-                        .text(" by category. “All” is the mean over videos. \(countPhrase)."),
-                    ],
+                    title: [Self.name(metric), " by category."],
+                    explanation: [.text(" “All” is the mean over videos. \(countPhrase).")],
                     columns: Table.texts("Category") + Table.numbers("Samples")
                         + Table.numbers(content.systems.map(\.title)),
                     rows: rows + [all + content.systems.map { cell(metric, $0) }], note: rankingNote())
@@ -81,10 +79,11 @@ extension ReportSections {
             content.set(system.id, metric.id).map { (system, $0) }
         }
         let table = Table(
-            Self.titleWithUnit(metric), "per system. N: videos, with feature vectors in brackets.",
-            Table.texts("System")
+            title: [.strong(Self.titleWithUnit(metric)), " per system."],
+            explanation: [" N: videos, with feature vectors in brackets."],
+            columns: Table.texts("System")
                 + Table.numbers("Value", "Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"),
-            found.map { system, value in
+            rows: found.map { system, value in
                 let error = value.limitError.map { " ± " + text($0) } ?? ""
                 return [
                     Table.Cell(system.title), cell(metric, system), Table.Cell(text(value.standardError)),
@@ -94,21 +93,18 @@ extension ReportSections {
                 ]
             }, note: rankingNote())
         return [.heading(3, metric.title), .table(table.explained(report.bold))]
-            + warnings(found.map { ($0.title, $1.warnings) }) + figure(charts.extrapolations[metric.id])
+            + warnings(found.map { ($0.title, $1.result.cautions) })
+            + figure(charts.extrapolations[metric.id])
     }
 
     /// Every warning once, behind the sets that it is about.
-    private func warnings(_ found: [(title: String, warnings: [String])]) -> [Block] {
-        var texts: [String] = []
-        var sets: [String: [String]] = [:]
-        for (title, warning) in found.flatMap({ set in set.warnings.map { (set.title, $0) } }) {
-            let parts = warning.split(separator: ": ", maxSplits: 1).map(String.init)
-            let (name, text) = parts.count == 2 ? (parts[0], parts[1]) : (title, warning)
-            if sets[text] == nil { texts.append(text) }
-            sets[text, default: []].append(name)
+    private func warnings(_ found: [(title: String, cautions: [SetValue.Caution])]) -> [Block] {
+        let all = found.flatMap { set in
+            set.cautions.map { (subject: $0.subject ?? set.title, matter: $0.matter) }
         }
-        return texts.map { text in
-            .paragraph([.strong("Note."), .text(" \(Self.listed((sets[text] ?? []).uniqued())): \(text)")])
+        return all.grouped(by: \.matter).map { alike in
+            let subjects = Self.listed(alike.map(\.subject).uniqued())
+            return .paragraph([.strong("Note."), .text(" \(subjects): \(alike[0].matter)")])
         }
     }
 

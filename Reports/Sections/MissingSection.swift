@@ -24,12 +24,12 @@ extension ReportSections {
         let gaps = unavailable + skipped + sets
         guard !gaps.isEmpty else { return [] }
         let table = Table(
-            caption: ["Missing values and how to get them."],
+            title: ["Missing values and how to get them."],
             columns: Table.texts("Metric") + Table.numbers("Videos")
                 + Table.texts("Status", "Why", "What to do"),
-            rows: gaps.map(\.facts).uniqued().map { facts in
-                let titles = gaps.filter { $0.facts == facts }.map(\.metric).joined(separator: ", ")
-                return ([titles] + facts).map { Table.Cell($0.isEmpty ? NumberFormat.missing : $0) }
+            rows: gaps.grouped(by: \.facts).map { alike in
+                let titles = alike.map(\.metric).joined(separator: ", ")
+                return ([titles] + alike[0].facts).map { Table.Cell($0.isEmpty ? NumberFormat.missing : $0) }
             })
         return [.heading(2, "Not computed"), .table(table)]
     }
@@ -64,10 +64,11 @@ extension ReportSections {
         let shown = rows.prefix(Self.printedFailures)
         let more = shown.count < rows.count ? " The first \(shown.count) of \(rows.count)." : ""
         let table = Table(
-            caption: [
+            title: ["Failures by metric and reason."],
+            explanation: [
                 .text(
-                    "Failures by metric and reason. Run the same command again to retry. Means exclude these "
-                        + "videos.\(more) All of them are listed in "),
+                    " Run the same command again to retry. Means exclude these videos.\(more) All of them are "
+                        + "listed in "),
                 .code("report.json"), ".",
             ],
             columns: Table.texts("Metric or stage", "System") + Table.numbers("Videos")
@@ -107,73 +108,70 @@ package struct FailureGroup: Sendable, Equatable {
 
     /// Grouped by system, stage and reason, in the order of the first failure.
     package static func all(of failures: [ReportContent.Failure]) -> [FailureGroup] {
-        /// The reason without the name of the metric, and in pieces without the name of the video.
-        typealias Member = (failure: ReportContent.Failure, whole: String, pieces: [String])
-        var order: [[String]] = []
-        var members: [[String]: [Member]] = [:]
-        for failure in failures {
-            let isMetric = !["decode", "generate"].contains(failure.stage)
-            let whole = isMetric ? failure.reason.replacing("\(failure.stage) ", with: "") : failure.reason
-            let pieces = pieces(withoutName(whole, of: failure.video))
-            let key = [failure.video.system, failure.stage] + pieces.map { Int($0) == nil ? $0 : "#" }
-            if members[key] == nil { order.append(key) }
-            members[key, default: []].append((failure, whole, pieces))
+        struct Line: Hashable {
+            var reason: String
+            var videos: [ReportContent.VideoKey]
         }
-        var groups: [FailureGroup] = []
-        for found in order.compactMap({ members[$0] }) {
-            let group = FailureGroup(
-                system: found[0].failure.video.system, stages: [found[0].failure.stage],
-                // What is the same for all of them is told as it is: a name in it is none of a video.
-                reason: Set(found.map(\.whole)).count == 1 ? found[0].whole : joined(found.map(\.pieces)),
-                videos: found.map(\.failure.video))
-            let alike = groups.firstIndex {
-                ($0.system, $0.reason, $0.videos) == (group.system, group.reason, group.videos)
-            }
-            if let alike { groups[alike].stages.append(group.stages[0]) } else { groups.append(group) }
+        func cause(_ failure: ReportContent.Failure) -> Reason {
+            failure.cause.without(metric: failure.stage)
         }
-        // A failure of its own is told as it is.
-        for index in groups.indices where groups[index].videos.count == 1 && groups[index].stages.count == 1 {
-            let (video, stage) = (groups[index].videos[0], groups[index].stages[0])
-            let own = failures.first { $0.video == video && $0.stage == stage }
-            groups[index].reason = own?.reason ?? groups[index].reason
+        let ofStages = failures.grouped {
+            [$0.video.system, $0.stage] + NumberedText(cause($0).unnamed).words
         }
-        return groups
+        .map { members in
+            // What is the same for all of them is told as it is: a name in it is none of a video.
+            let causes = members.map(cause)
+            let reason =
+                Set(causes).count == 1
+                ? causes[0].description : NumberedText.summary(of: causes.map { NumberedText($0.unnamed) })
+            return (first: members[0], line: Line(reason: reason, videos: members.map(\.video)))
+        }
+        return ofStages.grouped(by: \.line).map { stages in
+            let (first, line) = stages[0]
+            let isAlone = stages.count == 1 && line.videos.count == 1
+            return FailureGroup(
+                system: first.video.system, stages: stages.map(\.first.stage),
+                reason: isAlone ? first.reason : line.reason, videos: line.videos)
+        }
     }
+}
 
-    /// Many reasons begin with the video that they are about, by name or path.
-    private static func withoutName(_ reason: String, of video: ReportContent.VideoKey) -> String {
-        guard let colon = reason.firstRange(of: ": ") else { return reason }
-        let start = reason[..<colon.lowerBound]
-        let isFile = start.split(separator: "/").last?.contains(".") == true
-        return isFile || start.hasSuffix(video.sample) ? String(reason[colon.upperBound...]) : reason
-    }
+/// Texts that differ in their numbers alone are told once. FFmpeg and users' programs give nothing but text, and ours are folded
+/// alike; no word is looked for, so wording changes no group.
+private struct NumberedText {
+    /// Runs of digits, and what stands between them.
+    private var pieces: [String] = []
 
-    /// Most numbers of a common reason that are given as ranges.
+    /// Most numbers that are given as ranges; more, such as those of a matrix, say nothing.
     private static let mostRanges = 2
 
-    private static func pieces(_ text: String) -> [String] {
-        var pieces: [String] = []
+    init(_ reason: Reason) {
         var endsInDigit = false
-        for character in text {
+        for character in reason.description {
             let isDigit = ("0"..."9").contains(character)
             if pieces.isEmpty || isDigit != endsInDigit { pieces.append("") }
             pieces[pieces.count - 1].append(character)
             endsInDigit = isDigit
         }
-        return pieces
     }
 
-    private static func joined(_ reasons: [[String]]) -> String {
-        let first = reasons.first ?? []
-        // Ranges of many numbers, such as those of a matrix, say nothing.
-        let differing = first.indices.count { index in reasons.contains { $0[index] != first[index] } }
-        guard differing <= mostRanges else { return first.joined() + " (the others differ in their numbers)" }
-        return first.indices.map { index in
-            let numbers = reasons.compactMap { Int($0[index]) }
-            guard let least = numbers.min(), let most = numbers.max(), least != most else {
-                return reasons[0][index]
+    /// What such texts share.
+    var words: [String] { pieces.map { Int($0) == nil ? $0 : "#" } }
+
+    /// - Parameter texts: with the same words.
+    static func summary(of texts: [NumberedText]) -> String {
+        var pieces = texts[0].pieces
+        let differing = pieces.indices.filter { place in texts.contains { $0.pieces[place] != pieces[place] }
+        }
+        guard differing.count <= mostRanges else {
+            return pieces.joined() + " (the others differ in their numbers)"
+        }
+        for place in differing {
+            let numbers = texts.compactMap { Int($0.pieces[place]) }
+            if let least = numbers.min(), let most = numbers.max(), least != most {
+                pieces[place] = "\(least)–\(most)"
             }
-            return "\(least)–\(most)"
-        }.joined()
+        }
+        return pieces.joined()
     }
 }

@@ -91,14 +91,16 @@ extension ReportSections {
         let hasMargins = metrics.contains { metric in
             content.systems.contains { halfWidth($0, metric) != nil }
         }
-        table.caption = [
+        table.title = [
             .strong(
                 "Means over videos"
-                    + (content.setValues.isEmpty ? "." : "; set metrics have one value per system.")),
+                    + (content.setValues.isEmpty ? "." : "; set metrics have one value per system."))
+        ]
+        table.explanation = [
             .text(
                 " \(countPhraseInFull)."
                     + (isPartial ? " Means are over the samples that all ranked systems have." : "")
-                    + table.legend(report.bold) + (hasMargins ? " With 95 % confidence intervals." : "")),
+                    + table.legend(report.bold) + (hasMargins ? " With 95 % confidence intervals." : ""))
         ]
         let notes: [[Span]] = [
             [.text(String(table.explainRemarks().drop { $0 == " " }))], rankingNote(explainsScope: true),
@@ -185,11 +187,13 @@ extension ReportSections {
             cell.remarks.margin = group.interval.map { Table.Margin($0, around: group.summary.mean, text) }
             return cell
         }
-        table.caption = [
-            .strong("Means with \(NumberFormat.short(bootstrap.level * 100)) % confidence intervals."),
+        table.title = [
+            .strong("Means with \(NumberFormat.short(bootstrap.level * 100)) % confidence intervals.")
+        ]
+        table.explanation = [
             .text(
                 " \(countPhrase). BCa bootstrap over samples, \(bootstrap.resamples) resamples, seed "
-                    + "\(bootstrap.seed)\(hasRates ? "; Wilson's intervals for rates" : "")."),
+                    + "\(bootstrap.seed)\(hasRates ? "; Wilson's intervals for rates" : "").")
         ]
         return [.heading(2, "Confidence intervals"), .table(table.explained(nil))]
     }
@@ -205,11 +209,11 @@ extension ReportSections {
             return mean.map { number(NumberFormat.cell($0, of: metric), metric, system) }
                 ?? Table.Cell(NumberFormat.missing)
         }
-        table.caption = [
-            .strong("Means over frames."),
+        table.title = [.strong("Means over frames.")]
+        table.explanation = [
             .text(
                 " The videos differ in length. Here, every frame has the same weight, as in VBench; elsewhere, "
-                    + "every video has."),
+                    + "every video has.")
         ]
         return [.table(table.explained(nil))]
     }
@@ -229,7 +233,7 @@ extension ReportSections {
             (families.map { ($0?.title ?? "Others", ranked[$0] ?? []) }
             + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { !$0.1.isEmpty }
         var table = Table(
-            caption: [],
+            title: [],
             columns: Table.texts("Metric") + Table.numbers(content.systems.map(\.title))
                 + (count == nil ? [] : Table.numbers("N")), rows: [])
         for (title, members) in groups {

@@ -120,10 +120,9 @@ public struct Evaluation: Sendable {
             if outcome.isInterrupted { throw Interrupted(outcome: outcome) }
             // Report: what the store knows of these videos.
             let result = try RunReport(store: store, run: outcome.run)
-            let isWritten = result.isWritten(in: home)
-            if !isWritten { try noteOthers(in: store, than: result, observer) }
-            let report =
-                try isWritten ? result.report() : result.write(to: home, resolved: plan, observer: observer)
+            let written = try result.written(in: home)
+            if written == nil { try noteOthers(in: store, than: result, observer) }
+            let report = try written ?? result.write(to: home, resolved: plan, observer: observer)
             store.discardCopyBeforeUpgrade()
             return EvaluationReport(
                 report: report, outcome: outcome, folder: home, inputs: FileDigests.current.seen)

@@ -81,14 +81,13 @@ package struct NeededWeights: Sendable {
         return "i2vbench weights fetch " + words.joined(separator: " ")
     }
 
-    /// `5 files, 1.2 GB, licences MIT, Apache-2.0`
+    /// `5 files, 1.2 GB, licences: Apache-2.0 | MIT`
     package var summary: String {
         let sizes = needs.compactMap(\.file.size)
         let size =
             sizes.isEmpty
             ? "" : ", \(ByteText.text(sizes.reduce(0, +)))\(sizes.count < needs.count ? " or more" : "")"
-        let licences = Set(needs.flatMap { $0.file.licence.components(separatedBy: "; ") }).sorted()
-            .joined(separator: ", ")
+        let licences = Set(needs.map(\.file.licence)).sorted().joined(separator: " | ")
         return "\(needs.count) file\(needs.count == 1 ? "" : "s")\(size), licences: \(licences)"
     }
 

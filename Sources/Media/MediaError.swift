@@ -23,7 +23,7 @@ public enum MediaError: Error, Sendable, Equatable {
     case unencodable(path: String, found: String, advice: String)
 }
 
-extension MediaError: UserFacingError {
+extension MediaError: UserFacingError, ReasonedError {
     public var endsRun: Bool { if case .unwritable = self { true } else { false } }
 
     public var exitCode: Int32 {
@@ -33,9 +33,11 @@ extension MediaError: UserFacingError {
         }
     }
 
-    public var description: String {
+    public var description: String { reason.description }
+
+    package var reason: Reason {
         let (path, matter, remedy) = parts
-        return "\(path): \(matter). \(remedy)"
+        return .about(path, "\(matter). \(remedy)")
     }
 
     /// The file, what is wrong with it, and what to do.

@@ -1,6 +1,7 @@
 import CLibAV
 import Foundation
 import Hashing
+@_exported import Records
 
 /// Reads a video: a video file, an animated or single image, a folder of images (in natural order of their names), or a
 /// video in a NumPy array. The type is determined by the content, not by the extension.
@@ -87,11 +88,13 @@ public struct MediaProperties: Sendable, Hashable {
     /// Clockwise rotation of the stored frames in degrees, a multiple of 90.
     public var rotation = 0
     /// Properties that affect scores but are not visible, such as HDR colours. Complete after the last frame.
-    public var notes: [String] = []
+    public var traits: [FileTrait] = []
+
+    /// The same in words.
+    public var notes: [String] { traits.map(\.description) }
 
     /// The note for arrays of unrelated images (see `MediaContents.images`).
-    public static let setOfImages =
-        "the array “arr_0” is read as a set of images; save it as “frames” if it is a video"
+    public static let setOfImages = FileTrait.setOfImages.description
 
     /// The note for animations whose frames are shown for different times. Some programs store equal neighbours like that.
     public static let heldFrames =
@@ -104,12 +107,10 @@ public struct MediaProperties: Sendable, Hashable {
     public static let interlaced = "the video is interlaced; each frame was used with both its fields"
 
     /// The notes for videos with transparent pixels.
-    public static let whiteTransparency = "transparent pixels were read as white"
-    public static let droppedTransparency =
-        "transparency was ignored; transparent pixels have the colour that is stored for them, often black"
+    public static let whiteTransparency = FileTrait.whiteTransparency.description
+    public static let droppedTransparency = FileTrait.droppedTransparency.description
 
-    public static let variableFrameRate =
-        "the frame rate varies; metrics that sample frames at a fixed rate treat it as constant"
+    public static let variableFrameRate = FileTrait.variableFrameRate.description
 }
 
 /// A frame rate in frames per second, as a fraction.
@@ -175,10 +176,14 @@ public struct MediaDecoder: Sendable {
 
     /// What a still image does not show: transparency, and pixels that are not square. None for a video.
     public static func notes(ofImage path: String) throws -> [String] {
+        try traits(ofImage: path).map(\.description)
+    }
+
+    package static func traits(ofImage path: String) throws -> [FileTrait] {
         guard try MediaContents(of: path) == .image else { return [] }
         let reader = try VideoReader(path: path)
         while try reader.next() != nil {}
-        return reader.properties.notes
+        return reader.properties.traits
     }
 
     /// Whether an image says that a program generated it.

@@ -36,7 +36,7 @@ public enum MetricInput: String, Sendable, Codable {
 }
 
 /// Why there is no value. Its words are made when it is printed, and never read back.
-public enum Reason: Sendable, Hashable {
+public enum Reason: Error, Sendable, Hashable {
     /// The sample lacks what the metric needs.
     case lacks(MetricInput)
     /// The system never had this video of the sample; those of one sample are numbered from 0.
@@ -45,6 +45,10 @@ public enum Reason: Sendable, Hashable {
     case unscored(metric: String)
     /// The metric cannot be had from what is there.
     indirect case leftOut(metric: String, Reason)
+    /// The video has fewer frames than a metric or network reads; nil where that is named beside the reason.
+    case tooShort(for: String?, needed: Int, found: Int)
+    /// What is wrong with one file or sample.
+    indirect case about(String, Reason)
     /// What went wrong, in the words of an error or of an earlier version.
     case other(String)
 
@@ -54,7 +58,8 @@ public enum Reason: Sendable, Hashable {
         case .lacks(let input): input.remedy
         case .unscored(let metric): "add --metrics \(metric)"
         case .leftOut(_, let reason): reason.remedy.map { $0 + "." }
-        case .noVideo, .other: nil
+        case .about(_, let reason): reason.remedy
+        case .noVideo, .tooShort, .other: nil
         }
     }
 
@@ -67,9 +72,36 @@ public enum Reason: Sendable, Hashable {
         case .unscored: "not scored yet"
         case .leftOut(let metric, let reason):
             "\(metric) has no value: \(reason.matter)\(reason.remedy == nil ? "." : "")"
+        case .tooShort(let reader, let needed, let found):
+            "video too short: \(reader.map { $0 + " " } ?? "")needs at least \(needed) frames, found \(found)."
+        case .about(let name, let reason): "\(name): \(reason.matter)"
         case .other(let text): text
         }
     }
+
+    /// The same without the name of the file or sample.
+    package var unnamed: Reason { if case .about(_, let reason) = self { reason } else { self } }
+
+    /// The same for a line that names the metric already.
+    package func without(metric: String) -> Reason {
+        switch self {
+        case .tooShort(metric, let needed, let found): .tooShort(for: nil, needed: needed, found: found)
+        case .about(let name, let reason): .about(name, reason.without(metric: metric))
+        default: self
+        }
+    }
+
+    /// Whether there never was a video, which is no failure of a file.
+    package var isAbsence: Bool { if case .noVideo = self { true } else { false } }
+
+    package init(_ error: any Error) {
+        self = error as? Reason ?? (error as? any ReasonedError)?.reason ?? .other("\(error)")
+    }
+}
+
+/// An error that can cost one video its values, and is stored and grouped as a ``Reason``.
+package protocol ReasonedError: Error {
+    var reason: Reason { get }
 }
 
 extension Reason: CustomStringConvertible {
@@ -94,6 +126,9 @@ extension Reason {
         case .noVideo(let system, let number): ["no video", system, "\(number)"]
         case .unscored(let metric): ["unscored", metric]
         case .leftOut(let metric, let reason): ["left out", metric] + reason.parts
+        case .tooShort(let reader, let needed, let found):
+            ["too short", reader ?? "", "\(needed)", "\(found)"]
+        case .about(let name, let reason): ["about", name] + reason.parts
         case .other(let text): ["other", text]
         }
     }
@@ -107,9 +142,12 @@ extension Reason {
             self = .lacks(input)
         case ("no video", 2): self = .noVideo(system: rest[0], number: Int(rest[1]) ?? 0)
         case ("unscored", 1): self = .unscored(metric: rest[0])
-        case ("left out", 2...):
+        case ("left out", 2...), ("about", 2...):
             guard let reason = Reason(parts: rest.dropFirst()) else { return nil }
-            self = .leftOut(metric: rest[0], reason)
+            self = kind == "about" ? .about(rest[0], reason) : .leftOut(metric: rest[0], reason)
+        case ("too short", 3):
+            guard let needed = Int(rest[1]), let found = Int(rest[2]) else { return nil }
+            self = .tooShort(for: rest[0].isEmpty ? nil : rest[0], needed: needed, found: found)
         case ("other", 1): self = .other(rest[0])
         default: return nil
         }

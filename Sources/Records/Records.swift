@@ -233,49 +233,6 @@ public struct GeneratorIdentity: Sendable, Codable, Hashable {
     }
 }
 
-/// The three switches of the paper's ablation (F.I., T.Cond., S.Cond.).
-public struct Ablation: Sendable, Hashable, Codable {
-    public var frameInit: Bool
-    public var temporalConditioning: Bool
-    public var spatialConditioning: Bool
-
-    private enum CodingKeys: String, CodingKey { case frameInit, temporalConditioning, spatialConditioning }
-
-    public init(
-        frameInit: Bool = true, temporalConditioning: Bool = true, spatialConditioning: Bool = true
-    ) {
-        (self.frameInit, self.temporalConditioning) = (frameInit, temporalConditioning)
-        self.spatialConditioning = spatialConditioning
-    }
-
-    /// The rows of the paper's ablation table. Each lacks one more part than the row above.
-    public static let paperRows = [
-        Ablation(), Ablation(frameInit: false), Ablation(frameInit: false, temporalConditioning: false),
-        Ablation(frameInit: false, temporalConditioning: false, spatialConditioning: false),
-    ]
-}
-
-/// FrameInit settings in a grid search. Both are nil without FrameInit.
-public struct GridPoint: Sendable, Codable, Hashable {
-    /// Number of noise steps τ on the static video of the first frame.
-    public var steps: Int?
-    /// Stop frequency D₀ of the filter in space and time.
-    public var stopFrequency: Double?
-
-    private enum CodingKeys: String, CodingKey { case steps, stopFrequency }
-
-    public init(steps: Int?, stopFrequency: Double?) {
-        (self.steps, self.stopFrequency) = (steps, stopFrequency)
-    }
-
-    /// Its name in tables and picture files, in plain ASCII.
-    public var label: String {
-        guard let steps, let stopFrequency else { return "without FrameInit" }
-        let number = stopFrequency.description
-        return "tau \(steps), D0 \(number.hasSuffix(".0") ? String(number.dropLast(2)) : number)"
-    }
-}
-
 /// The description of a metric that plans, the store and reports share. How it is computed is in `Metrics`.
 public struct MetricInfo: Sendable, Codable, Hashable {
     /// Id in snake_case, as stored and used on the command line; with `@variant` if there are several protocols.

@@ -4,6 +4,21 @@ extension Sequence {
         var seen: Set<Key> = []
         return filter { seen.insert(key($0)).inserted }
     }
+
+    /// The elements that share a key, in the order of the first ones.
+    package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
+        var (places, groups): ([Key: Int], [[Element]]) = ([:], [])
+        for element in self {
+            let key = key(element)
+            if let place = places[key] {
+                groups[place].append(element)
+            } else {
+                places[key] = groups.count
+                groups.append([element])
+            }
+        }
+        return groups
+    }
 }
 
 extension Sequence where Element: Hashable {

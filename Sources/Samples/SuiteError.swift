@@ -39,7 +39,12 @@ public enum SuiteError: Error, Sendable, Equatable {
     }
 }
 
-extension SuiteError: UserFacingError {
+extension SuiteError: UserFacingError, ReasonedError {
+    package var reason: Reason {
+        guard case .tooShort(let file, let expected, let found) = self else { return .other(description) }
+        return .about(file, "expected at least \(expected) frames, found \(found); generate a longer video")
+    }
+
     public var exitCode: Int32 {
         switch self {
         case .unknownSuite, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
@@ -104,8 +109,7 @@ extension SuiteError: UserFacingError {
                 + "\n`i2vbench suite check \(suite) --data …` validates the whole data set"
         case .otherSuite(let file, let expected, let found):
             "\(file): expected samples of “\(expected)”, found a list of “\(found)”"
-        case .tooShort(let file, let expected, let found):
-            "\(file): expected at least \(expected) frames, found \(found); generate a longer video"
+        case .tooShort: reason.description
         }
     }
 

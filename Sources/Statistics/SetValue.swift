@@ -15,6 +15,19 @@ public struct SetValue: Sendable, Codable, Equatable {
         }
     }
 
+    /// A warning, apart from what it is about. Files for people hold its words.
+    package struct Caution: Sendable, Hashable, Codable, CustomStringConvertible {
+        /// A set of videos, for example; nil for the value itself.
+        package var subject: String?
+        package var matter: String
+
+        package init(_ subject: String?, _ matter: String) { (self.subject, self.matter) = (subject, matter) }
+        package init(from decoder: any Decoder) throws { self.init(nil, try String(from: decoder)) }
+        package func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }
+
+        package var description: String { subject.map { "\($0): \(matter)" } ?? matter }
+    }
+
     public var value: Double
     /// Number of videos and feature vectors behind the value.
     public var videos: Int
@@ -33,18 +46,25 @@ public struct SetValue: Sendable, Codable, Equatable {
     /// Additional numbers by name, such as the deviation between splits; nil if there are none.
     public var parts: [String: Double]?
     /// Warnings about the reliability of the value.
-    public var warnings: [String]
+    public var warnings: [String] {
+        get { cautions.map(\.description) }
+        set {
+            cautions = newValue.map { text in cautions.first { $0.description == text } ?? Caution(nil, text)
+            }
+        }
+    }
+    package var cautions: [Caution]
     /// The value without each block of videos, of the set and of the reference. Needed to compare sets of the same
     /// samples; nil in old stores.
     public var blocks: [BlockValues]?
 
     private enum CodingKeys: String, CodingKey {
         case value, videos, vectors, referenceVideos, referenceVectors, standardError, biasCorrected, limit,
-            limitError, slope, points, parts, warnings, blocks
+            limitError, slope, points, parts, cautions = "warnings", blocks
     }
 
     public init(value: Double, videos: Int, vectors: Int) {
         (self.value, self.videos, self.vectors) = (value, videos, vectors)
-        (points, warnings) = ([], [])
+        (points, cautions) = ([], [])
     }
 }

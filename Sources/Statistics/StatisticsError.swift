@@ -73,16 +73,21 @@ public enum StatisticsWarning: Sendable, Hashable, Codable, CustomStringConverti
     /// Sets with fewer vectors than this get a warning.
     public static let fewVectors = 50
 
-    public var description: String {
+    public var description: String { caution.description }
+
+    package var caution: SetValue.Caution {
         switch self {
         case .fewerVectorsThanDimensions(let set, let count, let dimension):
-            "\(set): \(count) vectors of length \(dimension); with fewer vectors than dimensions the distance is "
-                + "biased upwards and only comparable at equal N."
+            .init(
+                set,
+                "\(count) vectors of length \(dimension); with fewer vectors than dimensions the distance is "
+                    + "biased upwards and only comparable at equal N.")
         case .fewVectors(let set, let count):
-            "\(set): only \(count) vector\(count == 1 ? "" : "s"); "
-                + "below \(Self.fewVectors) the value is mostly noise."
-        case .unknownCount(let set):
-            "\(set): the number of vectors is missing from its statistics."
+            .init(
+                set,
+                "only \(count) vector\(count == 1 ? "" : "s"); below \(Self.fewVectors) the value is mostly noise."
+            )
+        case .unknownCount(let set): .init(set, "the number of vectors is missing from its statistics.")
         }
     }
 

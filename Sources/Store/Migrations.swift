@@ -11,7 +11,7 @@ enum Migrations {
     /// What leads from there to today, one version each.
     private static let steps = [
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
-        ("9-answers", answers),
+        ("9-answers", answers), ("10-faults", faults),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -207,4 +207,70 @@ extension Migrations {
 
         CREATE INDEX run_by_plan ON run (plan_hash);
         """
+
+    /// What earlier versions told by their words alone becomes values. Only here are those words read.
+    static let faults = #"""
+        ALTER TABLE video ADD COLUMN reason_parts TEXT CHECK (reason_parts IS NULL OR json_valid(reason_parts));
+
+        -- A failure began with the file or sample that it is about, and named the metric that a video was too short for.
+        CREATE TEMP TABLE told (reason TEXT PRIMARY KEY, parts TEXT NOT NULL);
+        WITH failure AS (
+            SELECT reason, name FROM video JOIN sample ON sample.id = video.sample WHERE status = 'failed'
+            UNION SELECT score.reason, name FROM score JOIN video ON video.id = score.video
+            JOIN sample ON sample.id = video.sample WHERE score.status = 'failed'
+        ), beginning AS (
+            SELECT reason, name, substr(reason, 1, instr(reason, ': ') - 1) AS start FROM failure
+        ), named AS (
+            SELECT reason, max(CASE WHEN instr(start, '.') OR substr(start, -length(name)) = name
+                THEN nullif(start, 'video too short') END) AS subject
+            FROM beginning GROUP BY reason
+        ), rest AS (
+            SELECT reason, subject, substr(reason, coalesce(length(subject) + 3, 1)) AS matter FROM named
+        )
+        INSERT INTO told SELECT reason,
+            CASE WHEN subject IS NULL THEN '[' ELSE '["about",' || json_quote(subject) || ',' END || substr(
+            CASE WHEN matter GLOB 'video too short: * needs at least [0-9]* frames, found [0-9]*.' THEN json_array(
+                'too short', substr(matter, 18, instr(matter, ' needs at least ') - 18),
+                '' || CAST(substr(matter, instr(matter, ' needs at least ') + 16) AS INTEGER),
+                '' || CAST(substr(matter, instr(matter, ', found ') + 8) AS INTEGER))
+            ELSE json_array('other', matter) END, 2)
+        FROM rest;
+        UPDATE video SET reason_parts = (SELECT parts FROM told WHERE told.reason = video.reason) WHERE status = 'failed';
+        UPDATE score SET reason_parts = (SELECT parts FROM told WHERE told.reason = score.reason) WHERE status = 'failed';
+        DROP TABLE told;
+
+        -- A warning began with the set that it is about.
+        UPDATE set_score SET details = json_set(details, '$.cautions', json((
+            SELECT json_group_array(json(CASE WHEN instr(value, ': ')
+                THEN json_array(substr(value, 1, instr(value, ': ') - 1), substr(value, instr(value, ': ') + 2))
+                ELSE json_array(NULL, value) END))
+            FROM json_each(details, '$.value.warnings'))))
+        WHERE details IS NOT NULL;
+
+        -- Traits of files that the program acts on have names.
+        CREATE TEMP TABLE trait (name TEXT, words TEXT);
+        INSERT INTO trait VALUES
+            ('set_of_images', 'the array “arr_0” is read as a set of images; save it as “frames” if it is a video'),
+            ('variable_frame_rate', 'the frame rate varies; metrics that sample frames at a fixed rate treat it as constant'),
+            ('white_transparency', 'transparent pixels were read as white'),
+            ('dropped_transparency',
+                'transparency was ignored; transparent pixels have the colour that is stored for them, often black'),
+            ('unit_range', 'values read as 0…1'), ('signed_range', 'values read as −1…1');
+        UPDATE video SET notes = (
+            SELECT json_group_array(coalesce((SELECT name FROM trait WHERE words = value), value)) FROM json_each(notes))
+        WHERE notes <> '[]';
+        UPDATE file_note SET notes = (
+            SELECT json_group_array(coalesce((SELECT name FROM trait WHERE words = value), value)) FROM json_each(notes));
+        DROP TABLE trait;
+
+        -- The report of a sweep's run lies in a folder that its command named, else in that of its suite.
+        UPDATE run SET plan = json_set(plan, '$.reportFolder', (
+            SELECT CASE WHEN NOT instr(command, ' --suite ') THEN json_extract(plan, '$.suite.id')
+                WHEN rest LIKE '''%' THEN replace(substr(rest, 2, instr(rest, ''' ') - 2), char(1), '''')
+                ELSE substr(rest, 1, instr(rest, ' ') - 1) END
+            FROM (SELECT command,
+                    replace(substr(command, instr(command, ' --suite ') + 9), '''\''''', char(1)) || ' ' AS rest
+                FROM (SELECT json_extract(plan, '$.command') AS command))))
+        WHERE json_extract(plan, '$.command') LIKE 'i2vbench sweep %';
+        """#
 }

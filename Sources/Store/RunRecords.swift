@@ -90,18 +90,21 @@ public struct RunUnit: Sendable, Hashable {
     public var seed: Int
     public var status: Status
     /// Why the video failed; nil otherwise.
-    public var reason: String?
+    public var cause: Reason?
     /// The video file; nil if there is none yet.
     public var file: VideoFile?
     /// Whether the system never had this video, which is no failure of a file.
     public var isAbsent = false
+
+    /// The cause in words.
+    public var reason: String? { cause?.description }
 }
 
 extension RunUnit {
     /// A video that no run was asked for.
-    public init(absent sample: String, system: Int, seed: Int, reason: String) {
+    public init(absent sample: String, system: Int, seed: Int, reason: Reason) {
         self.init(
-            video: 0, system: system, sample: sample, seed: seed, status: .failed, reason: reason,
+            video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: reason,
             isAbsent: true)
     }
 }
@@ -117,14 +120,21 @@ public struct VideoFile: Sendable, Hashable, Codable {
     public var height: Int
     public var framesPerSecond: Double
     /// Properties that affect the file's scores, such as a variable frame rate.
-    public var notes: [String]
+    public var traits: [FileTrait]
+
+    /// The same in words.
+    public var notes: [String] { traits.map(\.description) }
+
+    private enum CodingKeys: String, CodingKey {
+        case sha256, path, frames, width, height, framesPerSecond, traits = "notes"
+    }
 
     public init(
         sha256: String, path: String, frames: Int, width: Int, height: Int, framesPerSecond: Double,
-        notes: [String] = []
+        traits: [FileTrait] = []
     ) {
         (self.sha256, self.path, self.frames, self.width) = (sha256, path, frames, width)
-        (self.height, self.framesPerSecond, self.notes) = (height, framesPerSecond, notes)
+        (self.height, self.framesPerSecond, self.traits) = (height, framesPerSecond, traits)
     }
 }
 

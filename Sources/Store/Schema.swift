@@ -101,6 +101,7 @@ enum Schema {
 
         -- One generated or imported video. `path` is relative to the store's folder where the file lies below it.
         -- Before a video changes that an ended run has, that run gets a row of its own, which is not current.
+        -- `notes` lists its traits: names for those that the program acts on, else words. `reason_parts` is as in `score`.
         CREATE TABLE video (
             id INTEGER PRIMARY KEY,
             sample INTEGER NOT NULL REFERENCES sample,
@@ -119,6 +120,7 @@ enum Schema {
             notes TEXT NOT NULL DEFAULT '[]' CHECK (json_valid(notes)),
             engine INTEGER REFERENCES engine,
             is_absent INTEGER NOT NULL DEFAULT 0,
+            reason_parts TEXT CHECK (reason_parts IS NULL OR json_valid(reason_parts)),
             CHECK ((status = 'failed') = (reason IS NOT NULL)),
             CHECK ((status = 'finished') = (sha256 IS NOT NULL)),
             CHECK ((status = 'finished') = (path IS NOT NULL)),

@@ -14,16 +14,16 @@ extension Store {
 
     /// Stores features that do not belong to a video of a run, such as those of reference videos.
     ///
-    /// - Parameter notes: properties of files that affect scores, such as a variable frame rate, by SHA-256.
+    /// - Parameter traits: properties of files that affect scores, such as a variable frame rate, by SHA-256.
     public func keep(
-        _ features: [FeatureRecord], extractors: [ExtractorRecord], notes: [String: [String]] = [:]
+        _ features: [FeatureRecord], extractors: [ExtractorRecord], traits: [String: [FileTrait]] = [:]
     ) throws {
         try write { database in
             try Self.insert(features, extractors, in: database)
-            for (content, notes) in notes where !notes.isEmpty {
+            for (content, traits) in traits where !traits.isEmpty {
                 try database.insert(
                     or: .replace, into: "file_note",
-                    ["content_sha256": content, "notes": try CanonicalJSON.text(notes)])
+                    ["content_sha256": content, "notes": try CanonicalJSON.text(traits)])
             }
         }
     }
@@ -31,13 +31,13 @@ extension Store {
     /// Properties of a file that affect its scores, such as a variable frame rate.
     ///
     /// - Parameter content: SHA-256 of the file.
-    public func notes(content: String) throws -> [String] {
+    public func traits(content: String) throws -> [FileTrait] {
         try fetch(
             """
             SELECT notes FROM file_note WHERE content_sha256 = :content
             UNION ALL SELECT notes FROM video WHERE sha256 = :content LIMIT 1
             """, arguments: ["content": content]
-        ) { try CanonicalJSON.value([String].self, $0["notes"]) }.first ?? []
+        ) { try CanonicalJSON.value([FileTrait].self, $0["notes"]) }.first ?? []
     }
 
     /// Number of stored features, and the total size of their elements in bytes.

@@ -244,7 +244,8 @@ extension Store {
     private static func unit(_ row: Row) throws -> RunUnit {
         RunUnit(
             video: row["id"], system: row["variant"], sample: row["name"], seed: row["seed"],
-            status: RunUnit.Status(rawValue: row["status"]) ?? .planned, reason: row["reason"],
+            status: RunUnit.Status(rawValue: row["status"]) ?? .planned,
+            cause: try reason(row["reason"], parts: row["reason_parts"]),
             file: try file(row), isAbsent: row["is_absent"])
     }
 
@@ -254,6 +255,6 @@ extension Store {
         return VideoFile(
             sha256: row["sha256"], path: path, frames: row["frames"], width: row["width"],
             height: row["height"], framesPerSecond: row["frames_per_second"],
-            notes: notes == "[]" ? [] : try CanonicalJSON.value([String].self, notes))
+            traits: notes == "[]" ? [] : try CanonicalJSON.value([FileTrait].self, notes))
     }
 }

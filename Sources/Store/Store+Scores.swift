@@ -125,6 +125,16 @@ extension Store {
         .reduce(into: [:]) { $0[$1.video, default: []].insert($1.key) }
     }
 
+    /// The numbers behind some values of a video, such as those of single frames, as one text to compare.
+    package func parts(of metrics: [MetricInfo], video: Int64) throws -> String {
+        try fetch(
+            """
+            SELECT parts FROM score WHERE video = ?
+                AND metric || ' ' || version || ' ' || weights IN (SELECT value FROM json_each(?)) ORDER BY metric
+            """, arguments: [video, try CanonicalJSON.text(metrics.map(\.column))]
+        ) { $0["parts"] as String }.joined()
+    }
+
     /// The scores of all videos of a run, by video. Only the current versions of the run's metrics are included.
     ///
     /// - Parameters:
@@ -166,7 +176,12 @@ extension Store {
             while let row = try scores.next() {
                 guard var score = metrics[row[1]] else { continue }
                 score.status = ScoreRecord.Status(rawValue: row[2]) ?? .failed
-                score.reason = try (row[3] as String?).map { try Self.reason($0, parts: row[9], &reasons) }
+                if let text: String = row[3] {
+                    // So do their reasons.
+                    let parts: String? = row[9]
+                    score.reason = try reasons[parts ?? text] ?? Self.reason(text, parts: parts)
+                    reasons[parts ?? text] = score.reason
+                }
                 score.value = row[4]
                 score.engine = (row[5] as Int64?).flatMap { engines[$0] }
                 (score.provenance, score.terms) = (row[6], row[7])
@@ -233,24 +248,18 @@ extension Store {
 
     /// Metrics without a set value, with the reason, sorted by system and metric.
     public func setFailures(run: Int64) throws -> [SetFailure] {
-        var known: [String: Reason] = [:]
-        return try fetch(
+        try fetch(
             "SELECT * FROM set_failure WHERE run = ? ORDER BY variant, metric", arguments: [run]
         ) {
             SetFailure(
                 system: $0["variant"], metric: $0["metric"], isOmission: $0["is_omission"],
-                reason: try Self.reason($0["reason"], parts: $0["parts"], &known))
+                reason: try Self.reason($0["reason"], parts: $0["parts"]) ?? "")
         }
     }
 
-    /// Thousands of rows have the same few reasons.
-    private static func reason(_ text: String, parts: String?, _ known: inout [String: Reason]) throws
-        -> Reason
-    {
-        if let reason = known[parts ?? text] { return reason }
-        let reason =
-            try parts.flatMap { Reason(parts: try CanonicalJSON.value([String].self, $0)) } ?? .other(text)
-        known[parts ?? text] = reason
-        return reason
+    /// A reason by what it is made of; by its words where nothing else is known.
+    static func reason(_ text: String?, parts: String?) throws -> Reason? {
+        try parts.flatMap { Reason(parts: try CanonicalJSON.value([String].self, $0)) }
+            ?? text.map(Reason.other)
     }
 }

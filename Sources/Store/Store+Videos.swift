@@ -33,10 +33,11 @@ extension Store {
     }
 
     /// Current status of a video, the reason if it failed, and its file if it is finished.
-    public func state(video: Int64) throws -> (status: RunUnit.Status, reason: String?, file: VideoFile?) {
+    public func state(video: Int64) throws -> (status: RunUnit.Status, reason: Reason?, file: VideoFile?) {
         let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
             (
-                RunUnit.Status(rawValue: row["status"]) ?? .planned, row["reason"] as String?,
+                RunUnit.Status(rawValue: row["status"]) ?? .planned,
+                try Self.reason(row["reason"], parts: row["reason_parts"]),
                 try Self.file(row)
             )
         }
@@ -100,18 +101,19 @@ extension Store {
     }
 
     /// Records why a video could not be generated or read. The next run tries again.
-    ///
-    /// - Parameter isAbsent: whether the system never had the video.
-    public func fail(video: Int64, reason: String, isAbsent: Bool = false, origin: Origin = Origin()) throws {
+    public func fail(video: Int64, reason: Reason, origin: Origin = Origin()) throws {
         try write { database in
             let answer = try Self.renew(video, for: origin.run, in: database)
             try database.execute(
                 sql: """
-                    UPDATE video SET status = 'failed', reason = ?, sha256 = NULL, path = NULL, frames = NULL,
-                        width = NULL, height = NULL, frames_per_second = NULL, notes = '[]', engine = NULL,
-                        is_absent = ?
+                    UPDATE video SET status = 'failed', reason = ?, reason_parts = ?, sha256 = NULL, path = NULL,
+                        frames = NULL, width = NULL, height = NULL, frames_per_second = NULL, notes = '[]',
+                        engine = NULL, is_absent = ?
                     WHERE id = ?
-                    """, arguments: [reason, isAbsent, answer])
+                    """,
+                arguments: [
+                    reason.description, try CanonicalJSON.text(reason.parts), reason.isAbsence, answer,
+                ])
         }
         release(video: video)
     }
@@ -121,12 +123,13 @@ extension Store {
     static func update(_ video: Int64, file: VideoFile, _ origin: Origin, in database: Database) throws {
         try database.run(
             """
-            UPDATE video SET status = 'finished', reason = NULL, is_absent = 0, sha256 = ?, path = ?,
-                frames = ?, width = ?, height = ?, frames_per_second = ?, notes = ?, engine = ? WHERE id = ?
+            UPDATE video SET status = 'finished', reason = NULL, reason_parts = NULL, is_absent = 0, sha256 = ?,
+                path = ?, frames = ?, width = ?, height = ?, frames_per_second = ?, notes = ?, engine = ?
+            WHERE id = ?
             """,
             [
                 file.sha256, file.path, file.frames, file.width, file.height, file.framesPerSecond,
-                try CanonicalJSON.text(file.notes), try identifier(origin.engine, in: database), video,
+                try CanonicalJSON.text(file.traits), try identifier(origin.engine, in: database), video,
             ])
     }
 

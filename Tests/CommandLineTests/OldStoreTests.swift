@@ -6,7 +6,8 @@ import TestSupport
 import Testing
 
 /// `Fixtures/stores.tar.gz` holds stores of demo clips with the tables that their own version wrote: of 0.1.0 (commit 6d212d4,
-/// format `4-shards`), of commits 39c53d8 (`6-notes`), 9309c01 (`7-omissions`) and ea57b39 (`8-reasons`).
+/// format `4-shards`), of commits 39c53d8 (`6-notes`), 9309c01 (`7-omissions`), ea57b39 (`8-reasons`) and 86022f7
+/// (`9-answers`).
 @Suite("Stores of earlier versions")
 struct OldStoreTests {
     let workspace: Workspace
@@ -63,7 +64,40 @@ struct OldStoreTests {
         }
     }
 
-    @Test("An upgraded store has the tables of a new one", arguments: finished + ["39c53d8/half"])
+    @Test("Failures, warnings and traits that were stored as words are grouped as they were")
+    func words() throws {
+        _ = try tool(["report", "86022f7/faults", "--out", "again"])
+        func lines(_ folder: String) throws -> [Substring] {
+            // The rest names the folder.
+            try String(contentsOfFile: workspace.path(folder + "/report.md"), encoding: .utf8).split(
+                separator: "\n"
+            )
+            .filter { $0.hasPrefix("|") || $0.hasPrefix("**Note.**") || $0.contains(" of 9 videos") }
+        }
+        let before = try lines("86022f7/faults")
+        #expect(try before.count > 50 && lines("again") == before)
+        let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
+        let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }
+        #expect(
+            Set(traits).isSuperset(of: [.variableFrameRate, .whiteTransparency, .unitRange, .signedRange]))
+        #expect(
+            try store.scores(run: 1).values.joined().contains {
+                $0.reason == .about("one-a", .tooShort(for: "temporal_flickering", needed: 2, found: 1))
+            })
+    }
+
+    @Test(
+        "Reports of a sweep go to the folders of its suites",
+        arguments: [("86022f7/sweep:1", "it's mine"), ("86022f7/sweep:2", "other"), ("39c53d8/s1:1", "demo")])
+    func sweepFolders(run: String, folder: String) throws {
+        let parts = run.split(separator: ":")
+        let store = try Store(path: workspace.path("\(parts[0])/store.sqlite"), access: .readOnly)
+        #expect(try SweepFolder.reportName(of: store.run(Int64(parts[1]) ?? 0)) == folder)
+    }
+
+    @Test(
+        "An upgraded store has the tables of a new one",
+        arguments: finished + ["39c53d8/half", "86022f7/faults"])
     func schema(folder: String) throws {
         func tables(_ store: Store) throws -> [String] {
             try store.rows(
@@ -86,9 +120,12 @@ struct OldStoreTests {
     func keys(folder: String) throws {
         let store = try Store(path: workspace.path(folder + "/store.sqlite"), access: .readOnly)
         for run in try store.runs() {
-            let plan = try CanonicalJSON.text(RunPlan(stored: run.plan))
+            let plans = try [CanonicalJSON.text(RunPlan(stored: run.plan)), run.plan].map {
+                try JSONSerialization.data(
+                    withJSONObject: JSONSerialization.jsonObject(with: Data($0.utf8)), options: .sortedKeys)
+            }
             // Version 0.1.0 had other keys, which are translated.
-            if !folder.hasPrefix("6d212d4") { #expect(plan == run.plan) }
+            if !folder.hasPrefix("6d212d4") { #expect(plans[0] == plans[1]) }
             let machine = try CanonicalJSON.value(MachineDescription.self, run.machine)
             #expect(try CanonicalJSON.text(machine) == run.machine)
         }

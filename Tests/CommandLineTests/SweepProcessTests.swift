@@ -1,4 +1,5 @@
 import Foundation
+import Hashing
 import Store
 import TestSupport
 import Testing
@@ -21,10 +22,31 @@ struct SweepProcessTests {
         #expect(report.keys.contains("report.md") && report.keys.contains("scores.csv"))
         let text = String(decoding: report["report.md"] ?? Data(), as: UTF8.self)
         #expect(text.contains("i2vbench sweep") && text.contains("demo weights"))
+        let page = fixture.path("out/demo/report.html")
+        let written = FileStamp(path: page)
         let again = try fixture.sweep("out")
+        #expect(written != nil && FileStamp(path: page) == written)
         #expect(again.status == 0 && again.output.hasSuffix("/out/demo/report.md\n"))
         #expect(try RunProcessTests.contents(fixture.path("out")) == contents)
         #expect(try SweepFixture.report(fixture.path("out") + "/demo") == report)
+    }
+
+    @Test("A report is written again where it would differ, or where a part of it is gone")
+    func rewriting() throws {
+        let fixture = try SweepFixture(
+            "{ suites: [{ suite: demo, name: a b, limit: 1 }], systems: consisti2v, metrics: clipsim, options: { steps: 1 } }"
+        )
+        func isRewritten(_ options: [String] = []) throws -> Bool {
+            let before = FileStamp(path: fixture.path("out/a b/report.md"))
+            #expect(try fixture.sweep("out", options).status == 0)
+            return FileStamp(path: fixture.path("out/a b/report.md")) != before
+        }
+        #expect(try isRewritten() && !isRewritten())
+        try FileManager.default.removeItem(atPath: fixture.path("out/a b/assets"))
+        #expect(try isRewritten() && !isRewritten())
+        #expect(try Tool.run(["report", fixture.path("out")]).output.hasSuffix("/out/a b/report.md\n"))
+        #expect(try Tool.run(["report", fixture.path("out"), "--formats", "json"]).status == 0)
+        #expect(try isRewritten() && !isRewritten())
     }
 
     @Test("Shards that are joined end in the same rows and the same bytes of the report", arguments: [2, 3])

@@ -95,10 +95,12 @@ struct ProvenanceTests {
             try meaning("summary:w/o A/\(metric)")
                 == .mean(system: content.systems[0].id, metric: metric, category: nil))
         // Variants of an ablation also under the names that tables give them.
-        (content.systems[0].title, content.systems[1].title) = ("Full", "Full w/o B")
-        content.systems[0].toggles = Ablation()
+        (content.systems[0].title, content.systems[1].title) = ("Full", "Full w/o T.Cond.")
+        (content.systems[0].toggles, content.systems[1].toggles) = (
+            Ablation(), Ablation(temporalConditioning: false)
+        )
         #expect(
-            try meaning("summary:w/o B/\(metric)")
+            try meaning("summary:w/o T.Cond./\(metric)")
                 == .mean(system: content.systems[1].id, metric: metric, category: nil))
         #expect(
             try meaning("consisti2v_i2v_bench_scene_consistency:Scenery-City/AnimateAnything")

@@ -3,30 +3,54 @@ import Testing
 
 /// Failures with one reason are one line.
 @Suite struct FailureGroupTests {
-    private func groups(_ reasons: [String: String]) -> [FailureGroup] {
-        FailureGroup.all(
-            of: reasons.sorted { $0.key < $1.key }.map { sample, reason in
-                .init(
-                    video: .init(sample: sample, category: "all", system: "videos"), stage: "clipsim",
-                    reason: reason)
-            })
+    private func failure(_ sample: String, _ cause: Reason, in stage: String = "clipsim")
+        -> ReportContent.Failure
+    {
+        .init(video: .init(sample: sample, category: "all", system: "videos"), stage: stage, cause: cause)
     }
 
+    private func reasons(_ failures: ReportContent.Failure...) -> [String] {
+        FailureGroup.all(of: failures).map(\.reason)
+    }
+
+    /// Whatever files are called.
     @Test func filesAreNamedOnce() {
-        let found = groups([
-            "a": "v/1.mp4: expected 8 frames, found 3", "b": "v/2.mp4: expected 8 frames, found 5",
-        ])
-        #expect(found.map(\.reason) == ["expected 8 frames, found 3–5"])
+        let found = reasons(
+            failure("a", .about("v/frames", "expected 8 frames, found 3")),
+            failure("b", .about("v/take 2: rain.mp4", "expected 8 frames, found 5")))
+        #expect(found == ["expected 8 frames, found 3–5"])
     }
 
-    /// A name of one letter occurs in any path.
+    /// What looks like a file in the words of another program is none of ours.
+    @Test func wordsAreNotCut() {
+        let found = reasons(
+            failure("a", "torch.cuda.Error: out of memory"), failure("b", "os.error: out of memory"))
+        #expect(found == ["torch.cuda.Error: out of memory", "os.error: out of memory"])
+    }
+
     @Test func aReasonThatAllShareIsToldAsItIs() {
-        let reason = "videos/prompts.json: expected a prompt, found a number"
-        #expect(groups(["p": reason, "sun": reason]).map(\.reason) == [reason])
+        let reason = Reason.about("videos/prompts.json", "expected a prompt, found a number")
+        #expect(reasons(failure("p", reason), failure("sun", reason)) == [reason.description])
     }
 
     @Test func manyNumbersAreNoRanges() {
-        let found = groups(["a": "a: a matrix [1, 0, 0, 1]", "b": "b: a matrix [0, 1, 65536, 0]"])
-        #expect(found.map(\.reason) == ["a matrix [1, 0, 0, 1] (the others differ in their numbers)"])
+        let found = reasons(
+            failure("a", .about("a", "a matrix [1, 0, 0, 1]")),
+            failure("b", .about("b", "a matrix [0, 1, 65536, 0]")))
+        #expect(found == ["a matrix [1, 0, 0, 1] (the others differ in their numbers)"])
+    }
+
+    @Test func metricsThatFailAlikeShareALine() {
+        let failures = ["a", "b"].flatMap { sample in
+            ["flicker", "isim"].map {
+                failure(sample, .about(sample, .tooShort(for: $0, needed: 2, found: 1)), in: $0)
+            }
+                + [failure(sample, .tooShort(for: "I3D", needed: 16, found: 1), in: "fvd")]
+        }
+        let groups = FailureGroup.all(of: failures)
+        #expect(groups.map(\.stages) == [["flicker", "isim"], ["fvd"]])
+        #expect(groups.allSatisfy { $0.videos.map(\.sample) == ["a", "b"] })
+        #expect(groups[0].reason == Reason.tooShort(for: nil, needed: 2, found: 1).description)
+        #expect(reasons(failures[0]) == [failures[0].reason])
     }
 }

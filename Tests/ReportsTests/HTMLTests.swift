@@ -98,7 +98,7 @@ import Testing
 
     @Test func tablesKeepEmphasisLinksAndGroups() throws {
         let table = Table(
-            caption: ["c"], columns: [.init("A", link: "#a"), .init("B", .trailing)],
+            title: ["c"], columns: [.init("A", link: "#a"), .init("B", .trailing)],
             rows: [
                 ["x", Table.Cell("1", emphasis: .best, suffix: "†")],
                 ["y", Table.Cell("2", emphasis: .second)],

@@ -23,7 +23,10 @@ import Testing
     /// Joins runs whose systems were given names that tell them apart.
     private func joined(_ runs: [ReportContent]) throws -> ReportContent? {
         let names = ReportContent.names(
-            of: runs.map { ($0.systems[0], $0.provenance.reference ?? "") })
+            of: runs.map { run in
+                let parts = (run.provenance.reference ?? "runs/all:1").split(separator: ":")
+                return (run.systems[0], String(parts[0]), Int64(parts[1]) ?? 0)
+            })
         return try ReportContent.joined(
             zip(runs, names).map { run, name in
                 var run = run

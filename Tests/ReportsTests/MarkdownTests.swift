@@ -8,7 +8,7 @@ import Testing
     }
 
     private func cell(_ spans: [Span]) -> String {
-        let table = Table(caption: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
+        let table = Table(title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
         return render(.table(table)).components(separatedBy: "\n")[4]
     }
 

@@ -66,14 +66,22 @@ import Testing
         #expect(scores.hasPrefix("suite,suite_version,"))
         #expect(scores.contains(",'\(formula),") && !scores.contains(",\(formula),"))
         let table = Table(
-            caption: ["T"], columns: [.init("A")],
+            title: ["T"], columns: [.init("A")],
             rows: [["-0.5"], ["+0.5 n.s."], ["-cat"], ["@x"], ["+(1)"]])
         #expect(TablesCSV().render(table) == "A\r\n-0.5\r\n+0.5 n.s.\r\n'-cat\r\n'@x\r\n'+(1)\r\n")
     }
 
+    @Test func aTitleIsNotCutAtAnAbbreviation() {
+        let table = Table(
+            title: ["Without T.Cond. by category."], explanation: [" Means."], columns: [.init("A")],
+            rows: [["a"]])
+        let text = LaTeXRenderer().tableFiles(Document([.heading(2, "T"), .table(table)]))[0].text
+        #expect(text.contains(#"\caption{Without T.Cond. by category.}"#) && text.contains("Means.}"))
+    }
+
     @Test func aRuleSeparatesGroups() {
         let table = Table(
-            caption: [.strong("T."), "x"], columns: [.init("A"), .init("B", .trailing)],
+            title: [.strong("T.")], explanation: ["x"], columns: [.init("A"), .init("B", .trailing)],
             rows: [["a", Table.Cell("1.0", emphasis: .best, suffix: " [0, 2]")], ["b", "–"]], groupStarts: [1]
         )
         let text = LaTeXRenderer().tableFiles(Document([.heading(2, "T & x"), .table(table)]))[0].text

@@ -54,12 +54,12 @@ struct JoiningTests {
     func notes() throws {
         let (first, second) = (try Scratch(), try Scratch())
         let shard = try Self.store(first)
-        try shard.keep([], extractors: [], notes: ["clip": ["HDR"]])
-        #expect(try shard.notes(content: "clip") == ["HDR"])
-        #expect(try shard.notes(content: "another") == [])
+        try shard.keep([], extractors: [], traits: ["clip": ["HDR", .variableFrameRate]])
+        #expect(try shard.traits(content: "clip") == ["HDR", .variableFrameRate])
+        #expect(try shard.traits(content: "another") == [])
         let whole = try Self.store(second)
         try whole.join(first.store)
-        #expect(try whole.notes(content: "clip") == ["HDR"])
+        #expect(try whole.traits(content: "clip") == ["HDR", .variableFrameRate])
     }
 
     @Test("Two halves make the whole, in either order, once and again")

@@ -67,6 +67,20 @@ struct UnitTests {
         #expect(try store.rows("SELECT count(*) FROM failures") == ["0"])
     }
 
+    @Test(
+        "A failure comes back as the value that it was",
+        arguments: [
+            Reason.about("a: b.mp4", .tooShort(for: "I3D", needed: 16, found: 3)),
+            .noVideo(system: "A", number: 2),
+            .about("c", "words: more words"),
+        ])
+    func reasons(reason: Reason) throws {
+        let run = try store.register(exampleRequest())
+        try store.fail(video: try #require(try store.units(run: run).first).video, reason: reason)
+        let unit = try #require(try store.units(run: run).first)
+        #expect(unit.cause == reason && unit.isAbsent == (reason == .noVideo(system: "A", number: 2)))
+    }
+
     @Test("Another file is another answer: a run that has ended keeps its own, and no score is copied")
     func answers() throws {
         let score = ScoreRecord(

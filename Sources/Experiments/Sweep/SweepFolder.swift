@@ -26,10 +26,7 @@ public struct SweepFolder: Sendable, Hashable {
 
     /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
     public static func reportName(of run: RunRecord) -> String? {
-        guard let plan = try? RunPlan(stored: run.plan),
-            let command = ShellWords(parsing: plan.command), command.words.dropFirst().first == "sweep"
-        else { return nil }
-        return command.value(of: "--suite") ?? plan.suite.id
+        (try? RunPlan(stored: run.plan))?.reportFolder
     }
 
     /// Opens the store for one shard or the whole plan.

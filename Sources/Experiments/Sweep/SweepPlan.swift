@@ -62,6 +62,7 @@ extension SweepPlan {
             (run.limit, run.categories) = (suite.limit, suite.categories)
             (run.reference, run.systems) = (suite.reference, suite.systems)
             (run.metrics, run.onlySystems) = (part.metrics ?? run.metrics, part.systems)
+            run.reportFolder = suite.name
             // A run is one suite's, and its command makes that one.
             let isPlain = isOfOneSuite && suite.name == suite.id
             run.command += part.text(suite: isPlain ? nil : suite.name)

@@ -55,15 +55,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     }
 
     /// The method's name, with the parts that are switched off.
-    public var title: String {
-        let off = [
-            ablation.frameInit ? nil : "FrameInit", ablation.temporalConditioning ? nil : "T.Cond.",
-            ablation.spatialConditioning ? nil : "S.Cond.",
-        ].compactMap(\.self)
-        guard let last = off.last else { return Self.descriptor.title }
-        let list = off.count > 1 ? off.dropLast().joined(separator: ", ") + " & " + last : last
-        return "\(Self.descriptor.title) w/o \(list)"
-    }
+    public var title: String { ablation.title(of: Self.descriptor.title) }
 
     public var progressSteps: Int { settings.chunks * settings.steps }
 

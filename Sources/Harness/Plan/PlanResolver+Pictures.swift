@@ -55,16 +55,17 @@ extension PlanResolver {
 
     /// Says which input images have transparent pixels, since the networks see what is stored behind them.
     static func transparency(of samples: [Sample]) -> [String] {
-        func note(_ image: String) -> String? {
-            let known = [MediaProperties.droppedTransparency, MediaProperties.whiteTransparency]
-            return (try? MediaDecoder.notes(ofImage: image))?.first(where: known.contains)
+        func trait(_ image: String) -> FileTrait? {
+            (try? MediaDecoder.traits(ofImage: image))?.first {
+                [.droppedTransparency, .whiteTransparency].contains($0)
+            }
         }
         let images = samples.compactMap(\.image).uniqued().filter { image in
             // JPEG, which most data sets have, knows no transparency.
             !["jpg", "jpeg"].contains((image as NSString).pathExtension.lowercased())
-                && FileDigests.current.answer("is transparent", about: image) { note(image) != nil }
+                && FileDigests.current.answer("is transparent", about: image) { trait(image) != nil }
         }
-        guard let first = images.first, let text = note(first) else { return [] }
+        guard let first = images.first, let text = trait(first) else { return [] }
         let name = (first as NSString).lastPathComponent
         let subject =
             images.count == 1 ? "input image \(name)" : "\(images.count) input images, such as \(name)"

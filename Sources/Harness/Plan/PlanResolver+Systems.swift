@@ -6,8 +6,34 @@ import Media
 import Workers
 
 extension PlanResolver {
+    /// - Throws: also for a first frame that a generator cannot use.
+    func madeAnswers(
+        to samples: [Sample], _ configuration: RunConfiguration, _ suite: any Suite, weights: String
+    ) throws
+        -> Answers
+    {
+        let all = try suiteSystems(configuration, suite, weights: weights)
+        let systems = try Self.narrowed(all, to: configuration.onlySystems)
+        let firstFrame = try firstFrames(of: samples, in: suite)
+        for system in systems { try system.checkFirstFrames(of: samples, firstFrame) }
+        var settings = suite.protocolSettings
+        // Also of rows that were dropped: what one system is compared with does not depend on the others being made.
+        if let size = all.lazy.compactMap(\.size).first {
+            (settings.frames, settings.width, settings.height) = size
+        }
+        return Answers(systems: systems, settings: settings, firstFrame: firstFrame)
+    }
+
+    /// Reads first frames while the plan is made.
+    private func firstFrames(of samples: [Sample], in suite: any Suite) throws -> (Sample) throws -> RGBImage
+    {
+        let areInVideos = samples.contains { $0.image == nil && ($0.reference ?? $0.video) != nil }
+        guard areInVideos, let decoder = try guardedDecoder() else { return { try suite.firstFrame(of: $0) } }
+        return { try decoder.firstFrame(of: $0, in: suite) }
+    }
+
     /// The systems of a suite's samples: generators, other models' videos, and the suite's real clips.
-    func suiteSystems(_ configuration: RunConfiguration, _ suite: any Suite, weights: String) throws
+    private func suiteSystems(_ configuration: RunConfiguration, _ suite: any Suite, weights: String) throws
         -> [PlannedSystem]
     {
         let imported = try importedSystems(configuration.systems, suite: suite)
@@ -113,10 +139,10 @@ extension PlanResolver {
         of generator: any BundledGenerator, _ choice: ChosenGenerator, _ study: Study
     ) throws -> [PlannedSystem] {
         let (descriptor, abilities) = (type(of: generator).descriptor, generator.abilities)
-        func planned(_ generator: any VideoGenerator, isAblated: Bool = false) -> PlannedSystem {
+        // A name takes the place of the method's, and says itself what is set otherwise.
+        func planned(_ generator: any VideoGenerator, _ ablation: Ablation = Ablation()) -> PlannedSystem {
             var planned = PlannedSystem(generator)
-            planned.system.rename(
-                choice.label(planned.system.id, method: descriptor.title, isAblated: isAblated))
+            if let name = choice.name { planned.system.rename(ablation.title(of: name)) }
             return planned
         }
         switch study {
@@ -125,7 +151,10 @@ extension PlanResolver {
             guard let variants = abilities.ablation else {
                 throw RunnerError.notAblatable(generator: descriptor.id)
             }
-            return try ablations.map { planned(try variants.make($0), isAblated: true) }
+            return try ablations.map { ablation in
+                let variant = try variants.make(ablation)
+                return planned(variant, variant.abilities.ablation?.current ?? ablation)
+            }
         case .grid(let grid):
             guard let variants = abilities.frameInit else {
                 throw RunnerError.noFrameInit(generator: descriptor.id)

@@ -34,82 +34,59 @@ public struct PlanResolver: Sendable {
     ///   plan says why it is unavailable.
     public func resolve(_ configuration: RunConfiguration) throws -> ResolvedPlan {
         let suite = try suite(configuration)
-        let usual = configuration.metrics ?? suite.definition.metrics
-        let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
-        var metrics = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
-        var places = try select(configuration, from: suite, for: metrics)
-        var notes: [String] = []
-        if metrics.contains(where: Self.readsInputImage) {
-            notes += try settlePictures(of: &places, configuration.task, in: suite)
-        }
-        let (samples, fromImage) = (places.map(\.sample), configuration.task.isGenerating)
-        if !fromImage, !ofImages.isEmpty, samples.allSatisfy({ $0.image == nil }) {
-            metrics = try self.metrics(usual, timeLimit: configuration.timeLimit)
-        }
-        if fromImage || metrics.contains(where: Self.readsInputImage) {
-            notes += Self.transparency(of: samples)
-        }
+        let chosen = try selection(configuration, in: suite)
+        let (samples, metrics) = (chosen.samples, chosen.metrics)
         let weights = configuration.weights ?? suite.definition.weights.rawValue
-        let all =
-            fromImage
-            ? try suiteSystems(configuration, suite, weights: weights)
-            : suite.systems.isEmpty
-                // One folder of videos: its samples name them.
-                ? [PlannedSystem(.imported("videos"), .files(SystemVideos(samples)))]
-                : suite.systems.map { PlannedSystem(.imported($0), .files(SystemVideos($0))) }
-        let systems = try Self.narrowed(all, to: configuration.onlySystems)
-        let firstFrame = try firstFrames(of: fromImage ? samples : [], in: suite)
-        for system in systems { try system.checkFirstFrames(of: samples, firstFrame) }
+        let answers =
+            try configuration.task.isGenerating
+            ? madeAnswers(to: samples, configuration, suite, weights: weights)
+            : finishedAnswers(to: samples, configuration, suite)
         let features = networks ?? FeatureExtractors(WeightChoice(weights), locator: locator)
         var columns = try metrics.map { try Self.column($0, features) }
-        let members = try places.map { place in
+        let members = try chosen.places.map {
             try SampleRecord(
-                place.sample, position: place.position, suite: suite, fromImage: fromImage,
-                firstFrame: firstFrame)
+                $0.sample, position: $0.position, suite: suite, fromImage: answers.firstFrame != nil,
+                firstFrame: answers.firstFrame)
         }
-        let scored = fromImage ? [] : members.compactMap(\.videoHash)
-        let reference = try reference(
-            configuration, systems, suite, samples,
-            scored: Set(scored + suite.systems.flatMap(\.videos).map(\.sha256)))
-        if case .none = reference.source, let first = metrics.first,
-            metrics.allSatisfy({ $0.descriptor.inputs.contains(.referenceSet) })
-        {
-            throw RunnerError.option(
-                "--reference", expected: "real videos to compare with, for \(first.descriptor.id)",
-                found: "none", advice: "Add --reference FOLDER.")
-        }
-        var described = try RunPlan.SuiteReference(suite)
-        described.omits = Self.omissions(of: metrics.map(\.descriptor.id), in: suite)
-        var realClips: RealClips?
-        if metrics.contains(where: { $0.descriptor.inputs.contains(.realClip) }) {
-            realClips = pairing(
-                metrics, &columns, with: reference.clips, configuration, suite, described.hash, samples)
-            notes += realClips?.notes ?? []
-        }
-        // Taken before rows are dropped: what one system is compared with does not depend on the others being made.
-        if let size = all.lazy.compactMap(\.size).first {
-            (described.settings.frames, described.settings.width, described.settings.height) = size
-        }
-        let isGenerating = systems.contains { $0.system.kind != .imported }
-        let (compute, scoring) = (configuration.compute, configuration.compute.scoring.arithmeticLabel)
+        let reference = try reference(configuration, answers.systems, suite, members)
+        try reference.require(for: metrics)
+        let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
+        let realClips = pairing(
+            metrics, &columns, with: reference.clips, configuration, suite, described.hash, samples)
         var plan = RunPlan(
-            suite: described, selection: samples.map(\.id), systems: systems.map(\.system),
-            seeds: isGenerating ? configuration.seeds : [0], metrics: columns, weights: weights,
-            encoding: isGenerating ? configuration.encoding.label : "as found",
-            arithmetic: isGenerating ? compute.arithmeticLabel : scoring, scoringArithmetic: scoring,
-            promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
-            directory: configuration.directory, reference: reference.planned,
-            prescribed: described.settings == suite.protocolSettings ? nil : suite.protocolSettings,
-            files: files(of: suite, samples, notes: notes))
-        plan.realClips = realClips?.contents
-        let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
-        plan.promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
+            configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
+        plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings
+        plan.files = files(of: suite, samples, notes: chosen.notes + (realClips?.notes ?? []))
+        (plan.reference, plan.realClips) = (reference.planned, realClips?.contents)
         var resolved = ResolvedPlan(
-            plan: plan, suite: suite, members: members, sources: systems,
+            plan: plan, suite: suite, members: members, sources: answers.systems,
             metrics: zip(metrics, columns).filter { $1.unavailable == nil }.map(\.0),
             features: features, encoding: configuration.encoding, reference: reference.source)
         resolved.realClips = realClips
         return resolved
+    }
+
+    /// Who answers the samples.
+    struct Answers {
+        var systems: [PlannedSystem]
+        /// The form of videos that are made; else the suite's.
+        var settings: SuiteProtocol
+        /// Reads the image that a sample's videos are made from; nil where they are only scored.
+        var firstFrame: ((Sample) throws -> RGBImage)?
+    }
+
+    private func finishedAnswers(to samples: [Sample], _ configuration: RunConfiguration, _ suite: any Suite)
+        throws
+        -> Answers
+    {
+        let systems =
+            suite.systems.isEmpty
+            // One folder of videos: its samples name them.
+            ? [PlannedSystem(.imported("videos"), .files(SystemVideos(samples)))]
+            : suite.systems.map { PlannedSystem(.imported($0), .files(SystemVideos($0))) }
+        return Answers(
+            systems: try Self.narrowed(systems, to: configuration.onlySystems),
+            settings: suite.protocolSettings)
     }
 
     private func suite(_ configuration: RunConfiguration) throws -> any Suite {
@@ -173,14 +150,6 @@ public struct PlanResolver: Sendable {
         return files
     }
 
-    /// Reads first frames while the plan is made.
-    private func firstFrames(of samples: [Sample], in suite: any Suite) throws -> (Sample) throws -> RGBImage
-    {
-        let areInVideos = samples.contains { $0.image == nil && ($0.reference ?? $0.video) != nil }
-        guard areInVideos, let decoder = try guardedDecoder() else { return { try suite.firstFrame(of: $0) } }
-        return { try decoder.firstFrame(of: $0, in: suite) }
-    }
-
     /// nil where nothing may be written.
     func guardedDecoder() throws -> GuardedDecoder? {
         guard let store else { return nil }
@@ -191,6 +160,34 @@ public struct PlanResolver: Sendable {
 
 extension PlanResolver {
     typealias Place = (position: Int, sample: Sample)
+
+    /// The metrics and samples that were asked for.
+    private struct Selection {
+        var metrics: [any Metric]
+        var places: [Place]
+        /// What was decided about input images.
+        var notes: [String] = []
+
+        var samples: [Sample] { places.map(\.sample) }
+    }
+
+    private func selection(_ configuration: RunConfiguration, in suite: any Suite) throws -> Selection {
+        let usual = configuration.metrics ?? suite.definition.metrics
+        let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
+        let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
+        var chosen = Selection(metrics: all, places: try select(configuration, from: suite, for: all))
+        let (isGenerating, readsImages) = (
+            configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
+        )
+        if readsImages {
+            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: suite)
+        }
+        if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
+            chosen.metrics = try metrics(usual, timeLimit: configuration.timeLimit)
+        }
+        if isGenerating || readsImages { chosen.notes += Self.transparency(of: chosen.samples) }
+        return chosen
+    }
 
     /// The selected samples that at least one metric uses.
     private func select(
@@ -217,14 +214,6 @@ extension PlanResolver {
         return places
     }
 
-    /// The metrics that are not computed on the samples of a category; nil where all are computed on all.
-    private static func omissions(of metrics: [String], in suite: any Suite) -> [String: [String]]? {
-        let found = suite.categoryCounts.map { category in
-            (category.name, metrics.filter { !suite.definition.computes($0, on: category.name) })
-        }.filter { !$1.isEmpty }
-        return found.isEmpty ? nil : Dictionary(uniqueKeysWithValues: found)
-    }
-
     /// Takes one sample of every category, then a second of every category and so on, in the suite's order.
     private static func spread(_ places: [Place], limit: Int) -> [Place] {
         var taken: [String: Int] = [:]
@@ -243,14 +232,25 @@ extension PlanResolver {
         var planned: PlannedReference?
         /// The user's videos, which may belong to single samples.
         var clips: [Sample] = []
+
+        /// Without real videos, a run of nothing but metrics that need them would be in vain.
+        func require(for metrics: [any Metric]) throws {
+            guard case .none = source, let first = metrics.first,
+                metrics.allSatisfy({ $0.descriptor.inputs.contains(.referenceSet) })
+            else { return }
+            throw RunnerError.option(
+                "--reference", expected: "real videos to compare with, for \(first.descriptor.id)",
+                found: "none", advice: "Add --reference FOLDER.")
+        }
     }
 
     /// What sets are compared with: what was asked for, else the real clips of the suite.
     private func reference(
         _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ suite: any Suite,
-        _ samples: [Sample], scored: Set<String>
+        _ members: [SampleRecord]
     ) throws -> Reference {
         let asked = configuration.reference
+        guard !asked.isEmpty else { return ownReference(systems, suite, members.map(\.sample)) }
         let paths = asked.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
         if Self.areStatistics(asked) {
             let names = paths.map { ($0 as NSString).lastPathComponent }
@@ -260,24 +260,31 @@ extension PlanResolver {
                     kind: .statistics, title: names.joined(separator: ", "),
                     hash: try Self.hash(ofFiles: asked), files: paths, paths: paths))
         }
-        if !asked.isEmpty {
-            let set = try VideoSet(references: asked)
-            // The order of a manifest's lines changes no value.
-            let clips = set.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
-            let videos = clips.compactMap(\.video)
-            var counts = set.counts
-            let common = videos.count { (try? FileHash.of($0)).map(scored.contains) == true }
-            if common > 0 {
-                let all = CountText.text(videos.count, "reference video")
-                counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")
-            }
-            return Reference(
-                source: .videos(videos),
-                planned: PlannedReference(
-                    kind: .videos,
-                    title: "\(CountText.text(videos.count, "video")) of \(asked.joined(separator: ", "))",
-                    hash: Self.hash(of: videos), paths: paths, counts: counts), clips: clips)
+        let set = try VideoSet(references: asked)
+        // The order of a manifest's lines changes no value.
+        let clips = set.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
+        let videos = clips.compactMap(\.video)
+        var counts = set.counts
+        let scored = Set(
+            (configuration.task.isGenerating ? [] : members.compactMap(\.videoHash))
+                + suite.systems.flatMap(\.videos).map(\.sha256))
+        let common = videos.count { (try? FileHash.of($0)).map(scored.contains) == true }
+        if common > 0 {
+            let all = CountText.text(videos.count, "reference video")
+            counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")
         }
+        return Reference(
+            source: .videos(videos),
+            planned: PlannedReference(
+                kind: .videos,
+                title: "\(CountText.text(videos.count, "video")) of \(asked.joined(separator: ", "))",
+                hash: Self.hash(of: videos), paths: paths, counts: counts), clips: clips)
+    }
+
+    /// The real clips that a suite renders, or that its samples name.
+    private func ownReference(_ systems: [PlannedSystem], _ suite: any Suite, _ samples: [Sample])
+        -> Reference
+    {
         if let position = systems.firstIndex(where: { $0.system.kind == .reference }) {
             let title = "\(CountText.text(samples.count, "real clip")) of the suite"
             return Reference(

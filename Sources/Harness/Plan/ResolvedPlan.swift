@@ -95,18 +95,12 @@ package struct SystemVideos: Sendable {
         videos[sample]?.first { $0.index == number }
     }
 
-    /// Throws: `MissingVideo` where the system has no such video.
+    /// Throws: `Reason.noVideo` where the system has no such video.
     func path(sample: String, number: Int) throws -> String {
         guard let video = video(of: sample, number: number) else {
-            throw MissingVideo(system: name, number: number)
+            throw Reason.noVideo(system: name, number: number)
         }
         return video.file
-    }
-
-    struct MissingVideo: Error, CustomStringConvertible {
-        var system: String
-        var number: Int
-        var description: String { Reason.noVideo(system: system, number: number).description }
     }
 }
 
@@ -164,7 +158,7 @@ extension ResolvedPlan {
     /// Whether any videos are made, not found.
     var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
 
-    /// Where the file of a video is. Throws: `MissingVideo`.
+    /// Where the file of a video is. Throws: `Reason.noVideo`.
     func path(of unit: RunUnit, in store: Store) throws -> String {
         guard case .files(let videos) = sources[unit.system].producer else {
             return unit.file.map { store.absolute($0.path) } ?? ""

@@ -68,6 +68,8 @@ public struct RunConfiguration: Sendable {
     public var command = ""
     /// The working directory of the command, to which its paths are relative.
     public var directory: String?
+    /// The folder of the report below that of the store, in a sweep.
+    package var reportFolder: String?
 
     public init(_ task: Task) { self.task = task }
 }
@@ -112,16 +114,6 @@ extension ChosenGenerator: ExpressibleByStringLiteral {
 }
 
 extension ChosenGenerator {
-    /// What its rows are called: its name takes the place of the method's, and says itself what is set otherwise.
-    ///
-    /// - Parameters:
-    ///   - title: the generator's with the settings of the row, such as `ConsistI2V w/o FrameInit`.
-    ///   - isAblated: whether the row differs from the others of this generator in what is switched off.
-    func label(_ title: String, method: String, isAblated: Bool) -> String {
-        guard let name else { return title }
-        return isAblated && title.hasPrefix(method) ? name + title.dropFirst(method.count) : name
-    }
-
     /// Puts file and line before what is wrong with its settings, where a plan names it.
     func placing<Value>(_ body: () throws -> Value) throws -> Value {
         do {

@@ -53,6 +53,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var command: String
     /// The working directory of the command; nil if unknown.
     public var directory: String?
+    /// The folder of its report below that of its store, where a sweep has one for each suite.
+    package var reportFolder: String?
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
@@ -62,8 +64,9 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
-            arithmetic, metricArithmetic, promptSource, promptIssues, command, directory, reference, files,
-            realClips
+            arithmetic, metricArithmetic, promptSource, promptIssues, command, directory, reportFolder,
+            reference,
+            files, realClips
     }
 
     public init(
@@ -80,6 +83,24 @@ public struct RunPlan: Sendable, Hashable, Codable {
         (self.weights, self.encoding, self.arithmetic) = (weights, encoding, arithmetic)
         (self.promptSource, self.command) = (promptSource, command)
         complete()
+    }
+
+    init(
+        _ configuration: RunConfiguration, _ suite: SuiteReference, _ samples: [Sample], _ systems: [System],
+        _ metrics: [MetricInfo], weights: String
+    ) {
+        let areMade = systems.contains { $0.kind != .imported }
+        let scoring = configuration.compute.scoring.arithmeticLabel
+        self.init(
+            suite: suite, selection: samples.map(\.id), systems: systems,
+            seeds: areMade ? configuration.seeds : [0],
+            metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
+            arithmetic: areMade ? configuration.compute.arithmeticLabel : scoring, scoringArithmetic: scoring,
+            promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
+            directory: configuration.directory)
+        reportFolder = configuration.reportFolder
+        let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
+        promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
     }
 
     private mutating func complete() {
@@ -121,6 +142,16 @@ extension RunPlan.SuiteReference {
             id: suite.id, version: suite.version, title: suite.title, hash: try suite.hash,
             settings: suite.protocolSettings, reading: suite.definition.reading,
             ablationNote: suite.definition.ablationNote)
+    }
+
+    /// - Parameter metrics: ids of those that are computed.
+    init(_ suite: any Suite, _ settings: SuiteProtocol, metrics: [String]) throws {
+        try self.init(suite)
+        self.settings = settings
+        let omitted = suite.categoryCounts.map { category in
+            (category.name, metrics.filter { !suite.definition.computes($0, on: category.name) })
+        }.filter { !$1.isEmpty }
+        omits = omitted.isEmpty ? nil : Dictionary(uniqueKeysWithValues: omitted)
     }
 }
 

@@ -32,7 +32,10 @@ package struct JoinedReport {
             reports[run].plan.systems.indices.map { (run: run, place: $0) }
         }
         let rows = systems.map { run, place in
-            (system: reports[run].row(reports[run].plan.systems[place]), run: reports[run].reference)
+            (
+                system: reports[run].row(reports[run].plan.systems[place]), store: reports[run].place,
+                run: reports[run].record.id
+            )
         }
         for ((run, place), name) in zip(systems, ReportContent.names(of: rows))
         where reports[run].plan.systems[place].id != name {

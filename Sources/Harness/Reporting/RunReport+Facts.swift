@@ -5,14 +5,14 @@ import Reports
 import Store
 
 extension RunReport {
-    var files: [ReportContent.Files]? {
+    func files() throws -> [ReportContent.Files]? {
         let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
         // What one set cannot use, another may.
         let unread =
             sets.compactMap { $0.details.unreadReferences.map { Set($0) } }
             .reduce(nil) { ($0 ?? $1).intersection($1) } ?? []
         let found = [
-            plan.files.map { counts in
+            try plan.files.map { counts in
                 var counts = counts
                 guard areFinished else {
                     let made = Set(units.filter { $0.status != .failed }.map(\.sample))
@@ -21,12 +21,18 @@ extension RunReport {
                 }
                 counts.fail(units.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
                 var files = ReportContent.Files(counts, subject: "scored videos")
-                files.notes += equalVideos
+                files.notes += try equalVideos
                 return files
             },
             plan.reference?.counts.map { counts in
                 var counts = counts
-                counts.fail(unread.sorted().map { ($0 as NSString).lastPathComponent })
+                let unsuitable = unread.intersection(sets.flatMap { $0.details.unsuitableReferences ?? [] })
+                for (paths, reason) in [
+                    (unread.subtracting(unsuitable), FileCounts.Reason.undecodable),
+                    (unsuitable, .unsuitable),
+                ] {
+                    counts.fail(paths.sorted().map { ($0 as NSString).lastPathComponent }, as: reason)
+                }
                 return ReportContent.Files(counts, subject: "reference videos", isReference: true)
             },
         ].compactMap(\.self)
@@ -37,8 +43,8 @@ extension RunReport {
         let settings = plan.suite.settings
         return ReportContent.Suite(
             id: plan.suite.id, version: plan.suite.version, title: plan.suite.title,
-            categories: samples.map(\.category).uniqued().map { name in
-                ReportContent.Category(name: name, samples: samples.count { $0.category == name })
+            categories: samples.map(\.category).grouped(by: \.self).map {
+                ReportContent.Category(name: $0[0], samples: $0.count)
             },
             protocolSettings: isGenerating
                 ? [
@@ -159,13 +165,16 @@ extension RunReport {
     }
 
     /// The run as `i2vbench explain` takes it where the run's own command was given.
-    var reference: String {
+    var reference: String { "\(place):\(record.id)" }
+
+    /// The folder of the store as seen from there; the file where it has a name of its own.
+    var place: String {
         let file = URL(fileURLWithPath: store.path).standardizedFileURL
         let path =
             file.lastPathComponent == "store.sqlite" ? file.deletingLastPathComponent().path : file.path
         let base = plan.directory.map { URL(fileURLWithPath: $0).standardizedFileURL.path + "/" }
         let isBelow = base.map { path.hasPrefix($0) } ?? false
-        return "\(isBelow ? String(path.dropFirst(base?.count ?? 0)) : path):\(record.id)"
+        return isBelow ? String(path.dropFirst(base?.count ?? 0)) : path
     }
 
     private var kernels: String {

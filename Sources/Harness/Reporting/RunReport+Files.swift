@@ -31,19 +31,31 @@ extension RunReport {
         }
     }
 
-    /// Whether a folder has this report already: it was written after the last change of the store, with the same version
-    /// of the program. Studies beside it change by themselves.
-    func isWritten(in folder: URL) -> Bool {
-        func date(_ path: String) -> Date? {
-            (try? FileManager.default.attributesOfItem(atPath: path))?[.modificationDate] as? Date
+    /// The report, where a folder has it already: it was written whole, after the last change of the store and of the program.
+    /// Studies change by themselves.
+    ///
+    /// - Parameter withPublished: as for `write`.
+    package func written(in folder: URL, withPublished: Bool = false) throws -> Report? {
+        func date(_ file: URL) -> Date? {
+            try? file.resolvingSymlinksInPath().resourceValues(forKeys: [.contentModificationDateKey])
+                .contentModificationDate
         }
-        let files = ["report.md", "report.html", "report.json", "report.tex", "scores.csv", "aggregates.csv"]
-            .map(folder.appendingPathComponent)
-        guard let changed = date(store.path),
-            files.allSatisfy({ file in date(file.path).map { $0 > changed } ?? false }),
-            (try? FileManager.default.contentsOfDirectory(atPath: folder.path))?
-                .contains(where: { $0.hasPrefix("study-") }) == false
-        else { return false }
-        return WrittenReport.read(in: folder)?.provenance == provenance
+        // In the order in which they are written.
+        let names = [
+            "scores.csv", "aggregates.csv", "scores.xlsx", "report.json", "report.tex", "report.md",
+            "report.html",
+        ]
+        let dates = names.compactMap { date(folder.appendingPathComponent($0)) }
+        let changes = [store.path, "/proc/self/exe"].compactMap { date(URL(fileURLWithPath: $0)) }
+        guard dates.count == names.count, dates == dates.sorted(), changes.allSatisfy({ $0 < dates[0] }),
+            try Self.studies(store: store, run: record.id).isEmpty,
+            let written = WrittenReport.read(in: folder), written.provenance == provenance,
+            !written.pictures.isEmpty,
+            written.publishedTables == published(all: withPublished)?.tables.map(\.id),
+            (["tables"] + written.pictures.map(\.path)).allSatisfy({
+                date(folder.appendingPathComponent($0)) != nil
+            })
+        else { return nil }
+        return try report(withPublished: withPublished, pictures: written.pictures)
     }
 }

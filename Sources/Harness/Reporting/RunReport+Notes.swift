@@ -10,17 +10,13 @@ extension RunReport {
     /// What changes numbers without being visible: traits of the videos, each with the number of videos that have it,
     /// and of the reference videos; sets whose sizes differ.
     var notes: [String] {
-        let files = Dictionary(
-            units.compactMap { unit in unit.file.map { ($0.sha256, $0) } },
-            uniquingKeysWith: { first, _ in first }
-        ).values
-        let found = files.flatMap(\.notes).filter { $0 != MediaProperties.variableFrameRate || thinsVideos }
-        let counts = Dictionary(grouping: found, by: \.self).mapValues(\.count)
-        let traits = counts.sorted { $0.key < $1.key }.map { note, count in
-            "\(count) of \(CountText.text(files.count, "video")): \(note)"
+        let files = units.compactMap(\.file).uniqued(by: \.sha256)
+        let found = files.flatMap(\.traits)
+        let traits = found.counted(areThinned: thinsVideos).map {
+            "\($1) of \(CountText.text(files.count, "video")): \($0)"
         }
         let mixture =
-            MediaProperties.mixRanges(found)
+            found.contains(.unitRange) && found.contains(.signedRange)
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
         return traits + mixture + ofSets
@@ -40,34 +36,47 @@ extension RunReport {
     /// Names finished videos that hold the same frames: two seeds or models with one result, or a file that was copied.
     /// They count as videos each.
     var equalVideos: [String] {
-        var groups: [String: [RunUnit]] = [:]
-        let ofFrames = Set(
-            plan.metrics.map(\.id).filter { id in
-                (try? MetricRegistry.metric(id).descriptor.inputs.isEmpty) == true
-            })
-        for unit in units {
-            guard let file = unit.file else { continue }
-            // Videos with the same frames have the same values, to the last bit, and few others do. Whole numbers, such as
-            // those of clips that stand still, tell nothing.
-            let values = (scores[unit.video] ?? [])
-                .filter { $0.status == .finished && ofFrames.contains($0.metric) }
+        get throws {
+            let lines = try groupsOfEqualVideos().map { $0.map(named) }.sorted { $0[0] < $1[0] }.map {
+                names in
+                let shown = names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "")
+                return "\(names.count) videos have the same frames but are all counted: \(shown)"
+            }
+            let rest = lines.count - Self.toldGroups
+            return lines.prefix(Self.toldGroups)
+                + (rest > 0 ? ["…, and \(CountText.text(rest, "more such group"))"] : [])
+        }
+    }
+
+    /// Videos with the same frames have the same values, to the last bit. Among thousands, others do by chance, but not in the
+    /// numbers that the values are made of. So only files that are nearly certain to be equal are opened.
+    private func groupsOfEqualVideos() throws -> [[RunUnit]] {
+        let metrics = plan.metrics.filter {
+            (try? MetricRegistry.metric($0.id).descriptor.inputs.isEmpty) == true
+        }
+        let ids = Set(metrics.map(\.id))
+        func values(_ unit: RunUnit) -> [Double] {
+            (scores[unit.video] ?? []).filter { $0.status == .finished && ids.contains($0.metric) }
                 .sorted { $0.metric < $1.metric }.compactMap(\.value)
-            let isTelling = values.contains { $0 != $0.rounded() }
-            groups[
-                isTelling ? "\(file.frames) \(file.width) \(file.height) \(values)" : file.sha256, default: []
-            ].append(unit)
         }
-        let lines = groups.values.compactMap { members -> [String]? in
-            guard members.count > 1, let first = members[0].file else { return nil }
-            let equal = members.dropFirst().filter { $0.file.map { haveSameFrames(first, $0) } ?? false }
-            return equal.isEmpty ? nil : [named(members[0])] + equal.map(named)
-        }.sorted { $0[0] < $1[0] }.map { names in
-            let shown = names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "")
-            return "\(names.count) videos have the same frames but are all counted: \(shown)"
+        let candidates = units.filter { $0.file != nil }.grouped { unit -> AnyHashable in
+            // Whole numbers, such as those of clips that stand still, tell nothing.
+            let values = values(unit)
+            return values.contains { $0 != $0.rounded() }
+                ? AnyHashable(values) : AnyHashable(unit.file?.sha256)
         }
-        let rest = lines.count - Self.toldGroups
-        return lines.prefix(Self.toldGroups)
-            + (rest > 0 ? ["…, and \(rest) more such group\(rest == 1 ? "" : "s")"] : [])
+        var groups: [[RunUnit]] = []
+        for alike in candidates where alike.count > 1 {
+            // Of copies, one stands for all: other runs may have scored the rest.
+            var parts: [String?: String] = [:]
+            for unit in alike.uniqued(by: \.file?.sha256) {
+                parts[unit.file?.sha256] = try store.parts(of: metrics, video: unit.video)
+            }
+            for likely in alike.grouped(by: { parts[$0.file?.sha256] }) {
+                groups.append([likely[0]] + likely.dropFirst().filter { haveSameFrames(likely[0], $0) })
+            }
+        }
+        return groups.filter { $0.count > 1 }
     }
 
     private static let toldGroups = 3
@@ -77,9 +86,10 @@ extension RunReport {
         plan.systems.count > 1 ? "\(plan.systems[unit.system].id)/\(unit.sample)" : unit.sample
     }
 
-    private func haveSameFrames(_ one: VideoFile, _ other: VideoFile) -> Bool {
+    private func haveSameFrames(_ one: RunUnit, _ other: RunUnit) -> Bool {
+        guard let one = one.file, let other = other.file else { return false }
         // Files that are gone by now are told apart by their bytes alone.
-        one.sha256 == other.sha256
+        return one.sha256 == other.sha256
             || (try? VideoReader.haveSameFrames(store.absolute(one.path), store.absolute(other.path))) == true
     }
 }
@@ -88,7 +98,7 @@ extension RunReport {
     /// What a reader who compares with published numbers has to know.
     var deviations: [String] {
         var found: [String] = []
-        if isGenerating, plan.encoding.hasPrefix("h264") {
+        if isGenerating, ![VideoEncoding.ffv1, .pngFolder].map(\.label).contains(plan.encoding) {
             found.append(
                 "Scores are computed from the stored files (\(plan.encoding)), not from the sampler's "
                     + "pixels.")

@@ -74,7 +74,7 @@ package struct RunReport {
                 (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
                     RunUnit(
                         absent: sample.id, system: place, seed: Int(seed),
-                        reason: Reason.noVideo(system: system.id, number: Int(seed)).description)
+                        reason: .noVideo(system: system.id, number: Int(seed)))
                 }
             }
         }
@@ -114,7 +114,7 @@ package struct RunReport {
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            notes: notes, provenance: provenance, files: files)
+            notes: notes, provenance: provenance, files: try files())
         content.referenceHash = plan.reference?.hash
         if withPeople { content.people = try Self.people([self], in: content) }
         return content
@@ -182,14 +182,14 @@ extension RunReport {
             } else if record.state == .running, unit.status != .failed {
                 (.skipped, .other("not computed yet"))
             } else {
-                (.failed, .other(unit.reason ?? "the run ended before this value was computed"))
+                (.failed, unit.cause ?? "the run ended before this value was computed")
             }
         return .init(video: key(unit), metric: metric.id, status: status, reason: reason)
     }
 
     private var setValues: [ReportContent.SetValue] {
         sets.map { score, details in
-            var value = details.value
+            var value = details.result
             (value.parts, value.blocks) = (
                 value.parts?.isEmpty == true ? nil : value.parts, value.blocks ?? []
             )
@@ -212,10 +212,10 @@ extension RunReport {
             if unit.isAbsent { return [] }
             if unit.status == .failed {
                 let stage = plan.systems[unit.system].kind == .imported ? "decode" : "generate"
-                return [.init(video: key, stage: stage, reason: unit.reason ?? "")]
+                return [.init(video: key, stage: stage, cause: unit.cause ?? "")]
             }
             return (scores[unit.video] ?? []).filter { $0.status == .failed }
-                .map { .init(video: key, stage: $0.metric, reason: $0.reason?.description ?? "") }
+                .map { .init(video: key, stage: $0.metric, cause: $0.reason ?? "") }
         }
     }
 

@@ -35,7 +35,7 @@ struct FeatureReader {
         /// nil where the store had everything.
         var decodeSeconds: Double?
         /// What changes numbers of the video without being visible.
-        var notes: [String] = []
+        var traits: [FileTrait] = []
         /// Frames that a report would show, by place.
         var shown: [Int: RGBImage] = [:]
 
@@ -63,19 +63,18 @@ struct FeatureReader {
         _ keys: [FeatureKey], beside real: RealClip? = nil
     ) throws -> Pass {
         let content = Self.content(hash, under: comparison)
-        func start(_ video: VideoMetadata) throws -> (pass: Pass, missing: [FeatureKey]) {
-            let pass = Pass(content: content, pair: real?.pair, metadata: video)
-            return (pass, try cache.missing(keys, of: [pass.subject])[0])
+        if let known, case let pass = Pass(content: content, pair: real?.pair, metadata: known),
+            try cache.missing(keys, of: [pass.subject])[0].isEmpty
+        {
+            return pass
         }
-        if let known = try known.map(start), known.missing.isEmpty { return known.pass }
         return try decoder.decode(path, content: hash, pair: real?.pair) {
-            var result = try pass(over: path, comparison, frames: known?.frames, beside: real, start)
+            var result = try pass(over: path, content, comparison, frames: known?.frames, keys, beside: real)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
             guard !miscounted.isEmpty else { return result }
             // The container lied about its length, which chosen frames depend on; now the truth is known.
-            let again = try pass(over: path, comparison, frames: result.metadata.frames, beside: nil) {
-                (Pass(content: content, pair: nil, metadata: $0), miscounted)
-            }
+            let again = try pass(
+                over: path, content, comparison, frames: result.metadata.frames, miscounted, beside: nil)
             result.made.found.merge(again.made.found) { $1 }
             result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
             result.decodeSeconds? += again.decodeSeconds ?? 0
@@ -107,19 +106,20 @@ struct FeatureReader {
         return VideoMetadata(
             width: properties.width, height: properties.height, frames: properties.declaredFrames,
             framesPerSecond: properties.frameRate?.value ?? framesPerSecond,
-            areImages: properties.notes.contains(MediaProperties.setOfImages))
+            areImages: properties.traits.contains(.setOfImages))
     }
 
-    /// - Parameter start: what is known and what is missing of a video with this metadata.
+    /// Decodes a video and makes those of some features that the store lacks.
     private func pass(
-        over path: String, _ comparison: ComparisonProtocol?, frames known: Int?, beside real: RealClip?,
-        _ start: (VideoMetadata) throws -> (pass: Pass, missing: [FeatureKey])
+        over path: String, _ content: String, _ comparison: ComparisonProtocol?, frames known: Int?,
+        _ wanted: [FeatureKey], beside real: RealClip?
     ) throws -> Pass {
         let begin = environment.uptime()
         let source = try environment.decoder.video(at: path)
         var metadata = metadata(source.properties, comparison)
         if let known { metadata.frames = known }
-        var (result, keys) = try start(metadata)
+        var result = Pass(content: content, pair: real?.pair, metadata: metadata)
+        let keys = try cache.missing(wanted, of: [result.subject])[0]
         var (seconds, read) = (environment.uptime() - begin, 0)
         let ahead = FramesAhead { [environment] in
             let begin = environment.uptime()
@@ -149,8 +149,8 @@ struct FeatureReader {
             throw SuiteError.tooShort(file: path, expected: comparison.frames, found: frames)
         }
         result.metadata.frames = frames
-        (result.decodeSeconds, result.notes, result.made) = (
-            seconds, source.properties.notes, accumulator.finish { try real?.check(frames: frames) }
+        (result.decodeSeconds, result.traits, result.made) = (
+            seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }
         )
         for (key, tensor) in result.made.features where !tensor.isFinite {
             result.made.found[key] = .failure(MetricError.notFinite(sample: path, key: key))

@@ -163,71 +163,11 @@ extension FeatureExtractors {
     }
 }
 
-/// Decodes files, except those that an earlier process died on.
-///
-/// What is being decoded is noted beside the store first, so that the next process knows.
-struct GuardedDecoder {
-    let store: Store
-    /// The version of this program; another one may read the file.
-    private let code: String
-    /// By SHA-256 of the file.
-    private let crashes: [String: Store.Crash]
-
-    init(_ store: Store, code: String = I2VBenchVersion.text) throws {
-        (self.store, self.code, crashes) = (store, code, try store.crashes())
-    }
-
-    /// - Parameters:
-    ///   - content: SHA-256 of the file; nil where it has none.
-    ///   - pair: identifies the file together with another that `body` decodes. A crash is then laid to the pair.
-    /// - Throws: `CrashedBefore`, and what `body` throws.
-    func decode<Result>(_ path: String, content: String?, pair: String? = nil, _ body: () throws -> Result)
-        throws -> Result
-    {
-        guard let content else { return try body() }
-        try check(path, content: content)
-        return try store.noting(content: pair ?? content, code: code, body)
-    }
-
-    /// Throws: `CrashedBefore`.
-    func check(_ path: String, content: String) throws {
-        if let crash = crashes[content], let signal = crash.signal, crash.code == code {
-            throw CrashedBefore(path: path, signal: signal)
-        }
-    }
-
-    /// Whether any process has ended while it decoded a file.
-    var knowsOfDeaths: Bool { !crashes.isEmpty }
-
-    /// The image that a sample's video begins with: a file, or cut out of a video.
-    func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
-        let video = sample.reference ?? sample.video
-        let content = try? sample.image.map(FileHash.ofImage) ?? video.map(FileHash.of)
-        return try decode(sample.image ?? video ?? sample.id, content: content) {
-            try suite.firstFrame(of: sample)
-        }
-    }
-
-    /// Whether a process was killed from outside while it decoded the file, as for want of memory.
-    func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
-}
-
-/// Decoding a file has ended an earlier process by a fault.
-private struct CrashedBefore: Error, CustomStringConvertible {
-    var path: String
-    var signal: Int32
-
-    var description: String {
-        "\(path): skipped, because it crashed the program before (\(String(cString: strsignal(signal))))."
-            + " Replace the file, or retry it with --retry-crashed."
-    }
-}
-
 extension VideoMetadata {
     init(_ file: VideoFile) {
         self.init(
             width: file.width, height: file.height, frames: file.frames,
-            framesPerSecond: file.framesPerSecond, areImages: file.notes.contains(MediaProperties.setOfImages)
+            framesPerSecond: file.framesPerSecond, areImages: file.traits.contains(.setOfImages)
         )
     }
 }

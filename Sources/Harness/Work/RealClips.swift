@@ -20,11 +20,13 @@ public struct PairFitting: Sendable, Hashable {
 }
 
 extension PlanResolver {
-    /// The real clips that some metrics compare videos with one by one. Their columns are told from those of other clips.
+    /// The real clips that some metrics compare videos with one by one; nil where none does. Their columns are told from those of
+    /// other clips.
     func pairing(
         _ metrics: [any Metric], _ columns: inout [MetricInfo], with clips: [Sample],
         _ configuration: RunConfiguration, _ suite: any Suite, _ hash: String, _ samples: [Sample]
-    ) -> RealClips {
+    ) -> RealClips? {
+        guard metrics.contains(where: { $0.descriptor.inputs.contains(.realClip) }) else { return nil }
         let fitting = configuration.fitting
         var found = RealClips(
             clips, of: configuration.reference.joined(separator: " "), for: RealClips.subjects(in: suite),
@@ -237,9 +239,6 @@ final class RealClip {
             max(height, Int((Double(real.height) * scale).rounded()))
         )
         let scaled = Resize.torchBicubicAntialias(real.tensor, height: size.1, width: size.0)
-        let cut = Framing.centreCrop(scaled, width: width, height: height)
-        return RGBImage(
-            width: width, height: height,
-            pixels: cut.values.map { UInt8(min(max($0.rounded(.toNearestOrEven), 0), 255)) })
+        return RGBImage(rounding: Framing.centreCrop(scaled, width: width, height: height))
     }
 }

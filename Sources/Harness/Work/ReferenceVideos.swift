@@ -4,6 +4,7 @@ import Hashing
 import Media
 import Metrics
 import Reports
+import Statistics
 import Store
 import Tensor
 
@@ -14,19 +15,8 @@ struct ReferenceVideos {
         /// nil for one that cannot be read.
         var member: SetMember?
         /// Why it lacks features.
-        var failures: [FeatureKey: any Error] = [:]
-        /// What changes numbers of the video without being visible.
-        var notes: [String] = []
-
-        var reasons: [String] { Set(failures.values.map { "\($0)" }).sorted() }
-    }
-
-    struct Failure {
-        var path: String
-        var reason: String
-
-        /// Most reasons name the file.
-        var description: String { reason.contains(path) ? reason : "\(path): \(reason)" }
+        var failures: [FeatureKey: Reason] = [:]
+        var traits: [FileTrait] = []
     }
 
     private var videos: [Video] = []
@@ -55,9 +45,11 @@ struct ReferenceVideos {
             do {
                 try read(&video, comparison, keys, reader)
             } catch  where !error.endsRun {
-                for key in keys { video.failures[key] = error }
+                for key in keys { video.failures[key] = Reason(error) }
             }
-            for reason in video.reasons { observer.detail("failed: reference video \(path): \(reason)") }
+            for reason in keys.compactMap({ video.failures[$0] }).uniqued() {
+                observer.detail("failed: reference video \(path): \(reason)")
+            }
             videos.append(video)
             observer.advance(.reference, done: videos.count)
         }
@@ -78,33 +70,28 @@ struct ReferenceVideos {
             let features = pass.made.features
             try cache.store.keep(
                 features.map { cache.record($1, $0, of: pass.subject) },
-                extractors: cache.extractors(of: features.keys), notes: [hash: pass.notes])
+                extractors: cache.extractors(of: features.keys), traits: [hash: pass.traits])
         }
-        video.failures = pass.made.failures
+        video.failures = pass.made.failures.mapValues { Reason($0) }
         video.member = SetMember(content: pass.content, metadata: pass.metadata)
-        video.notes = pass.wasDecoded ? pass.notes : try cache.store.notes(content: hash)
+        video.traits = pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash)
     }
 }
 
 extension ReferenceVideos {
     /// Those that lack features, each with a reason.
-    var failures: [Failure] {
-        videos.compactMap { video in video.reasons.first.map { Failure(path: video.path, reason: $0) } }
+    ///
+    /// - Parameter metric: the only one whose features count; nil for all.
+    func failures(of metric: MetricDescriptor? = nil) -> [(path: String, reason: Reason)] {
+        videos.compactMap { video in
+            (metric?.frameFeatures ?? video.failures.keys.sorted()).lazy.compactMap { video.failures[$0] }
+                .first
+                .map { (video.path, $0) }
+        }
     }
 
     /// Paths of those that cannot be read at all.
     var unreadable: [String] { videos.filter { $0.member == nil }.map(\.path) }
-
-    /// Those that lack features of a metric.
-    func failures(of metric: MetricDescriptor) -> [Failure] {
-        var own = self
-        for place in videos.indices {
-            own.videos[place].failures = videos[place].failures.filter {
-                metric.frameFeatures.contains($0.key)
-            }
-        }
-        return own.failures
-    }
 
     /// Whether they are sets of images.
     var areImages: Bool { videos.contains { $0.member?.metadata.areImages == true } }
@@ -115,28 +102,21 @@ extension ReferenceVideos {
             .compactMap(\.member).filter { metric.takesImages || $0.metadata.areImages != true }
     }
 
-    /// Why the first of them has no features for a metric.
-    func failure(of metric: MetricDescriptor) -> String? {
-        videos.lazy.flatMap { video in metric.features.compactMap { video.failures[$0] } }
-            .first.map { "\($0)" }
-    }
-
     /// What changes a value without being visible in the videos, and a line for each reason why some were not used.
-    func notes(for metric: MetricDescriptor) -> [String] {
-        let thins = metric.features.contains(where: \.isTimed)
-        let notes = videos.flatMap(\.notes).filter { thins || $0 != MediaProperties.variableFrameRate }
-        let unused = failures(of: metric).map { failure in
-            ReportContent.Failure(
-                video: .init(sample: failure.path, category: "", system: "reference"), stage: "decode",
-                reason: failure.reason)
-        }
-        return Dictionary(grouping: notes, by: \.self).sorted { $0.key < $1.key }.map { note, found in
-            "Reference videos, \(found.count) of \(videos.count): \(note)"
-        }
-            + FailureGroup.all(of: unused).map { group in
+    func cautions(for metric: MetricDescriptor) -> [SetValue.Caution] {
+        let traits = videos.flatMap(\.traits).counted(areThinned: metric.features.contains(where: \.isTimed))
+        let unused = FailureGroup.all(
+            of: failures(of: metric).map {
+                .init(
+                    video: .init(sample: $0.path, category: "", system: "reference"), stage: "decode",
+                    cause: $0.reason)
+            })
+        let lines =
+            traits.map { ($0.count, $0.trait.description) }
+            + unused.map { group in
                 let names = group.videos.count > 1 ? "\(group.names(atMost: 3)): " : ""
-                return
-                    "Reference videos, \(group.videos.count) of \(videos.count): not used, \(names)\(group.reason)"
+                return (group.videos.count, "not used, \(names)\(group.reason)")
             }
+        return lines.map { .init("Reference videos, \($0) of \(videos.count)", $1) }
     }
 }

@@ -54,7 +54,7 @@ public final class Runner {
         do {
             let references = try complete()
             outcome = try recorded.outcome(after: share.done)
-            outcome.failedReferences = references.failures.count
+            outcome.failedReferences = references.failures().count
         } catch is CancellationError {
             outcome = try recorded.outcome(after: share.done)
             outcome.isInterrupted = true

@@ -21,13 +21,24 @@ struct SetEvaluation {
         var pairing: String?
         /// The videos of the reference that belong to no row, so that the value can be computed again from the store.
         var reference: [SetMember]?
-        /// Paths of reference videos that could not be read.
+        /// Paths of reference videos that were not used.
         var unreadReferences: [String]?
+        /// Those of them that can be read, such as short ones.
+        var unsuitableReferences: [String]?
         /// Those of the value's warnings that say how videos were read, which concerns every reader of the report.
         var reading: [String]?
+        /// Subject and matter of each warning, of which `value` keeps the words.
+        var cautions: [[String?]]?
+
+        /// The value with them.
+        var result: SetValue {
+            var result = value
+            if let cautions { result.cautions = cautions.map { .init($0[0], $0[1] ?? "") } }
+            return result
+        }
 
         private enum CodingKeys: String, CodingKey {
-            case inputs, value, pairing, reference, unreadReferences, reading
+            case inputs, value, pairing, reference, unreadReferences, unsuitableReferences, reading, cautions
         }
     }
 
@@ -64,12 +75,10 @@ struct SetEvaluation {
                     let found = try value(of: metric, system: system)
                     values.append(found)
                 } catch  where !error.endsRun {
-                    let known = error as? MetricError
                     failures.append(
                         SetFailure(
                             system: system, metric: metric.descriptor.id,
-                            isOmission: known?.isOmission ?? false,
-                            reason: known?.reason ?? .other("\(error)")))
+                            isOmission: (error as? MetricError)?.isOmission ?? false, reason: Reason(error)))
                 }
                 observer.advance(.sets, done: values.count + failures.count)
             }
@@ -93,17 +102,19 @@ struct SetEvaluation {
         var value = try metric.evaluate(videos, against: reference)
         let reading =
             [real.flatMap { Self.difference(of: videos, from: $0) }].compactMap(\.self)
-            + (metric.isCompared ? references.notes(for: descriptor) : [])
-        value.warnings += reading
+            + (metric.isCompared ? references.cautions(for: descriptor) : [])
+        value.cautions += reading
         try descriptor.check(value.value, of: videos.name)
         let places = sets.videos(of: system, descriptor.id).map { "\($0.sample) \($0.seed)" }
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
+        let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         let details = Details(
             inputs: inputs[0], value: value,
             pairing: SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8),
             reference: isOfNoRow ? real?.members : nil,
-            unreadReferences: metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil,
-            reading: reading)
+            unreadReferences: unused,
+            unsuitableReferences: unused.map { Set($0).subtracting(references.unreadable).sorted() },
+            reading: reading.map(\.description), cautions: value.cautions.map { [$0.subject, $0.matter] })
         return SetScore(
             system: system, metric: descriptor.id, count: max(1, value.videos),
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
@@ -134,8 +145,8 @@ struct SetEvaluation {
             if !descriptor.takesImages, references.areImages {
                 throw leftOut("the reference is images, not videos")
             }
-            if let reason = references.failure(of: descriptor) {
-                throw MetricError.noReference(reason: reason)
+            if let failure = references.failures(of: descriptor).first {
+                throw MetricError.noReference(reason: failure.reason.description)
             }
         }
         if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
@@ -151,7 +162,9 @@ struct SetEvaluation {
     }
 
     /// Writing a video at another size than the reference's moves distances between sets by itself.
-    private static func difference(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> String? {
+    private static func difference(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> SetValue
+        .Caution?
+    {
         func sizes(_ set: StoredFeatureSet) -> [String] {
             Set(set.members.map { "\($0.metadata.width)×\($0.metadata.height)" }).sorted()
         }
@@ -160,7 +173,7 @@ struct SetEvaluation {
             sizes.count > 1 ? "videos of \(sizes.count) sizes" : "videos of \(sizes.first ?? "no size")"
         }
         guard ours != theirs else { return nil }
-        return "Sizes differ: \(named(ours)) are compared with \(named(theirs))"
+        return .init("Sizes differ", "\(named(ours)) are compared with \(named(theirs))")
     }
 }
 

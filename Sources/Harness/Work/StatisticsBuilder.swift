@@ -75,9 +75,11 @@ package struct StatisticsBuilder {
         try ReferenceStatistics.write(statistics, to: path)
         var files = set.counts
         files.fail(read.unreadable.map { ($0 as NSString).lastPathComponent })
+        // Most reasons name the file.
+        let failures = read.failures().map { $1 == $1.unnamed ? Reason.about($0, $1) : $1 }
         return Result(
-            path: path, statistics: statistics.map(Summary.init), failed: read.failures.count,
-            failures: read.failures.map(\.description), files: files)
+            path: path, statistics: statistics.map(Summary.init), failed: failures.count,
+            failures: failures.map(\.description), files: files)
     }
 
     private func chosen() throws -> [any FrechetMetric] {

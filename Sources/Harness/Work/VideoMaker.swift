@@ -82,7 +82,7 @@ struct VideoMaker {
         do {
             try body()
         } catch  where !error.endsRun {
-            try store.fail(video: unit.video, reason: "\(error)", origin: run.origin)
+            try store.fail(video: unit.video, reason: Reason(error), origin: run.origin)
             share.observer.note("failed: \(run.describe(unit)): \(error)")
         }
     }
@@ -91,7 +91,7 @@ struct VideoMaker {
         let begin = share.uptime()
         guard case .reference(let clip) = resolved.sources[unit.system].producer,
             let frames = try clip(run.member(unit).sample), !frames.isEmpty
-        else { throw MissingReference(sample: unit.sample) }
+        else { throw Reason.other("the suite has no real clip for the sample “\(unit.sample)”") }
         var video = GeneratedVideo(
             frames: frames, framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
         video.duration = share.uptime() - begin
@@ -236,12 +236,6 @@ struct VideoMaker {
             origin: run.origin)
         share.count { $0.generated += 1 }
     }
-}
-
-/// The suite has no real clip for a sample.
-private struct MissingReference: Error, CustomStringConvertible {
-    var sample: String
-    var description: String { "the suite has no real clip for the sample “\(sample)”" }
 }
 
 /// The one generator that is in memory: systems of one model share nothing here.

@@ -78,22 +78,20 @@ struct VideoScorer {
                 let reason = score.reason?.description ?? ""
                 share.tell { $0.detail("failed: \(score.metric) of \(run.describe(unit)): \(reason)") }
             }
-        } catch let error as SystemVideos.MissingVideo {
-            // The tables say how many videos a system lacks.
-            try store.fail(video: unit.video, reason: "\(error)", isAbsent: true, origin: run.origin)
         } catch  where !error.endsRun {
+            let reason = Reason(error)
             if unit.file == nil || error is ChangedVideo {
-                try store.fail(video: unit.video, reason: "\(error)", origin: run.origin)
+                try store.fail(video: unit.video, reason: reason, origin: run.origin)
             } else {
                 // The video is there; only these values of it are not.
                 let scores = metrics.map {
                     ScoreRecord(
-                        resolved.planned($0), status: .failed, reason: .other("\(error)"),
-                        engine: run.origin.engine)
+                        resolved.planned($0), status: .failed, reason: reason, engine: run.origin.engine)
                 }
                 try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
             }
-            share.tell { $0.note("failed: \(run.describe(unit)): \(error)") }
+            // The tables say how many videos a system lacks.
+            if !reason.isAbsence { share.tell { $0.note("failed: \(run.describe(unit)): \(reason)") } }
         }
     }
 
@@ -133,7 +131,7 @@ struct VideoScorer {
                 ? VideoFile(
                     sha256: content, path: store.recorded(path), frames: form.frames ?? 0, width: form.width,
                     height: form.height, framesPerSecond: form.framesPerSecond,
-                    notes: pass.wasDecoded ? pass.notes : file?.notes ?? []) : nil,
+                    traits: pass.wasDecoded ? pass.traits : file?.traits ?? []) : nil,
             extractors: reader.cache.extractors(of: fresh.map(\.key)), features: fresh.map(\.record),
             scores: scores, timings: [whole] + timings)
     }
@@ -156,7 +154,7 @@ struct VideoScorer {
     private func omissions(of metrics: [any Metric], _ path: String, _ sample: Sample) throws -> [String:
         Reason]
     {
-        let areImages = if case .images = try MediaContents(of: path) { true } else { false }
+        let areImages = try MediaContents.areImages(at: path)
         func omission(of metric: MetricDescriptor) -> Reason? {
             if areImages, !metric.takesImages { return "the file is a set of images, not a video" }
             return metric.inputs.lazy.compactMap { input -> Reason? in
@@ -213,10 +211,8 @@ struct VideoScorer {
         if let omission { return record(.skipped, omission) }
         do {
             return record(.finished, nil, try value(of: metric, path, member, clip))
-        } catch let error as MetricError where error.isOmission {
-            return record(.skipped, error.reason)
         } catch  where !error.endsRun {
-            return record(.failed, .other("\(error)"))
+            return record((error as? MetricError)?.isOmission == true ? .skipped : .failed, Reason(error))
         }
     }
 
@@ -272,14 +268,18 @@ private struct FeaturesAtHand {
 }
 
 /// A finished video is needed and its file has changed since it was recorded.
-struct ChangedVideo: Error, CustomStringConvertible {
+private struct ChangedVideo: ReasonedError {
     var path: String
     var expected: String
     var found: String
 
-    var description: String {
-        "\(path): the file changed after it was recorded (expected SHA-256 \(expected.prefix(12))…, found \(found.prefix(12))…)."
-            + " It is neither scored nor overwritten. Restore the original, or run again to make the video anew beside it."
+    var reason: Reason {
+        .about(
+            path,
+            """
+            the file changed after it was recorded (expected SHA-256 \(expected.prefix(12))…, found \(found.prefix(12))…). \
+            It is neither scored nor overwritten. Restore the original, or run again to make the video anew beside it.
+            """)
     }
 }
 

@@ -34,16 +34,16 @@ final class ArraySource: FrameSource {
         frames = layout.extent("T")
         properties = MediaProperties(
             width: layout.extent("W"), height: layout.extent("H"), declaredFrames: frames, codec: file.codec,
-            notes: Self.notes(file, range))
+            traits: Self.traits(file, range))
     }
 
     /// What was assumed of anything but bytes of T×H×W×C.
-    private static func notes(_ file: ArrayFile, _ range: PixelRange) -> [String] {
+    private static func traits(_ file: ArrayFile, _ range: PixelRange) -> [FileTrait] {
         let layout = file.layout
         let isPlain = file.element.isByte && ["BTHWC", "THWC", "HWC"].contains(layout.axes)
-        var notes = isPlain ? [] : ["array read as \(layout.description)", range.note]
-        if case .images = layout.contents { notes.append(MediaProperties.setOfImages) }
-        return notes
+        var traits: [FileTrait] = isPlain ? [] : ["array read as \(layout.description)", range.trait]
+        if case .images = layout.contents { traits.append(.setOfImages) }
+        return traits
     }
 
     func nextFrame() throws -> VideoFrame? {
@@ -257,20 +257,13 @@ enum PixelRange: Hashable {
     }
 
     /// What is told of a file that was read so.
-    fileprivate var note: String {
+    fileprivate var trait: FileTrait {
         switch self {
         case .bytes: "values read as 0…255"
         case .words: "values read as 0…65535"
-        case .unit: "values read as 0…1"
-        case .signed: "values read as −1…1"
+        case .unit: .unitRange
+        case .signed: .signedRange
         }
-    }
-}
-
-extension MediaProperties {
-    /// Whether some arrays with these notes were read as 0…1 and others as −1…1, of which some are probably wrong.
-    package static func mixRanges(_ notes: [String]) -> Bool {
-        Set(notes).isSuperset(of: [PixelRange.unit, .signed].map(\.note))
     }
 }
 

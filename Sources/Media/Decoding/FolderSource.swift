@@ -121,9 +121,9 @@ final class FolderSource: FrameSource {
             width: opened.width, height: opened.height, declaredFrames: names.count, codec: opened.codec,
             pixelFormat: opened.pixelFormat)
         if !others.isEmpty {
-            properties.notes.append("pictures other than the numbered frames were ignored")
+            properties.traits.append("pictures other than the numbered frames were ignored")
         }
-        if FrameNames.gap(frames) != nil { properties.notes.append("some frame numbers are missing") }
+        if FrameNames.gap(frames) != nil { properties.traits.append("some frame numbers are missing") }
         self.properties = properties
     }
 

@@ -101,7 +101,7 @@ final class WebPSource: FrameSource {
 
     func nextFrame() throws -> VideoFrame? {
         guard index < frames else {
-            properties.notes = traits.notes(frames: index, declared: frames, tick: 0.001)
+            properties.traits = traits.all(frames: index, declared: frames, tick: 0.001)
             return nil
         }
         var canvas: UnsafeMutablePointer<UInt8>?

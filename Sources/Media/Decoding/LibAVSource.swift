@@ -49,7 +49,7 @@ package final class LibAVSource: FrameSource {
             return delivered
         }
         if next == nil {
-            properties.notes = traits.notes(
+            properties.traits = traits.all(
                 frames: framesRead, declared: properties.declaredFrames, tick: input.seconds(1),
                 isAnimation: ["gif", "apng"].contains(properties.codec), isGIF: properties.codec == "gif")
         }
@@ -170,27 +170,27 @@ struct HiddenTraits {
     }
 
     /// - Parameter tick: the container's unit of time, to which times are rounded.
-    func notes(frames: Int, declared: Int?, tick: Double, isAnimation: Bool = true, isGIF: Bool = false)
-        -> [String]
+    func all(frames: Int, declared: Int?, tick: Double, isAnimation: Bool = true, isGIF: Bool = false)
+        -> [FileTrait]
     {
-        var notes: [String] = []
+        var traits: [FileTrait] = []
         if transfer == AVCOL_TRC_ARIB_STD_B67 || transfer == AVCOL_TRC_SMPTE2084 {
             let name = transfer == AVCOL_TRC_ARIB_STD_B67 ? "HLG" : "PQ"
-            notes.append("HDR colours (\(name)) were not tone-mapped")
+            traits.append("HDR colours (\(name)) were not tone-mapped")
         }
-        if hasOblongPixels { notes.append(MediaProperties.oblongPixels) }
-        if isInterlaced { notes.append(MediaProperties.interlaced) }
+        if hasOblongPixels { traits.append(.other(MediaProperties.oblongPixels)) }
+        if isInterlaced { traits.append(.other(MediaProperties.interlaced)) }
         if longest > 1.2 * shortest + 2 * tick {
-            notes.append(isAnimation ? MediaProperties.heldFrames : MediaProperties.variableFrameRate)
+            traits.append(isAnimation ? .other(MediaProperties.heldFrames) : .variableFrameRate)
         }
         if isTransparent {
-            notes.append(isGIF ? MediaProperties.whiteTransparency : MediaProperties.droppedTransparency)
+            traits.append(isGIF ? .whiteTransparency : .droppedTransparency)
         }
         if let declared, declared != frames {
-            notes.append(
+            traits.append(
                 "the container declares another number of frames than were decoded; the latter are used")
         }
-        return notes
+        return traits
     }
 }
 

@@ -110,7 +110,7 @@ final class PackedPNGSource: FrameSource {
 
     func nextFrame() throws -> VideoFrame? {
         guard index < frames.count else {
-            properties.notes = traits.notes(frames: index, declared: frames.count, tick: 0.001)
+            properties.traits = traits.all(frames: index, declared: frames.count, tick: 0.001)
             return nil
         }
         let (frame, before) = (frames[index], picture)

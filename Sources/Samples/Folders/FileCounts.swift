@@ -21,6 +21,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
         case unreadable = "unreadable folder"
         case misnamed = "file whose name is not UTF-8"
         case undecodable = "video that cannot be read"
+        case unsuitable = "video that the metrics cannot use"
         case unmade = "sample without a video"
 
         fileprivate func counted(_ count: Int) -> String {
@@ -32,6 +33,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
                 case .misnamed: "files whose names are not UTF-8"
                 case .missing: "broken links to videos or folders"
                 case .undecodable: "videos that cannot be read"
+                case .unsuitable: "videos that the metrics cannot use"
                 case .unmade: "samples without a video"
                 case .duplicate: "second copies of videos"
                 case .special: "pipes or devices"

@@ -127,8 +127,9 @@ package struct Manifest: Sendable {
     /// their root. Those of Windows have backslashes, and those of a Mac may spell accents in another way than the manifest.
     private func resolved(_ path: String) -> String {
         func spelled(_ below: String) -> String? {
-            [
-                below, below.replacing("\\", with: "/"), below.precomposedStringWithCanonicalMapping,
+            if MediaPath(below).exists { return below }
+            return [
+                below.replacing("\\", with: "/"), below.precomposedStringWithCanonicalMapping,
                 below.decomposedStringWithCanonicalMapping,
             ].first { MediaPath($0).exists }
         }
@@ -152,8 +153,7 @@ package struct Manifest: Sendable {
 extension Sequence {
     /// The elements that share a key with others, by key, in the order of the first ones.
     package func twins<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-        Dictionary(grouping: enumerated()) { key($0.element) }.values.filter { $0.count > 1 }
-            .sorted { $0[0].offset < $1[0].offset }.map { $0.map(\.element) }
+        grouped(by: key).filter { $0.count > 1 }
     }
 }
 

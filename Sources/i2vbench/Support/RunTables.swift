@@ -138,8 +138,8 @@ struct RunTables {
         }
         let misfits = absent.filter { $0.cause == .otherWeights }
         let missing = absent.filter { $0.cause != .otherWeights }
-        var lines = misfits.map(\.text).uniqued().map { text in
-            "not computed: \(misfits.filter { $0.text == text }.map(\.id).joined(separator: ", ")). \(text)"
+        var lines = misfits.grouped(by: \.text).map { alike in
+            "not computed: \(alike.map(\.id).joined(separator: ", ")). \(alike[0].text)"
         }
         guard !missing.isEmpty else { return lines }
         let ids = missing.map(\.id)
@@ -156,37 +156,25 @@ struct RunTables {
 
     /// Sets without a value, then scores that were skipped, by reason.
     private var skips: [String] {
-        var gaps: [(gap: ReportContent.SetGap, metrics: [String])] = []
-        for metric in content.metrics {
+        let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
             let own = content.setGaps.filter { $0.metric == metric.id }
-            guard var first = own.first(where: \.isFailure) ?? own.first else { continue }
-            if case .leftOut(_, let reason) = first.reason {
-                first.reason = .leftOut(metric: "this metric", reason)
+            guard var gap = own.first(where: \.isFailure) ?? own.first else { return nil }
+            if case .leftOut(_, let reason) = gap.reason {
+                gap.reason = .leftOut(metric: "this metric", reason)
             }
-            if let place = gaps.firstIndex(where: {
-                ($0.gap.isFailure, $0.gap.reason) == (first.isFailure, first.reason)
-            }) {
-                gaps[place].metrics.append(metric.id)
-            } else {
-                gaps.append((first, [metric.id]))
-            }
+            return gap
         }
-        let sets = gaps.map { gap, metrics in
-            let verb = gap.isFailure ? "failed" : metrics.count == 1 ? "was skipped" : "were skipped"
-            return "\(metrics.joined(separator: ", ")) \(verb): \(gap.reason)"
+        let sets = gaps.grouped { ["\($0.isFailure)"] + $0.reason.parts }.map { alike in
+            let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
+            return "\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)"
         }
         let skipped = content.scores.filter { $0.status == .skipped }
-            .map {
-                ReportContent.Failure(video: $0.video, stage: $0.metric, reason: $0.reason?.description ?? "")
-            }
-        let groups = FailureGroup.all(of: skipped)
+            .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.reason ?? "") }
+        // What all systems lack is said once.
         return sets
-            + groups.compactMap { group -> String? in
-                // What all systems lack is said once.
-                let alike = groups.filter { ($0.stages, $0.reason) == (group.stages, group.reason) }
-                guard alike.first?.system == group.system else { return nil }
+            + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { alike in
+                let (group, systems) = (alike[0], alike.map(\.system).uniqued())
                 let count = alike.reduce(0) { $0 + $1.videos.count }
-                let systems = alike.map(\.system).uniqued()
                 let videos =
                     systems.count > 1
                     ? "\(count) videos of \(systems.joined(separator: ", "))" : described(group)

@@ -126,11 +126,13 @@ struct SweepSession {
             if let mixture = try store.engines(run: outcome.run).mixture { messages.note("note: \(mixture)") }
             let target = folder.report(run)
             try RunnerError.makeFolder(target.path)
+            let result = try RunReport(store: store, run: outcome.run)
+            let withPublished = withPublished || sweep.plan.withPublished
             reports.append(
-                try RunReport(store: store, run: outcome.run).write(
-                    to: target, resolved: run.resolved,
-                    withPublished: withPublished || sweep.plan.withPublished,
-                    observer: ConsoleObserver(messages)))
+                try result.written(in: target, withPublished: withPublished)
+                    ?? result.write(
+                        to: target, resolved: run.resolved, withPublished: withPublished,
+                        observer: ConsoleObserver(messages)))
         }
         let runs = zip(sweep.runs, reports).map { ($0.name, $1, folder.report($0)) }
         try messages.show(

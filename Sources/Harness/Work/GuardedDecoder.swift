@@ -1,0 +1,57 @@
+import Benchmarks
+import Foundation
+import Media
+import Store
+
+/// Decodes files, except those that an earlier process died on.
+///
+/// What is being decoded is noted beside the store first, so that the next process knows.
+struct GuardedDecoder {
+    let store: Store
+    /// The version of this program; another one may read the file.
+    private let code: String
+    /// By SHA-256 of the file.
+    private let crashes: [String: Store.Crash]
+
+    init(_ store: Store, code: String = I2VBenchVersion.text) throws {
+        (self.store, self.code, crashes) = (store, code, try store.crashes())
+    }
+
+    /// - Parameters:
+    ///   - content: SHA-256 of the file; nil where it has none.
+    ///   - pair: identifies the file together with another that `body` decodes. A crash is then laid to the pair.
+    /// - Throws: that the file crashed the program before, and what `body` throws.
+    func decode<Result>(_ path: String, content: String?, pair: String? = nil, _ body: () throws -> Result)
+        throws -> Result
+    {
+        guard let content else { return try body() }
+        try check(path, content: content)
+        return try store.noting(content: pair ?? content, code: code, body)
+    }
+
+    /// Throws: that the file crashed this version of the program before.
+    func check(_ path: String, content: String) throws {
+        guard let crash = crashes[content], let signal = crash.signal, crash.code == code else { return }
+        throw Reason.about(
+            path,
+            """
+            skipped, because it crashed the program before (\(String(cString: strsignal(signal)))). Replace the file, \
+            or retry it with --retry-crashed.
+            """)
+    }
+
+    /// Whether any process has ended while it decoded a file.
+    var knowsOfDeaths: Bool { !crashes.isEmpty }
+
+    /// The image that a sample's video begins with: a file, or cut out of a video.
+    func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
+        let video = sample.reference ?? sample.video
+        let content = try? sample.image.map(FileHash.ofImage) ?? video.map(FileHash.of)
+        return try decode(sample.image ?? video ?? sample.id, content: content) {
+            try suite.firstFrame(of: sample)
+        }
+    }
+
+    /// Whether a process was killed from outside while it decoded the file, as for want of memory.
+    func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
+}

@@ -1,0 +1,59 @@
+/// What changes the numbers of a file without being visible in it. Those that the program acts on have a case.
+public enum FileTrait: Sendable, Hashable {
+    /// An array of unrelated images.
+    case setOfImages
+    case variableFrameRate
+    case whiteTransparency, droppedTransparency
+    /// The floats of an array were taken for 0…1, or for −1…1.
+    case unitRange, signedRange
+    case other(String)
+}
+
+extension FileTrait: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .setOfImages:
+            "the array “arr_0” is read as a set of images; save it as “frames” if it is a video"
+        case .variableFrameRate:
+            "the frame rate varies; metrics that sample frames at a fixed rate treat it as constant"
+        case .whiteTransparency: "transparent pixels were read as white"
+        case .droppedTransparency:
+            "transparency was ignored; transparent pixels have the colour that is stored for them, often black"
+        case .unitRange: "values read as 0…1"
+        case .signedRange: "values read as −1…1"
+        case .other(let text): text
+        }
+    }
+}
+
+extension FileTrait: ExpressibleByStringInterpolation {
+    public init(stringLiteral text: String) { self = .other(text) }
+}
+
+/// Stores hold names, which stay when the words change.
+extension FileTrait: Codable {
+    private static let names: [FileTrait: String] = [
+        .setOfImages: "set_of_images", .variableFrameRate: "variable_frame_rate",
+        .whiteTransparency: "white_transparency", .droppedTransparency: "dropped_transparency",
+        .unitRange: "unit_range", .signedRange: "signed_range",
+    ]
+
+    public init(from decoder: any Decoder) throws {
+        let name = try String(from: decoder)
+        self = Self.names.first { $0.value == name }?.key ?? .other(name)
+    }
+
+    public func encode(to encoder: any Encoder) throws {
+        try (Self.names[self] ?? description).encode(to: encoder)
+    }
+}
+
+extension [FileTrait] {
+    /// Each trait with the number of files that have it, in the order of their words.
+    ///
+    /// - Parameter areThinned: whether a metric reads frames at a rate of its own; only then does a varying rate matter.
+    package func counted(areThinned: Bool) -> [(trait: FileTrait, count: Int)] {
+        filter { areThinned || $0 != .variableFrameRate }.grouped(by: \.self).map { ($0[0], $0.count) }
+            .sorted { $0.trait.description < $1.trait.description }
+    }
+}
