@@ -51,8 +51,10 @@ public struct PlanResolver: Sendable {
         let reference = try reference(configuration, answers.systems, suite, members)
         try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
-        let realClips = pairing(
-            metrics, &columns, with: reference.clips, configuration, suite, described.hash, samples)
+        let realClips =
+            metrics.contains { $0.descriptor.inputs.contains(.realClip) }
+            ? pairing(metrics, &columns, with: reference.clips, configuration, suite, described.hash, samples)
+            : nil
         var plan = RunPlan(
             configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
         plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings

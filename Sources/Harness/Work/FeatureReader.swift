@@ -31,7 +31,9 @@ struct FeatureReader {
         let pair: String?
         /// With the true number of frames.
         var metadata: VideoMetadata
-        var made = VideoFeatureAccumulator.Result()
+        /// All that were wanted, from the store or new.
+        var features: KnownFeatures = [:]
+        fileprivate var made = VideoFeatureAccumulator.Result()
         /// nil where the store had everything.
         var decodeSeconds: Double?
         /// What changes numbers of the video without being visible.
@@ -61,6 +63,18 @@ struct FeatureReader {
     func read(
         _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
         _ keys: [FeatureKey], beside real: RealClip? = nil
+    ) throws -> Pass {
+        var pass = try passIfNeeded(path, hash: hash, under: comparison, known: known, keys, beside: real)
+        pass.features = try cache.features(keys, of: pass.subject) { [made = pass.made.found] key in
+            // Another process may have pruned it from the store meanwhile.
+            try (made[key] ?? .failure(MetricError.missingFeature(sample: path, key: key))).get()
+        }
+        return pass
+    }
+
+    private func passIfNeeded(
+        _ path: String, hash: String, under comparison: ComparisonProtocol?, known: VideoMetadata?,
+        _ keys: [FeatureKey], beside real: RealClip?
     ) throws -> Pass {
         let content = Self.content(hash, under: comparison)
         if let known, case let pass = Pass(content: content, pair: real?.pair, metadata: known),

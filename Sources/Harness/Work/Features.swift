@@ -79,36 +79,26 @@ struct FeatureCache: Sendable {
         }
     }
 
-    /// A new feature as the store keeps it.
-    func record(_ tensor: Tensor, _ key: FeatureKey, of subject: Subject) -> FeatureRecord {
-        FeatureRecord(
-            address: address(key, of: subject), elements: tensor.values, rows: tensor.rows,
-            columns: tensor.width, engine: engine)
-    }
-
     /// Looks features up, and makes those that the store lacks.
     ///
-    /// - Parameter made: those that are there already.
     /// - Throws: errors that concern all videos.
-    func features(
-        _ keys: [FeatureKey], of subject: Subject, made: ClipFeatures.Found = [:],
-        make: (FeatureKey) throws -> Tensor = { preconditionFailure("\($0) is neither stored nor made") }
-    ) throws -> KnownFeatures {
-        try Set(keys).sorted().reduce(into: [:]) { features, key in
-            func stored(_ key: FeatureKey) throws -> FeatureRecord? {
-                try store.feature(address(key, of: subject))
+    func features(_ keys: [FeatureKey], of subject: Subject, make: (FeatureKey) throws -> Tensor) throws
+        -> KnownFeatures
+    {
+        func feature(_ key: FeatureKey) throws -> KnownFeature {
+            for held in [key, key.whole].compactMap(\.self) {
+                guard let known = try store.feature(address(held, of: subject)) else { continue }
+                return KnownFeature(tensor: .success(known.tensor), kernels: known.engine?.kernels)
             }
+            let tensor = try make(key)
+            let record = FeatureRecord(
+                address: address(key, of: subject), elements: tensor.values, rows: tensor.rows,
+                columns: tensor.width, engine: engine)
+            return KnownFeature(tensor: .success(tensor), kernels: engine?.kernels, fresh: record)
+        }
+        return try Set(keys).sorted().reduce(into: [:]) { features, key in
             do {
-                let new = try made[key]?.get()
-                if new == nil, let known = try stored(key) ?? key.whole.flatMap(stored) {
-                    features[key] = KnownFeature(
-                        tensor: .success(known.tensor), kernels: known.engine?.kernels)
-                } else {
-                    let tensor = try new ?? make(key)
-                    features[key] = KnownFeature(
-                        tensor: .success(tensor), kernels: engine?.kernels,
-                        fresh: record(tensor, key, of: subject))
-                }
+                features[key] = try feature(key)
             } catch  where !error.endsRun {
                 features[key] = KnownFeature(tensor: .failure(error))
             }
@@ -127,6 +117,13 @@ struct KnownFeature {
     var kernels: String?
     /// What the store is to keep.
     var fresh: FeatureRecord?
+}
+
+extension KnownFeatures {
+    /// Those that the store does not hold yet, in a fixed order.
+    var fresh: [(key: FeatureKey, record: FeatureRecord)] {
+        sorted { $0.key < $1.key }.compactMap { key, feature in feature.fresh.map { (key, $0) } }
+    }
 }
 
 extension FeatureRecord {

@@ -20,13 +20,11 @@ public struct PairFitting: Sendable, Hashable {
 }
 
 extension PlanResolver {
-    /// The real clips that some metrics compare videos with one by one; nil where none does. Their columns are told from those of
-    /// other clips.
+    /// The real clips that some metrics compare videos with one by one. Their columns are told from those of other clips.
     func pairing(
         _ metrics: [any Metric], _ columns: inout [MetricInfo], with clips: [Sample],
         _ configuration: RunConfiguration, _ suite: any Suite, _ hash: String, _ samples: [Sample]
-    ) -> RealClips? {
-        guard metrics.contains(where: { $0.descriptor.inputs.contains(.realClip) }) else { return nil }
+    ) -> RealClips {
         let fitting = configuration.fitting
         var found = RealClips(
             clips, of: configuration.reference.joined(separator: " "), for: RealClips.subjects(in: suite),

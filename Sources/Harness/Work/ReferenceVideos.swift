@@ -67,12 +67,14 @@ struct ReferenceVideos {
         let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
         if pass.wasDecoded {
             decoded += 1
-            let features = pass.made.features
+            let fresh = pass.features.fresh
             try cache.store.keep(
-                features.map { cache.record($1, $0, of: pass.subject) },
-                extractors: cache.extractors(of: features.keys), traits: [hash: pass.traits])
+                fresh.map(\.record),
+                extractors: cache.extractors(of: fresh.map(\.key)), traits: [hash: pass.traits])
         }
-        video.failures = pass.made.failures.mapValues { Reason($0) }
+        video.failures = pass.features.compactMapValues {
+            if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
+        }
         video.member = SetMember(content: pass.content, metadata: pass.metadata)
         video.traits = pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash)
     }

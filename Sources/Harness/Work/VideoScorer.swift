@@ -114,8 +114,7 @@ struct VideoScorer {
         let pass = try reader.read(
             path, hash: content, known: file.map(VideoMetadata.init), scored.frameFeatures, beside: real)
         resolved.shown.keep(pass.shown, of: content, sample: unit.sample)
-        let frames = try reader.cache.features(scored.frameFeatures, of: pass.subject, made: pass.made.found)
-        let features = try features(of: member, pass.metadata, frames, for: scored)
+        let features = try features(of: member, pass.metadata, pass.features, for: scored)
         var timings = pass.timings
         let scores = try metrics.map { metric in
             let begin = share.uptime()
@@ -225,13 +224,14 @@ struct VideoScorer {
             return try judge.score(
                 video: path, image: member.imageHash == nil ? nil : firstFrame(of: member),
                 prompt: member.sample.prompt, folder: logs, check: share.interruption.check)
-        default:
-            // A metric of sets has no value for one video. Those that have its features are the set; the number of their
-            // vectors stands for the value.
-            for key in metric.descriptor.promptFeatures { _ = try clip.prompt(key) }
-            let vectors = try metric.descriptor.frameFeatures.reduce(0) { try $0 + clip.frames($1).rows }
-            return VideoScore(value: Double(vectors))
+        default: return try membership(of: clip, in: metric.descriptor)
         }
+    }
+
+    /// A metric of sets has no value for one video. Its row says that the video is a member of the set, with so many vectors.
+    private func membership(of clip: ClipFeatures, in metric: MetricDescriptor) throws -> VideoScore {
+        for key in metric.promptFeatures { _ = try clip.prompt(key) }
+        return VideoScore(value: Double(try metric.frameFeatures.reduce(0) { try $0 + clip.frames($1).rows }))
     }
 }
 
@@ -259,11 +259,7 @@ private struct FeaturesAtHand {
 
     /// Those that the store does not hold yet.
     var fresh: [(key: FeatureKey, record: FeatureRecord)] {
-        [frames, image, prompt].compactMap(\.self).flatMap { features in
-            features.sorted { $0.key < $1.key }.compactMap { key, feature in
-                feature.fresh.map { (key: key, record: $0) }
-            }
-        }
+        [frames, image, prompt].flatMap { $0?.fresh ?? [] }
     }
 }
 
