@@ -1,35 +1,39 @@
 #!/usr/bin/env python3
-"""Compares two builds of i2vbench by the processor time that each metric takes, in interleaved rounds.
+"""Compares two builds of i2vbench by the processor time that each metric takes.
 
     compare_builds.py .build/quick/i2vbench .build/release/i2vbench clips/ --reference real/
+
+Both run at the same time, on one thread each: the speed of a shared machine varies by more than the builds differ.
 """
 import argparse
+import json
 import os
-import resource
 import statistics
 import subprocess
 import sys
 import tempfile
 
 
-def processor_seconds(command):
-    """User and system time of a process and its children."""
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    result = subprocess.run(command, capture_output=True, text=True)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    if result.returncode not in (0, 2):
-        sys.exit(f"{' '.join(command)}\n{result.stderr}")
-    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
-
-
-def score(program, arguments, metric):
-    """Every run has a folder of its own, because stores beside each other share features."""
+def processor_seconds(programs, arguments, metrics):
+    """User and system time of each program. Every run has a folder of its own: stores beside each other share features."""
     with tempfile.TemporaryDirectory() as folder:
-        command = [program, "score", *arguments.videos, "--metrics", metric, "--weights", arguments.weights]
-        command += ["--quiet", "--out", os.path.join(folder, "results")]
-        if arguments.reference:
-            command += ["--reference", arguments.reference]
-        return processor_seconds(command)
+        processes = []
+        for place, program in enumerate(programs):
+            command = [program, "score", *arguments.videos, "--metrics", metrics, "--weights", arguments.weights]
+            command += ["--threads", "1", "--quiet", "--out", os.path.join(folder, str(place), "results")]
+            if arguments.reference:
+                command += ["--reference", arguments.reference]
+            processes.append(subprocess.Popen(command, stdout=subprocess.DEVNULL))
+        ends = [os.wait4(process.pid, 0) for process in processes]
+    for process, (_, status, _) in zip(processes, ends):
+        if status:
+            sys.exit(f"failed: {' '.join(process.args)}")
+    return [used.ru_utime + used.ru_stime for _, _, used in ends]
+
+
+def every_metric(program):
+    listed = subprocess.run([program, "list", "metrics", "--json"], capture_output=True, text=True, check=True)
+    return [metric["id"] for metric in json.loads(listed.stdout)]
 
 
 def main():
@@ -38,23 +42,18 @@ def main():
     parser.add_argument("second")
     parser.add_argument("videos", nargs="+")
     parser.add_argument("--reference")
-    parser.add_argument("--weights", default="demo")
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument(
-        "--metrics",
-        default="temporal_flickering,psnr,ssim,motion_smoothness,dynamic_degree,background_consistency,"
-        "subject_consistency,object_consistency,scene_consistency@vbench,overall_consistency,clipsim,fvd,fid",
-    )
+    parser.add_argument("--weights", default="synthetic", help="the demo's small networks hide slow loops")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--metrics", nargs="+", help="a row for each, such as psnr fid,kid (default: every metric)")
     arguments = parser.parse_args()
-    print("| metric | first build, s | second build, s | first / second |\n|---|---:|---:|---:|")
-    for metric in arguments.metrics.split(","):
+    print("| metrics | first build, s | second build, s | first / second |\n|---|---:|---:|---:|")
+    for metrics in arguments.metrics or every_metric(arguments.first):
         rounds = [
-            (score(arguments.first, arguments, metric), score(arguments.second, arguments, metric))
-            for _ in range(arguments.rounds)
+            processor_seconds([arguments.first, arguments.second], arguments, metrics) for _ in range(arguments.rounds)
         ]
         first, second = (statistics.median(times) for times in zip(*rounds))
         ratio = statistics.median(one / other for one, other in rounds)
-        print(f"| `{metric}` | {first:.2f} | {second:.2f} | {ratio:.2f} |", flush=True)
+        print(f"| `{metrics}` | {first:.1f} | {second:.1f} | {ratio:.2f} |", flush=True)
 
 
 if __name__ == "__main__":
