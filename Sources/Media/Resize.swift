@@ -106,7 +106,9 @@ public enum Resize: String, Sendable, CaseIterable, Codable {
     }
 
     private func weights(from input: Int, to output: Int) -> AxisWeights {
-        if input == output { return AxisWeights((0..<input).map { ($0, [1]) }, inputSize: input, isPillow) }
+        if input == output {
+            return AxisWeights((0..<input).map { $0..<$0 + 1 }, inputSize: input, isPillow) { $1[0] = 1 }
+        }
         return switch self {
         case .pilBicubic, .pilBicubicFloat:
             .antialiased(from: input, to: output, .cubic(a: -0.5), precision: Double.self, isPillow)
@@ -148,22 +150,32 @@ private enum ResizeFilter: Equatable {
 private final class AxisWeights {
     let axis: ck_axis
 
-    /// - Parameter isQuantised: whether weights are in steps of 2^-22, rounded half away from zero, as Pillow has them.
-    init(_ windows: [(start: Int, weights: [Double])], inputSize: Int, _ isQuantised: Bool) {
-        let width = windows.map(\.weights.count).max() ?? 0
+    /// - Parameters:
+    ///   - windows: the input positions of each output position.
+    ///   - isQuantised: whether weights are in steps of 2^-22, rounded half away from zero, as Pillow has them.
+    ///   - weigh: adds an output position's weights to zeros, one for each position of its window.
+    init(
+        _ windows: [Range<Int>], inputSize: Int, _ isQuantised: Bool,
+        weigh: (Int, UnsafeMutableBufferPointer<Double>) -> Void
+    ) {
+        let width = windows.reduce(0) { max($0, $1.count) }
         let starts = UnsafeMutablePointer<Int>.allocate(capacity: windows.count)
-        let weights = UnsafeMutableRawPointer.allocate(byteCount: 4 * windows.count * width, alignment: 4)
         // Shorter windows are filled up with zeros; none reaches beyond the input.
-        weights.initializeMemory(as: UInt8.self, repeating: 0, count: 4 * windows.count * width)
-        for (index, window) in windows.enumerated() {
-            starts[index] = min(window.start, inputSize - width)
-            for (tap, weight) in zip((index * width + window.start - starts[index])..., window.weights) {
-                if isQuantised {
-                    let steps = (weight * 4_194_304).rounded(.toNearestOrAwayFromZero)
-                    weights.storeBytes(of: Int32(steps), toByteOffset: 4 * tap, as: Int32.self)
-                } else {
-                    weights.storeBytes(of: Float(weight), toByteOffset: 4 * tap, as: Float.self)
-                }
+        var exact = [Double](repeating: 0, count: windows.count * width)
+        exact.withUnsafeMutableBufferPointer { exact in
+            for (index, window) in windows.enumerated() {
+                starts[index] = min(window.lowerBound, inputSize - width)
+                let first = index * width + window.lowerBound - starts[index]
+                weigh(index, exact.extracting(first..<first + window.count))
+            }
+        }
+        let weights = UnsafeMutableRawPointer.allocate(byteCount: 4 * exact.count, alignment: 4)
+        for (tap, weight) in exact.enumerated() {
+            if isQuantised {
+                let steps = (weight * 4_194_304).rounded(.toNearestOrAwayFromZero)
+                weights.storeBytes(of: Int32(steps), toByteOffset: 4 * tap, as: Int32.self)
+            } else {
+                weights.storeBytes(of: Float(weight), toByteOffset: 4 * tap, as: Float.self)
             }
         }
         axis = ck_axis(count: windows.count, taps: width, starts: starts, weights: weights)
@@ -186,15 +198,17 @@ private final class AxisWeights {
         let stretch = max(ratio, 1)
         let support = Real(filter.radius) * stretch
         let inverse = 1 / stretch
-        let windows = (0..<outputSize).map { position in
-            let centre = (Real(position) + 0.5) * ratio
-            let first = max(0, Int(centre - support + 0.5))
-            let last = min(inputSize, Int(centre + support + 0.5))
-            let weights = (first..<last).map { filter((Real($0) - centre + 0.5) * inverse) }
-            let scale = 1 / weights.reduce(0, +)
-            return (first, weights.map { Double($0 * scale) })
+        let centres = (0..<outputSize).map { (Real($0) + 0.5) * ratio }
+        let windows = centres.map {
+            max(0, Int($0 - support + 0.5))..<min(inputSize, Int($0 + support + 0.5))
         }
-        return AxisWeights(windows, inputSize: inputSize, isQuantised)
+        return AxisWeights(windows, inputSize: inputSize, isQuantised) { position, weights in
+            func weight(_ input: Int) -> Real { filter((Real(input) - centres[position] + 0.5) * inverse) }
+            let scale = 1 / windows[position].reduce(0) { $0 + weight($1) }
+            for (tap, input) in windows[position].enumerated() {
+                weights[tap] = Double(weight(input) * scale)
+            }
+        }
     }
 
     /// The window has a fixed size whatever the reduction; the triangle's source is clamped at 0, and positions
@@ -211,20 +225,24 @@ private final class AxisWeights {
         let ratio =
             isAligned
             ? Float(inputSize - 1) / Float(max(outputSize - 1, 1)) : Float(inputSize) / Float(outputSize)
-        let windows = (0..<outputSize).map { position in
-            var source = (Float(position) + offset) * ratio - offset
-            if filter == .triangle { source = max(source, 0) }
+        let taps = 1 - filter.radius...filter.radius
+        let sources = (0..<outputSize).map { position in
+            let source = max(
+                (Float(position) + offset) * ratio - offset, filter == .triangle ? 0 : -.infinity)
             let base = Int(source.rounded(.down))
-            let fraction = source - Float(base)
-            let taps = filter == .triangle ? 0...1 : -1...2
-            let inside = taps.map { min(max(base + $0, 0), inputSize - 1) }
-            var weights = [Double](repeating: 0, count: inside.last! - inside[0] + 1)
-            for (tap, index) in zip(taps, inside) {
-                weights[index - inside[0]] += Double(filter(Float(tap) - fraction))
-            }
-            return (inside[0], weights)
+            return (base: base, fraction: source - Float(base))
         }
-        return AxisWeights(windows, inputSize: inputSize, false)
+        func inside(_ input: Int) -> Int { min(max(input, 0), inputSize - 1) }
+        let windows = sources.map {
+            inside($0.base + taps.lowerBound)..<inside($0.base + taps.upperBound) + 1
+        }
+        return AxisWeights(windows, inputSize: inputSize, false) { position, weights in
+            let (base, fraction) = sources[position]
+            for tap in taps {
+                weights[inside(base + tap) - windows[position].lowerBound] += Double(
+                    filter(Float(tap) - fraction))
+            }
+        }
     }
 }
 

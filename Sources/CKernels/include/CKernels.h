@@ -510,7 +510,7 @@ typedef struct {
     size_t width, height;
 } ck_yuv420;
 typedef struct {
-    int cy, crv, cgu, cgv, cub, oy;
+    int16_t cy, crv, cgu, cgv, cub, oy;
 } ck_yuv_factors;
 
 /* Every chroma sample serves its 2x2 block of pixels: R = clip(Y' + ((V' * crv) >> 16)) and so on, with

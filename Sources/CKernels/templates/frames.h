@@ -35,34 +35,42 @@ enum { COLUMNS = 64 };
 
 CK_INLINE uint8_t byte(int16_t value) { return (uint8_t)(value < 0 ? 0 : value > 255 ? 255 : value); }
 
+/* The upper half of a product, which is one instruction for many numbers. */
+CK_INLINE int16_t scaled(int16_t value, int16_t factor) { return (int16_t)((value * factor) >> 16); }
+
+CK_INLINE void rgb_columns(const uint8_t *restrict y, const uint8_t *restrict u, const uint8_t *restrict v,
+                           const ck_yuv_factors k, uint8_t *restrict rgb) {
+    int16_t r[COLUMNS], g[COLUMNS], b[COLUMNS];
+    for (int i = 0; i < COLUMNS / 2; i++) {
+        const int16_t cb = (int16_t)(8 * u[i] - 1024), cr = (int16_t)(8 * v[i] - 1024);
+        r[2 * i] = r[2 * i + 1] = scaled(cr, k.crv);
+        g[2 * i] = g[2 * i + 1] = (int16_t)(scaled(cb, k.cgu) + scaled(cr, k.cgv));
+        b[2 * i] = b[2 * i + 1] = scaled(cb, k.cub);
+    }
+    for (int i = 0; i < COLUMNS; i++) {
+        const int16_t base = scaled((int16_t)(8 * y[i] - k.oy), k.cy);
+        rgb[3 * i] = byte(base + r[i]);
+        rgb[3 * i + 1] = byte(base + g[i]);
+        rgb[3 * i + 2] = byte(base + b[i]);
+    }
+}
+
 static void rgb_from_yuv420(const ck_yuv420 *image, const ck_yuv_factors *factors, uint8_t *rgb) {
     const ck_yuv_factors k = *factors;
-    for (size_t row = 0; row < image->height; row++) {
+    const size_t rest = image->width % COLUMNS, whole = image->width - rest;
+    for (size_t row = 0; row < image->height; row++, rgb += 3 * image->width) {
         const uint8_t *y = image->y + (ptrdiff_t)row * image->y_stride;
         const uint8_t *u = image->u + (ptrdiff_t)(row / 2) * image->u_stride;
         const uint8_t *v = image->v + (ptrdiff_t)(row / 2) * image->v_stride;
-        for (size_t column = 0; column < image->width; column += COLUMNS) {
-            /* Columns in numbers that the compiler knows, the last ones filled up. */
-            const size_t count = image->width - column < COLUMNS ? image->width - column : COLUMNS;
-            uint8_t luma[COLUMNS] = {0}, blue[COLUMNS / 2] = {0}, red[COLUMNS / 2] = {0}, out[3 * COLUMNS];
-            int16_t r[COLUMNS], g[COLUMNS], b[COLUMNS];
-            memcpy(luma, y + column, count);
-            memcpy(blue, u + column / 2, (count + 1) / 2);
-            memcpy(red, v + column / 2, (count + 1) / 2);
-            for (int i = 0; i < COLUMNS / 2; i++) {
-                const int cb = 8 * blue[i] - 1024, cr = 8 * red[i] - 1024;
-                r[2 * i] = r[2 * i + 1] = (int16_t)((cr * k.crv) >> 16);
-                g[2 * i] = g[2 * i + 1] = (int16_t)(((cb * k.cgu) >> 16) + ((cr * k.cgv) >> 16));
-                b[2 * i] = b[2 * i + 1] = (int16_t)((cb * k.cub) >> 16);
-            }
-            for (int i = 0; i < COLUMNS; i++) {
-                const int16_t base = (int16_t)(((8 * luma[i] - k.oy) * k.cy) >> 16);
-                out[3 * i] = byte(base + r[i]);
-                out[3 * i + 1] = byte(base + g[i]);
-                out[3 * i + 2] = byte(base + b[i]);
-            }
-            memcpy(rgb + 3 * (row * image->width + column), out, 3 * count);
-        }
+        for (size_t i = 0; i < whole; i += COLUMNS) rgb_columns(y + i, u + i / 2, v + i / 2, k, rgb + 3 * i);
+        if (!rest) continue;
+        /* The last columns are filled up to the number that the compiler knows. */
+        uint8_t luma[COLUMNS] = {0}, blue[COLUMNS / 2] = {0}, red[COLUMNS / 2] = {0}, out[3 * COLUMNS];
+        memcpy(luma, y + whole, rest);
+        memcpy(blue, u + whole / 2, (rest + 1) / 2);
+        memcpy(red, v + whole / 2, (rest + 1) / 2);
+        rgb_columns(luma, blue, red, k, out);
+        memcpy(rgb + 3 * whole, out, 3 * rest);
     }
 }
 

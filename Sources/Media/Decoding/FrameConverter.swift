@@ -107,7 +107,7 @@ struct ColorMatrix {
         let luma = isFullRange ? 65536 : 65536 * 255 / 219
         // The table is for limited range, where chroma spans 224 steps.
         let chroma = (0..<4).map { Int(coefficients[$0]) }.map { isFullRange ? $0 * 224 / 255 : $0 }
-        func rounded(_ value: Int) -> Int32 { Int32((value * 8192 + 32768) >> 16) }
+        func rounded(_ value: Int) -> Int16 { Int16((value * 8192 + 32768) >> 16) }
         return ck_yuv_factors(
             cy: rounded(luma), crv: rounded(chroma[0]), cgu: rounded(-chroma[2]), cgv: rounded(-chroma[3]),
             cub: rounded(chroma[1]), oy: isFullRange ? 0 : 128)
