@@ -76,6 +76,9 @@ import Testing
         }
         #expect(try message("#version\n").contains("merges.txt: expected a line for every merge"))
         #expect(try message("#version\na b c\n").contains("the line \"a b c\""))
+        let published = try BytePairVocabulary.embedded().tables()
+        #expect(try message("\n#version\r\n" + published.merges.joined(separator: "\r\n\r\n")) == "no error")
+        #expect(try BytePairVocabulary(mergesFile: folder.path + "/merges.txt").tables().ids == published.ids)
         #expect(try message("#version\nzz q\n").contains("the token zz"))
         #expect {
             try BytePairVocabulary(mergesFile: folder.path + "/absent")

@@ -98,7 +98,7 @@ package struct BytePairVocabulary: Sendable {
         UInt64(UInt32(bitPattern: left)) << 32 | UInt64(UInt32(bitPattern: right))
     }
 
-    private init(ids: [String: Int32], mergeLines: [Substring], file: String) throws {
+    private init(ids: [String: Int32], pairs: [(left: String, right: String)], file: String) throws {
         func id(_ token: String) throws -> Int32 {
             guard let id = ids[token] else {
                 throw TokenizerError.vocabulary(file: file, expected: "the token \(token)", found: "none")
@@ -108,23 +108,13 @@ package struct BytePairVocabulary: Sendable {
         byteIDs = try ByteAlphabet.characters.map { try id(String($0)) }
         finalByteIDs = try ByteAlphabet.characters.map { try id(String($0) + "</w>") }
         (start, end) = (try id(Self.startOfText), try id(Self.endOfText))
-        var merges = [UInt64: Merge](minimumCapacity: mergeLines.count)
-        for (rank, line) in mergeLines.enumerated() {
-            let (left, right) = try Self.halves(line, file: file)
-            merges[Self.pair(try id(String(left)), try id(String(right)))] = Merge(
-                rank: Int32(rank), id: try id(String(left + right)))
+        var merges = [UInt64: Merge](minimumCapacity: pairs.count)
+        for (rank, (left, right)) in pairs.enumerated() {
+            merges[Self.pair(try id(left), try id(right))] = Merge(
+                rank: Int32(rank), id: try id(left + right))
         }
         self.merges = merges
         self.ids = ids
-    }
-
-    private static func halves(_ line: Substring, file: String) throws -> (Substring, Substring) {
-        let parts = line.split(separator: " ", omittingEmptySubsequences: false)
-        guard parts.count == 2, !parts[0].isEmpty, !parts[1].isEmpty else {
-            throw TokenizerError.vocabulary(
-                file: file, expected: "merges of two symbols", found: "the line \"\(line.prefix(60))\"")
-        }
-        return (parts[0], parts[1])
     }
 }
 
@@ -143,16 +133,13 @@ extension BytePairVocabulary {
     ///
     /// - Throws: `TokenizerError.vocabulary` naming the file.
     package init(mergesFile path: String) throws {
-        let lines = try Self.mergeLines(Gunzip.bytes(ofFile: path), file: path)
+        let pairs = try Self.pairs(in: path)
         var tokens = ByteAlphabet.order.map { String(ByteAlphabet.characters[Int($0)]) }
         tokens += tokens.map { $0 + "</w>" }
-        tokens += try lines.map {
-            let (left, right) = try Self.halves($0, file: path)
-            return String(left + right)
-        }
+        tokens += pairs.map { $0.left + $0.right }
         tokens += [Self.startOfText, Self.endOfText]
         let ids = Dictionary(zip(tokens, Int32(0)...)) { _, later in later }
-        try self.init(ids: ids, mergeLines: lines, file: path)
+        try self.init(ids: ids, pairs: pairs, file: path)
     }
 
     /// Reads `vocab.json` and `merges.txt` of a tokenizer folder.
@@ -165,20 +152,24 @@ extension BytePairVocabulary {
             throw TokenizerError.vocabulary(
                 file: vocabularyPath, expected: "a JSON object of tokens and ids", found: "something else")
         }
-        let lines = try Self.mergeLines(Gunzip.bytes(ofFile: mergesPath), file: mergesPath)
-        try self.init(ids: ids, mergeLines: lines, file: vocabularyPath)
+        try self.init(ids: ids, pairs: Self.pairs(in: mergesPath), file: vocabularyPath)
     }
 
-    /// Lines after the first, which is a version; at most as many as CLIP uses.
-    private static func mergeLines(_ bytes: [UInt8], file: String) throws -> [Substring] {
-        guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw TokenizerError.vocabulary(file: file, expected: "UTF-8 text", found: "other bytes")
+    /// The two symbols of every line after the first, which is a version; at most as many as CLIP uses.
+    private static func pairs(in file: String) throws -> [(left: String, right: String)] {
+        let lines = try TextLines.read(file, each: "merge", first: mergeCount + 1).dropFirst()
+        let pairs = try lines.map { line in
+            let symbols = line.pieces(separatedBy: " ", limit: 3)
+            guard symbols.count == 2, !symbols[0].isEmpty, !symbols[1].isEmpty else {
+                throw TokenizerError.vocabulary(
+                    file: file, expected: "merges of two symbols", found: "the line \"\(line.prefix(60))\"")
+            }
+            return (left: symbols[0], right: symbols[1])
         }
-        let lines = text.split(separator: "\n", maxSplits: mergeCount + 1).dropFirst().prefix(mergeCount)
-        guard !lines.isEmpty else {
+        guard !pairs.isEmpty else {
             throw TokenizerError.vocabulary(file: file, expected: "a line for every merge", found: "none")
         }
-        return Array(lines)
+        return pairs
     }
 }
 

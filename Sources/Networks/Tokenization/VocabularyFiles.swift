@@ -13,21 +13,48 @@ enum NetworkResources {
 /// Reads text files of one entry a line, gzipped or not.
 enum TextLines {
     /// The lines, without the empty one after the last line end.
-    /// - Parameter entry: what a line holds, for error texts.
+    /// - Parameters:
+    ///   - entry: what a line holds, for error texts.
+    ///   - count: only the first so many that are not empty; nil for all, empty ones too.
     /// - Throws: `TokenizerError.vocabulary` naming the file.
-    static func read(_ path: String, each entry: String) throws -> [String] {
+    static func read(_ path: String, each entry: String, first count: Int? = nil) throws -> [String] {
         guard let text = String(validating: try Gunzip.bytes(ofFile: path), as: UTF8.self) else {
             throw TokenizerError.vocabulary(file: path, expected: "UTF-8 text", found: "other bytes")
         }
-        // By scalars: as characters, "\r\n" is one, which is not "\n".
-        var lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false).map {
-            String($0.last == "\r" ? $0.dropLast() : $0)
+        var lines = text.pieces(separatedBy: "\n", limit: count ?? .max) {
+            count == nil || $0 != "" && $0 != "\r"
         }
+        .map { $0.utf8.last == UInt8(ascii: "\r") ? String($0.dropLast()) : $0 }
         if lines.last?.isEmpty == true { lines.removeLast() }
         guard !lines.isEmpty else {
             throw TokenizerError.vocabulary(file: path, expected: "one \(entry) a line", found: "none")
         }
         return lines
+    }
+}
+
+extension String {
+    /// The first pieces between an ASCII character, empty ones included. `split` compares characters, for which "\r\n" is one,
+    /// and takes a third of a second for a vocabulary.
+    func pieces(
+        separatedBy separator: Unicode.Scalar, limit: Int, where counts: (String) -> Bool = { _ in true }
+    ) -> [String] {
+        var text = self
+        return text.withUTF8 { bytes in
+            guard var start = bytes.baseAddress else { return [""] }
+            let end = start + bytes.count
+            var pieces: [String] = []
+            while pieces.count < limit {
+                let found = memchr(start, Int32(separator.value), end - start)
+                let stop = found.map { UnsafePointer($0.assumingMemoryBound(to: UInt8.self)) } ?? end
+                let piece = String(
+                    decoding: UnsafeBufferPointer(start: start, count: stop - start), as: UTF8.self)
+                if counts(piece) { pieces.append(piece) }
+                guard found != nil else { break }
+                start = stop + 1
+            }
+            return pieces
+        }
     }
 }
 
