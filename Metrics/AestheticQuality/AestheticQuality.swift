@@ -19,7 +19,7 @@ package struct AestheticQuality: PerVideoMetric {
 
     /// Parts: `per_frame`.
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
-        .mean(of: try clip.frames(.aestheticScores).values.map(Double.init))
+        .mean(of: try clip.frames(.aestheticScores).doubles)
     }
 }
 

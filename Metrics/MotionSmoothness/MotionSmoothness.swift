@@ -20,7 +20,7 @@ public struct MotionSmoothness: PerVideoMetric {
     /// - Throws: `MetricError.tooFewFrames` for fewer than three frames.
     public func score(_ clip: ClipFeatures) throws -> VideoScore {
         try require(3, framesOf: clip)
-        let errors = try clip.frames(.amtMidpoints).values.map(Double.init)
+        let errors = try clip.frames(.amtMidpoints).doubles
         let mean = errors.reduce(0, +) / Double(errors.count)
         return VideoScore(value: (255 - mean) / 255, parts: ["pair_mae": errors])
     }

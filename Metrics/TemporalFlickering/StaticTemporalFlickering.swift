@@ -29,7 +29,7 @@ package struct StaticTemporalFlickering: PerVideoMetric {
     /// - Throws: `MetricError.leftOut` for a clip that moves.
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try require(2, framesOf: clip)
-        let statistics = try clip.frames(.raftStatic).values.map(Double.init)
+        let statistics = try clip.frames(.raftStatic).doubles
         let metadata = clip.metadata
         guard
             Self.isStatic(

@@ -21,7 +21,7 @@ public struct TemporalFlickering: PerVideoMetric {
     /// - Throws: `MetricError.tooFewFrames` for a single frame.
     public func score(_ clip: ClipFeatures) throws -> VideoScore {
         try require(2, framesOf: clip)
-        let errors = try clip.frames(.pairMAE).values.map(Double.init)
+        let errors = try clip.frames(.pairMAE).doubles
         let mean = errors.reduce(0, +) / Double(errors.count)
         return VideoScore(value: (255 - mean) / 255, parts: ["pair_mae": errors])
     }

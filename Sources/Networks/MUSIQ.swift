@@ -108,7 +108,7 @@ private struct StandardizedConvolution: Sendable {
     private static func standardized(_ weight: Tensor) -> Tensor {
         let channels = weight.shape[0]
         let count = weight.count / channels
-        let values = weight.values.map(Double.init)
+        let values = weight.doubles
         let result = Tensor(weight.shape)
         for channel in 0..<channels {
             let kernel = values[channel * count..<(channel + 1) * count]

@@ -31,7 +31,7 @@ struct FeatureReader {
         let pair: String?
         /// With the true number of frames.
         var metadata: VideoMetadata
-        /// All that were wanted, from the store or new.
+        /// Those that were wanted: the new ones, and those from the store if they were asked for.
         var features: KnownFeatures = [:]
         fileprivate var made = VideoFeatureAccumulator.Result()
         /// nil where the store had everything.
@@ -59,13 +59,16 @@ struct FeatureReader {
     ///   - known: what was found out about the video before; nil for nothing.
     ///   - keys: the features that are wanted.
     ///   - real: what those of pairs compare the frames with.
+    ///   - withStored: whether those that the store has are loaded; sets load theirs when a value is computed.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
         _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
-        _ keys: [FeatureKey], beside real: RealClip? = nil
+        _ keys: [FeatureKey], beside real: RealClip? = nil, withStored: Bool = true
     ) throws -> Pass {
         var pass = try passIfNeeded(path, hash: hash, under: comparison, known: known, keys, beside: real)
-        pass.features = try cache.features(keys, of: pass.subject) { [made = pass.made.found] key in
+        let made = pass.made.found
+        pass.features = try cache.features(keys.filter { withStored || made[$0] != nil }, of: pass.subject) {
+            key in
             // Another process may have pruned it from the store meanwhile.
             try (made[key] ?? .failure(MetricError.missingFeature(sample: path, key: key))).get()
         }

@@ -64,7 +64,8 @@ struct ReferenceVideos {
         let hash = try FileHash.of(path)
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
-        let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
+        let pass = try reader.read(
+            path, hash: hash, under: comparison, known: metadata, keys, withStored: false)
         if pass.wasDecoded {
             decoded += 1
             let fresh = pass.features.fresh
