@@ -9,7 +9,7 @@ public struct Report: Sendable {
     public let comparisons: Comparisons
     public let curves: [MeanCurve]
     /// Makes the intervals.
-    public let bootstrap = ClusterBootstrap()
+    public let bootstrap: ClusterBootstrap
     package let ranking: RankedSystems
     /// By metric: the best systems, and why there are none.
     package let leaders: [String: Leaders]
@@ -27,13 +27,13 @@ public struct Report: Sendable {
     /// Checks the content and derives every mean.
     ///
     /// Throws: ``ReportError`` when the content contradicts itself.
-    public init(_ content: ReportContent) throws {
+    public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
         try content.validate()
-        self.content = content
+        (self.content, self.bootstrap) = (content, bootstrap)
         ranking = content.rankedSystems
         // A system that is alone stands against no other: its means are over all that it has.
         let common = content.systems.count > 1 ? CommonSamples.all(in: content, ranked: ranking.ranked) : [:]
-        aggregates = Aggregates(content, common)
+        aggregates = Aggregates(content, common, bootstrap)
         comparisons = Comparisons(content, aggregates)
         leaders = Leaders.all(content, aggregates, comparisons)
         curves = MeanCurve.all(in: content)

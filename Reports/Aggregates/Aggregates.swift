@@ -13,7 +13,7 @@ public struct Aggregates: Sendable {
     private var places: [Place: Aggregate] = [:]
     /// Those with a value, by system and metric, sorted by video.
     private let scores: [Place: [ReportContent.Score]]
-    private let bootstrap = ClusterBootstrap()
+    private let bootstrap: ClusterBootstrap
 
     private struct Place: Hashable {
         var system: String
@@ -21,12 +21,13 @@ public struct Aggregates: Sendable {
         var category: String?
     }
 
-    public init(_ content: ReportContent) {
-        self.init(content, CommonSamples.all(in: content, ranked: content.rankedSystems.ranked))
+    /// - Parameter bootstrap: makes the intervals, each from its seed, so that none depends on which others there are.
+    public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) {
+        self.init(content, CommonSamples.all(in: content, ranked: content.rankedSystems.ranked), bootstrap)
     }
 
-    init(_ content: ReportContent, _ common: [String: CommonSamples]) {
-        self.common = common
+    init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
+        (self.common, self.bootstrap) = (common, bootstrap)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }

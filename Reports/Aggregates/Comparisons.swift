@@ -13,9 +13,14 @@ public struct Comparisons: Sendable {
     /// Pairs of systems that are compared in one metric.
     private let pairsPerMetric: Int
 
-    public init(_ content: ReportContent) { self.init(content, Aggregates(content)) }
+    public init(_ content: ReportContent, test: PairedPermutationTest = PairedPermutationTest()) {
+        self.init(content, Aggregates(content), test)
+    }
 
-    init(_ content: ReportContent, _ aggregates: Aggregates) {
+    init(
+        _ content: ReportContent, _ aggregates: Aggregates,
+        _ test: PairedPermutationTest = PairedPermutationTest()
+    ) {
         let pairs = Self.pairs(content)
         var families: [[Comparison]] = []
         for metric in content.metrics.map(\.id) {
@@ -31,7 +36,7 @@ public struct Comparisons: Sendable {
                     [pair.system, pair.baseline].allSatisfy { common?.systems.contains($0) == true }
                         == areRanked
                 }
-                families.append(Self.family(own, in: metric, source))
+                families.append(Self.family(own, in: metric, by: test, source))
             }
         }
         pairsPerMetric = max(1, families.map(\.count).max() ?? 1)
@@ -46,12 +51,14 @@ public struct Comparisons: Sendable {
 
     /// The tests of a metric between pairs of systems, corrected as one family.
     static func family(
-        _ pairs: [(system: String, baseline: String)], in metric: String, _ source: (String) -> MeanSource
+        _ pairs: [(system: String, baseline: String)], in metric: String,
+        by test: PairedPermutationTest = PairedPermutationTest(), _ source: (String) -> MeanSource
     ) -> [Comparison] {
         Comparison.corrected(
             pairs.compactMap { system, baseline in
                 source(system).test(
-                    against: source(baseline), .init(metric: metric, system: system, baseline: baseline))
+                    against: source(baseline), .init(metric: metric, system: system, baseline: baseline),
+                    by: test)
             })
     }
 
@@ -97,14 +104,14 @@ struct MeanSource {
     typealias Test = (comparison: Comparison, smallestPValue: Double)
 
     /// Tests the difference from another mean; nil where nothing can be paired. The seeds of a sample stay together.
-    func test(against other: MeanSource, _ names: Comparison.Names) -> Test? {
+    func test(against other: MeanSource, _ names: Comparison.Names, by test: PairedPermutationTest) -> Test? {
         if let set, let value = other.set {
             return set.jackknife(against: value).map {
                 (Comparison(names, $0.difference, count: $0.blocks, .jackknife, $0.pValue), 0)
             }
         }
         let differences = PairedScores(scores, other.scores).differences
-        return PairedPermutationTest().outcome(ofDifferences: differences).map {
+        return test.outcome(ofDifferences: differences).map {
             (
                 Comparison(names, $0.difference, count: $0.pairs, $0.method, $0.pValue),
                 pow(0.5, Double($0.clusters - 1))

@@ -41,7 +41,7 @@ extension ReportContent {
     /// A system that is in several runs has the scores of all of them. Different systems have different names.
     /// - Returns: nil for runs over different samples.
     /// - Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for a metric that was computed in different ways.
-    package static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
+    public static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
         guard var joined = contents.first,
             contents.allSatisfy({
                 ($0.suite.id, $0.suite.samplesHash) == (joined.suite.id, joined.suite.samplesHash)

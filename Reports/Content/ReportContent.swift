@@ -117,7 +117,12 @@ extension ReportContent {
         /// Unscaled; present exactly when the status is `scored`.
         public var value: Double?
         /// Why there is no value.
-        public var reason: Reason?
+        public var cause: Reason?
+        /// The cause in words.
+        public var reason: String? {
+            get { cause?.description }
+            set { cause = newValue.map(Reason.other) }
+        }
         /// Terms that the value is the mean of, where their number matters: trials of a rate, pairs of frames.
         public var terms: Int?
         /// The camera's movements in the video, where that is what the metric looks for.
@@ -125,12 +130,20 @@ extension ReportContent {
 
         var place: Place { Place(video: video, metric: metric) }
 
+        private enum CodingKeys: String, CodingKey {
+            case video, metric, status, value, cause = "reason", terms, movements
+        }
+
         public init(
             video: VideoKey, metric: String, status: Status = .scored, value: Double? = nil,
-            reason: Reason? = nil, terms: Int? = nil
+            reason: String? = nil, terms: Int? = nil
         ) {
             (self.terms, self.video, self.metric) = (terms, video, metric)
-            (self.status, self.value, self.reason) = (status, value, reason)
+            (self.status, self.value, cause) = (status, value, reason.map(Reason.other))
+        }
+
+        package init(video: VideoKey, metric: String, status: Status, cause: Reason?) {
+            (self.video, self.metric, self.status, self.cause) = (video, metric, status, cause)
         }
     }
 
@@ -166,14 +179,19 @@ extension ReportContent {
         public var metric: String
         /// Whether something went wrong; otherwise there is nothing to compare with.
         public var isFailure: Bool
-        public var reason: Reason
-
-        private enum CodingKeys: String, CodingKey {
-            case system = "variant", metric, isFailure, reason
+        public var cause: Reason
+        /// The cause in words.
+        public var reason: String {
+            get { cause.description }
+            set { cause = .other(newValue) }
         }
 
-        public init(system: String, metric: String, isFailure: Bool, reason: Reason) {
-            (self.system, self.metric, self.isFailure, self.reason) = (system, metric, isFailure, reason)
+        private enum CodingKeys: String, CodingKey {
+            case system = "variant", metric, isFailure, cause = "reason"
+        }
+
+        public init(system: String, metric: String, isFailure: Bool, cause: Reason) {
+            (self.system, self.metric, self.isFailure, self.cause) = (system, metric, isFailure, cause)
         }
     }
 }
@@ -238,7 +256,7 @@ extension ReportContent {
                 score.status == .failed && !whole.contains(score.video)
                     && !listed.contains(score.place)
             }.map {
-                Failure(video: $0.video, stage: $0.metric, cause: $0.reason ?? "no reason given")
+                Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "no reason given")
             }
     }
 }

@@ -29,7 +29,7 @@ package struct CSVRenderer: Sendable {
                 score.video.seed.map(String.init) ?? "", metric.id, "\(metric.version)",
                 score.status.rawValue,
                 score.value.map(NumberFormat.exact) ?? "", metric.unit, system.weights?.rawValue ?? "",
-                metric.weights?.rawValue ?? "", score.reason?.description ?? "",
+                metric.weights?.rawValue ?? "", score.reason ?? "",
             ]
         }
         return CSVText.lines([Self.columns] + rows)

@@ -10,7 +10,7 @@ extension ReportSections {
             let missing = content.scores.filter {
                 $0.metric == metric.id && ($0.status == .skipped || $0.status == .unavailable)
             }
-            return Dictionary(grouping: missing) { [$0.status.rawValue] + Self.words($0.reason) }
+            return Dictionary(grouping: missing) { [$0.status.rawValue] + Self.words($0.cause) }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }
                 .map { Gap(metric.title, ["\($1.count)"] + $0) }
         }
@@ -18,7 +18,7 @@ extension ReportSections {
             content.setGaps.filter { $0.metric == metric.id && !$0.isFailure }.map {
                 Gap(
                     metric.title,
-                    ["all of “\(content.title(of: $0.system))”", "skipped"] + Self.words($0.reason))
+                    ["all of “\(content.title(of: $0.system))”", "skipped"] + Self.words($0.cause))
             }
         }
         let gaps = unavailable + skipped + sets
@@ -84,7 +84,7 @@ extension ReportContent {
         FailureGroup.all(of: allFailures)
             + setGaps.filter(\.isFailure).map {
                 FailureGroup(
-                    system: $0.system, stages: [$0.metric], reason: $0.reason.description, videos: [])
+                    system: $0.system, stages: [$0.metric], reason: $0.reason, videos: [])
             }
     }
 }

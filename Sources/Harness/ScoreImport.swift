@@ -111,7 +111,7 @@ package struct ScoreImport {
             for (unit, (own, file)) in zip(units, zip(own, files)) {
                 guard !own.isEmpty else {
                     let reason = Reason.noVideo(system: plan.systems[unit.system].id, number: unit.seed)
-                    try store.fail(video: unit.video, reason: reason)
+                    try store.fail(video: unit.video, cause: reason)
                     continue
                 }
                 if case .failure(let error) = file { unreadable.append("\(error)") }

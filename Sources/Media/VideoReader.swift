@@ -91,7 +91,10 @@ public struct MediaProperties: Sendable, Hashable {
     public var traits: [FileTrait] = []
 
     /// The same in words.
-    public var notes: [String] { traits.map(\.description) }
+    public var notes: [String] {
+        get { traits.map(\.description) }
+        set { traits = newValue.map(FileTrait.init(words:)) }
+    }
 
     /// The note for arrays of unrelated images (see `MediaContents.images`).
     public static let setOfImages = FileTrait.setOfImages.description

@@ -38,6 +38,9 @@ extension FileTrait: Codable {
         .unitRange: "unit_range", .signedRange: "signed_range",
     ]
 
+    /// For programs that give traits as notes, such as `MediaProperties.setOfImages`.
+    package init(words: String) { self = Self.names.keys.first { $0.description == words } ?? .other(words) }
+
     public init(from decoder: any Decoder) throws {
         let name = try String(from: decoder)
         self = Self.names.first { $0.value == name }?.key ?? .other(name)

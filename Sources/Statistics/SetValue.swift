@@ -10,7 +10,7 @@ public struct SetValue: Sendable, Codable, Equatable {
 
         private enum CodingKeys: String, CodingKey { case count, value, spread }
 
-        package init(count: Int, value: Double, spread: Double? = nil) {
+        public init(count: Int, value: Double, spread: Double? = nil) {
             (self.count, self.value, self.spread) = (count, value, spread)
         }
     }

@@ -91,20 +91,22 @@ public struct RunUnit: Sendable, Hashable {
     public var status: Status
     /// Why the video failed; nil otherwise.
     public var cause: Reason?
+    /// The cause in words.
+    public var reason: String? {
+        get { cause?.description }
+        set { cause = newValue.map(Reason.other) }
+    }
     /// The video file; nil if there is none yet.
     public var file: VideoFile?
     /// Whether the system never had this video, which is no failure of a file.
     public var isAbsent = false
-
-    /// The cause in words.
-    public var reason: String? { cause?.description }
 }
 
 extension RunUnit {
     /// A video that no run was asked for.
-    public init(absent sample: String, system: Int, seed: Int, reason: Reason) {
+    public init(absent sample: String, system: Int, seed: Int, cause: Reason) {
         self.init(
-            video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: reason,
+            video: 0, system: system, sample: sample, seed: seed, status: .failed, cause: cause,
             isAbsent: true)
     }
 }
@@ -123,7 +125,10 @@ public struct VideoFile: Sendable, Hashable, Codable {
     public var traits: [FileTrait]
 
     /// The same in words.
-    public var notes: [String] { traits.map(\.description) }
+    public var notes: [String] {
+        get { traits.map(\.description) }
+        set { traits = newValue.map(FileTrait.init(words:)) }
+    }
 
     private enum CodingKeys: String, CodingKey {
         case sha256, path, frames, width, height, framesPerSecond, traits = "notes"
@@ -172,7 +177,12 @@ public struct ScoreRecord: Sendable, Hashable, Codable {
     public var provenance: String
     public var status: Status
     /// Why there is no value; nil if there is one.
-    public var reason: Reason?
+    public var cause: Reason?
+    /// The cause in words.
+    public var reason: String? {
+        get { cause?.description }
+        set { cause = newValue.map(Reason.other) }
+    }
     public var value: Double?
     /// Components of the value by name, such as the values of single frames.
     public var parts: [String: [Double]]
@@ -181,25 +191,35 @@ public struct ScoreRecord: Sendable, Hashable, Codable {
     /// The program version and kernels that computed it; nil if unknown.
     public var engine: EngineRecord?
 
+    private enum CodingKeys: String, CodingKey {
+        case metric, version, weights, provenance, status, cause = "reason", value, parts, terms, engine
+    }
+
     public init(
         metric: String, version: Int, weights: String, provenance: String, status: Status,
-        reason: Reason? = nil, value: Double? = nil, parts: [String: [Double]] = [:],
+        reason: String? = nil, value: Double? = nil, parts: [String: [Double]] = [:],
         engine: EngineRecord? = nil
     ) {
         (self.metric, self.version, self.weights) = (metric, version, weights)
-        (self.provenance, self.status, self.reason) = (provenance, status, reason)
+        (self.provenance, self.status, cause) = (provenance, status, reason.map(Reason.other))
         (self.value, self.parts, self.engine) = (value, parts, engine)
     }
 
     /// Creates a score for a metric of the run's plan.
     public init(
-        _ metric: MetricInfo, status: Status, reason: Reason? = nil, value: Double? = nil,
+        _ metric: MetricInfo, status: Status, reason: String? = nil, value: Double? = nil,
         parts: [String: [Double]] = [:], engine: EngineRecord? = nil
     ) {
         self.init(
             metric: metric.id, version: metric.version, weights: metric.key,
             provenance: metric.weights?.rawValue ?? "", status: status, reason: reason, value: value,
             parts: parts, engine: engine)
+    }
+
+    /// The same without a value.
+    package init(_ metric: MetricInfo, status: Status, cause: Reason, engine: EngineRecord?) {
+        self.init(metric, status: status, engine: engine)
+        self.cause = cause
     }
 }
 
@@ -241,9 +261,14 @@ public struct SetFailure: Sendable, Hashable {
     public var metric: String
     /// Whether there is nothing to compare with, so that the missing value is not an error.
     public var isOmission: Bool
-    public var reason: Reason
+    public var cause: Reason
+    /// The cause in words.
+    public var reason: String {
+        get { cause.description }
+        set { cause = .other(newValue) }
+    }
 
-    public init(system: Int, metric: String, isOmission: Bool, reason: Reason) {
-        (self.system, self.metric, self.isOmission, self.reason) = (system, metric, isOmission, reason)
+    public init(system: Int, metric: String, isOmission: Bool, cause: Reason) {
+        (self.system, self.metric, self.isOmission, self.cause) = (system, metric, isOmission, cause)
     }
 }

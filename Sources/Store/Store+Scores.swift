@@ -70,8 +70,8 @@ extension Store {
             [
                 "video": video, "metric": score.metric, "version": score.version, "weights": score.weights,
                 "provenance": score.provenance, "status": score.status.rawValue,
-                "reason": score.reason?.description,
-                "reason_parts": try score.reason.map { try CanonicalJSON.text($0.parts) },
+                "reason": score.reason,
+                "reason_parts": try score.cause.map { try CanonicalJSON.text($0.parts) },
                 "value": score.value, "parts": try CanonicalJSON.text(score.parts),
                 "engine": try identifier(score.engine, in: database),
             ],
@@ -179,8 +179,8 @@ extension Store {
                 if let text: String = row[3] {
                     // So do their reasons.
                     let parts: String? = row[9]
-                    score.reason = try reasons[parts ?? text] ?? Self.reason(text, parts: parts)
-                    reasons[parts ?? text] = score.reason
+                    score.cause = try reasons[parts ?? text] ?? Self.reason(text, parts: parts)
+                    reasons[parts ?? text] = score.cause
                 }
                 score.value = row[4]
                 score.engine = (row[5] as Int64?).flatMap { engines[$0] }
@@ -213,8 +213,8 @@ extension Store {
                     into: "set_failure",
                     [
                         "run": run, "variant": failure.system, "metric": failure.metric,
-                        "is_omission": failure.isOmission, "reason": failure.reason.description,
-                        "parts": try CanonicalJSON.text(failure.reason.parts),
+                        "is_omission": failure.isOmission, "reason": failure.reason,
+                        "parts": try CanonicalJSON.text(failure.cause.parts),
                     ])
             }
             for score in scores {
@@ -253,7 +253,7 @@ extension Store {
         ) {
             SetFailure(
                 system: $0["variant"], metric: $0["metric"], isOmission: $0["is_omission"],
-                reason: try Self.reason($0["reason"], parts: $0["parts"]) ?? "")
+                cause: try Self.reason($0["reason"], parts: $0["parts"]) ?? "")
         }
     }
 

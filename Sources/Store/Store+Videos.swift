@@ -33,7 +33,7 @@ extension Store {
     }
 
     /// Current status of a video, the reason if it failed, and its file if it is finished.
-    public func state(video: Int64) throws -> (status: RunUnit.Status, reason: Reason?, file: VideoFile?) {
+    public func outcome(video: Int64) throws -> (status: RunUnit.Status, cause: Reason?, file: VideoFile?) {
         let found = try fetch("SELECT * FROM video WHERE id = ?", arguments: [video]) { row in
             (
                 RunUnit.Status(rawValue: row["status"]) ?? .planned,
@@ -101,7 +101,7 @@ extension Store {
     }
 
     /// Records why a video could not be generated or read. The next run tries again.
-    public func fail(video: Int64, reason: Reason, origin: Origin = Origin()) throws {
+    public func fail(video: Int64, cause: Reason, origin: Origin = Origin()) throws {
         try write { database in
             let answer = try Self.renew(video, for: origin.run, in: database)
             try database.execute(
@@ -112,7 +112,7 @@ extension Store {
                     WHERE id = ?
                     """,
                 arguments: [
-                    reason.description, try CanonicalJSON.text(reason.parts), reason.isAbsence, answer,
+                    cause.description, try CanonicalJSON.text(cause.parts), cause.isAbsence, answer,
                 ])
         }
         release(video: video)

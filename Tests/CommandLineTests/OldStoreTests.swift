@@ -82,7 +82,7 @@ struct OldStoreTests {
             Set(traits).isSuperset(of: [.variableFrameRate, .whiteTransparency, .unitRange, .signedRange]))
         #expect(
             try store.scores(run: 1).values.joined().contains {
-                $0.reason == .about("one-a", .tooShort(for: "temporal_flickering", needed: 2, found: 1))
+                $0.cause == .about("one-a", .tooShort(for: "temporal_flickering", needed: 2, found: 1))
             })
     }
 

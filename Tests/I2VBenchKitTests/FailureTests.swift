@@ -97,7 +97,7 @@ struct FailureTests {
         #expect(outcome.exitCode == 0 && outcome.skippedScores == 8 && outcome.finishedScores == 24)
         let report = try RunReport(store: bench.open(), run: outcome.run).content()
         let skipped = report.scores.filter { $0.status == .skipped }
-        #expect(skipped.count == 8 && skipped.allSatisfy { $0.reason == .lacks(.prompt) })
+        #expect(skipped.count == 8 && skipped.allSatisfy { $0.cause == .lacks(.prompt) })
         #expect(try bench.run().work == RunOutcome.Work())
     }
 

@@ -79,7 +79,7 @@ struct SetTests {
         #expect(outcome.isComplete && outcome.failedSets == 0)
         let failures = try bench.open().setFailures(run: outcome.run)
         #expect(failures.count == 2 && failures.allSatisfy { $0.isOmission })
-        #expect(failures[0].reason == .lacks(.referenceSet))
+        #expect(failures[0].cause == .lacks(.referenceSet))
     }
 
     @Test("Reference videos are read once; bad ones are counted")

@@ -30,6 +30,17 @@ import Testing
         return content
     }
 
+    @Test func programsChooseTheTestAndTheIntervals() throws {
+        let content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
+        let drawn = Comparisons(content, test: PairedPermutationTest(exactLimit: 1, draws: 3)).all
+        #expect(try #require(drawn.first).pValue >= 0.25)
+        let intervals = try [0.5, 0.95].map { level in
+            let report = try Report(content, bootstrap: ClusterBootstrap(level: level))
+            return try #require(report.aggregates.all.first?.interval)
+        }
+        #expect(intervals[0].lower > intervals[1].lower && intervals[0].upper < intervals[1].upper)
+    }
+
     @Test func pairedScoresAreComparedWhateverTheirOrder() throws {
         let differences = [0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125]
         var shuffled = content(differences.map { [$0] })

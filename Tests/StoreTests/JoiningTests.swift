@@ -88,7 +88,7 @@ struct JoiningTests {
         try Self.work(finished, samples: ["a", "b"])
         let failed = try Self.store(open)
         let run = try failed.register(exampleRequest())
-        for unit in try failed.units(run: run).prefix(2) { try failed.fail(video: unit.video, reason: "no") }
+        for unit in try failed.units(run: run).prefix(2) { try failed.fail(video: unit.video, cause: "no") }
         try finished.join(open.store)
         #expect(try finished.rows("SELECT DISTINCT status FROM video") == [#""finished""#])
         try failed.join(done.store)
@@ -99,7 +99,7 @@ struct JoiningTests {
         let again = try Scratch()
         let failing = try Self.store(again)
         for unit in try failing.units(run: failing.register(exampleRequest())).prefix(1) {
-            try failing.fail(video: unit.video, reason: "no")
+            try failing.fail(video: unit.video, cause: "no")
         }
         try empty.join(again.store)
         #expect(

@@ -57,13 +57,13 @@ struct UnitTests {
     func failing() throws {
         let run = try store.register(exampleRequest())
         let video = try #require(try store.units(run: run).first).video
-        try store.fail(video: video, reason: "it's \"broken\"\n🎬")
-        let failed = try store.state(video: video)
-        #expect(failed.status == .failed && failed.reason == "it's \"broken\"\n🎬" && failed.file == nil)
+        try store.fail(video: video, cause: "it's \"broken\"\n🎬")
+        let failed = try store.outcome(video: video)
+        #expect(failed.status == .failed && failed.cause == "it's \"broken\"\n🎬" && failed.file == nil)
         #expect(try store.rows("SELECT count(*) FROM failures") == ["1"])
         try store.finish(video: video, file: exampleFile, timings: [])
-        let finished = try store.state(video: video)
-        #expect(finished.status == .finished && finished.reason == nil && finished.file == exampleFile)
+        let finished = try store.outcome(video: video)
+        #expect(finished.status == .finished && finished.cause == nil && finished.file == exampleFile)
         #expect(try store.rows("SELECT count(*) FROM failures") == ["0"])
     }
 
@@ -76,7 +76,7 @@ struct UnitTests {
         ])
     func reasons(reason: Reason) throws {
         let run = try store.register(exampleRequest())
-        try store.fail(video: try #require(try store.units(run: run).first).video, reason: reason)
+        try store.fail(video: try #require(try store.units(run: run).first).video, cause: reason)
         let unit = try #require(try store.units(run: run).first)
         #expect(unit.cause == reason && unit.isAbsent == (reason == .noVideo(system: "A", number: 2)))
     }

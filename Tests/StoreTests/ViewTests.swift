@@ -18,7 +18,7 @@ struct ViewTests {
                 value: Double(index))
             try store.finish(scoring: unit.video, ScoredVideo(scores: [score]))
         }
-        try store.fail(video: units[2].video, reason: "broken")
+        try store.fail(video: units[2].video, cause: "broken")
         let lines = try store.rows("SELECT variant, sample, metric, value, status, reason FROM scores_long")
         #expect(
             lines.sorted() == [

@@ -52,6 +52,9 @@ package struct WorkerProgram: Sendable, Hashable {
     }
 }
 
+@available(*, deprecated, renamed: "OptionValue")
+public typealias WorkerValue = OptionValue
+
 /// The value of an option: a number, a text, true or false, or several of them by name.
 public indirect enum OptionValue: Sendable, Hashable, Codable {
     case integer(Int), number(Double), text(String), flag(Bool), table([String: OptionValue])

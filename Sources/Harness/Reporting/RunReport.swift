@@ -74,7 +74,7 @@ package struct RunReport {
                 (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
                     RunUnit(
                         absent: sample.id, system: place, seed: Int(seed),
-                        reason: .noVideo(system: system.id, number: Int(seed)))
+                        cause: .noVideo(system: system.id, number: Int(seed)))
                 }
             }
         }
@@ -172,7 +172,7 @@ extension RunReport {
             if let unavailable = metric.unavailable {
                 (.unavailable, .other(unavailable.reason))
             } else if let score {
-                (score.status == .failed ? .failed : .skipped, score.reason)
+                (score.status == .failed ? .failed : .skipped, score.cause)
             } else if unit.isAbsent {
                 (.skipped, .noVideo(system: plan.systems[unit.system].id, number: unit.seed))
             } else if let lack = lack(of: metric, on: unit) {
@@ -184,7 +184,7 @@ extension RunReport {
             } else {
                 (.failed, unit.cause ?? "the run ended before this value was computed")
             }
-        return .init(video: key(unit), metric: metric.id, status: status, reason: reason)
+        return .init(video: key(unit), metric: metric.id, status: status, cause: reason)
     }
 
     private var setValues: [ReportContent.SetValue] {
@@ -202,7 +202,7 @@ extension RunReport {
         setFailures.map {
             ReportContent.SetGap(
                 system: plan.systems[$0.system].id, metric: $0.metric, isFailure: !$0.isOmission,
-                reason: $0.reason)
+                cause: $0.cause)
         }
     }
 
@@ -215,7 +215,7 @@ extension RunReport {
                 return [.init(video: key, stage: stage, cause: unit.cause ?? "")]
             }
             return (scores[unit.video] ?? []).filter { $0.status == .failed }
-                .map { .init(video: key, stage: $0.metric, cause: $0.reason ?? "") }
+                .map { .init(video: key, stage: $0.metric, cause: $0.cause ?? "") }
         }
     }
 

@@ -78,7 +78,7 @@ struct SetEvaluation {
                     failures.append(
                         SetFailure(
                             system: system, metric: metric.descriptor.id,
-                            isOmission: (error as? MetricError)?.isOmission ?? false, reason: Reason(error)))
+                            isOmission: (error as? MetricError)?.isOmission ?? false, cause: Reason(error)))
                 }
                 observer.advance(.sets, done: values.count + failures.count)
             }
@@ -216,7 +216,7 @@ struct VideoSets {
     func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
         let reasons = units.filter { $0.system == system && $0.file != nil }.map { unit in
             if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
-                return score.status == .skipped ? score.reason : nil
+                return score.status == .skipped ? score.cause : nil
             }
             return samples[unit.sample].flatMap { plan.lack(of: metric, on: $0) }
         }

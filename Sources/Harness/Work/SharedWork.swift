@@ -62,7 +62,7 @@ final class SharedWork {
                         switch store.claim(video: unit.video) {
                         case .granted:
                             // Other processes may have worked on it since it was listed.
-                            (unit.status, unit.cause, unit.file) = try store.state(video: unit.video)
+                            (unit.status, unit.cause, unit.file) = try store.outcome(video: unit.video)
                             granted.append(unit)
                         case .held(let process):
                             held.append(unit)

@@ -82,7 +82,7 @@ struct VideoMaker {
         do {
             try body()
         } catch  where !error.endsRun {
-            try store.fail(video: unit.video, reason: Reason(error), origin: run.origin)
+            try store.fail(video: unit.video, cause: Reason(error), origin: run.origin)
             share.observer.note("failed: \(run.describe(unit)): \(error)")
         }
     }

@@ -75,18 +75,18 @@ struct VideoScorer {
             try store.finish(scoring: unit.video, result, origin: run.origin)
             share.count { $0.scored += result.scores.count }
             for score in result.scores where score.status == .failed {
-                let reason = score.reason?.description ?? ""
+                let reason = score.reason ?? ""
                 share.tell { $0.detail("failed: \(score.metric) of \(run.describe(unit)): \(reason)") }
             }
         } catch  where !error.endsRun {
             let reason = Reason(error)
             if unit.file == nil || error is ChangedVideo {
-                try store.fail(video: unit.video, reason: reason, origin: run.origin)
+                try store.fail(video: unit.video, cause: reason, origin: run.origin)
             } else {
                 // The video is there; only these values of it are not.
                 let scores = metrics.map {
                     ScoreRecord(
-                        resolved.planned($0), status: .failed, reason: reason, engine: run.origin.engine)
+                        resolved.planned($0), status: .failed, cause: reason, engine: run.origin.engine)
                 }
                 try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
             }
@@ -197,21 +197,19 @@ struct VideoScorer {
         _ features: FeaturesAtHand
     ) throws -> ScoreRecord {
         let (clip, kernels) = features.clip(for: metric.descriptor)
-        func record(
-            _ status: ScoreRecord.Status, _ reason: Reason? = nil, _ score: VideoScore? = nil
-        ) -> ScoreRecord {
-            var engine = reader.cache.engine
-            // Features may have been computed elsewhere.
-            if !kernels.isEmpty { engine?.kernels = kernels.sorted().joined(separator: "+") }
-            return ScoreRecord(
-                resolved.planned(metric), status: status, reason: reason, value: score?.value,
-                parts: score?.parts ?? [:], engine: engine)
-        }
-        if let omission { return record(.skipped, omission) }
+        var engine = reader.cache.engine
+        // Features may have been computed elsewhere.
+        if !kernels.isEmpty { engine?.kernels = kernels.sorted().joined(separator: "+") }
+        let planned = resolved.planned(metric)
+        if let omission { return ScoreRecord(planned, status: .skipped, cause: omission, engine: engine) }
         do {
-            return record(.finished, nil, try value(of: metric, path, member, clip))
+            let score = try value(of: metric, path, member, clip)
+            return ScoreRecord(
+                planned, status: .finished, value: score.value, parts: score.parts, engine: engine)
         } catch  where !error.endsRun {
-            return record((error as? MetricError)?.isOmission == true ? .skipped : .failed, Reason(error))
+            let isOmission = (error as? MetricError)?.isOmission == true
+            return ScoreRecord(
+                planned, status: isOmission ? .skipped : .failed, cause: Reason(error), engine: engine)
         }
     }
 

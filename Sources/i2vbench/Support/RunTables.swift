@@ -159,17 +159,17 @@ struct RunTables {
         let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
             let own = content.setGaps.filter { $0.metric == metric.id }
             guard var gap = own.first(where: \.isFailure) ?? own.first else { return nil }
-            if case .leftOut(_, let reason) = gap.reason {
-                gap.reason = .leftOut(metric: "this metric", reason)
+            if case .leftOut(_, let reason) = gap.cause {
+                gap.cause = .leftOut(metric: "this metric", reason)
             }
             return gap
         }
-        let sets = gaps.grouped { ["\($0.isFailure)"] + $0.reason.parts }.map { alike in
+        let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { alike in
             let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
             return "\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)"
         }
         let skipped = content.scores.filter { $0.status == .skipped }
-            .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.reason ?? "") }
+            .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
         // What all systems lack is said once.
         return sets
             + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { alike in
