@@ -10,11 +10,16 @@ static libav_functions functions;
 static _Thread_local char last_message[256];
 
 static void capture(void *context, int level, const char *format, va_list arguments) {
+    /* Threads of a decoder have copies of its context. */
+    const AVClass *kind = context ? *(const AVClass **)context : NULL;
+    if (level <= AV_LOG_INFO && kind && !strcmp(kind->class_name, "AVCodecContext")) {
+        int *remarked = ((AVCodecContext *)context)->opaque;
+        if (remarked) __atomic_store_n(remarked, 1, __ATOMIC_SEQ_CST);
+    }
     if (level > AV_LOG_ERROR) return;
     char line[sizeof last_message];
     int continues = 1;
     functions.av_log_format_line2(NULL, level, format, arguments, line, sizeof line, &continues);
-    (void)context;
     line[strcspn(line, "\n")] = 0;
     if (line[0]) snprintf(last_message, sizeof last_message, "%s", line);
 }
@@ -76,3 +81,5 @@ int libav_is_interlaced(const AVFrame *frame) {
 void libav_clear_log(void) { last_message[0] = 0; }
 
 const char *libav_log(void) { return last_message; }
+
+int libav_has_remarked(const AVCodecContext *decoder) { return __atomic_load_n((int *)decoder->opaque, __ATOMIC_SEQ_CST); }

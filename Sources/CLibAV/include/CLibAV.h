@@ -132,4 +132,8 @@ void libav_clear_log(void);
 /* The last message of at least error severity that libav had for this thread, or an empty string. */
 const char *libav_log(void);
 
+/* Whether a decoder has said anything on any of its threads, be it only that it conceals damage. Its `opaque` points to an int
+ * that was 0 when it was opened. */
+int libav_has_remarked(const AVCodecContext *decoder);
+
 #endif

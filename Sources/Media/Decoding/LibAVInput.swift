@@ -8,6 +8,7 @@ final class LibAVInput {
     private(set) var stream: UnsafeMutablePointer<AVStream>!
     private(set) var decoder: UnsafeMutablePointer<AVCodecContext>!
     private let file: FileBytes
+    private let remarked = UnsafeMutablePointer<Int32>.allocate(capacity: 1)
     private var bytes: UnsafeMutablePointer<AVIOContext>?
 
     /// Formats that libav would read but that are no videos: playlists and descriptions, which point to other
@@ -18,21 +19,36 @@ final class LibAVInput {
         "xbin",
     ]
 
-    init(path: String) throws {
-        self.path = path
-        file = try FileBytes(path: path)
+    /// - Parameter threads: how many frames of H.264 are decoded at once. With one, errors belong to the packet in hand, and
+    ///   libav's messages to this thread.
+    convenience init(path: String, threads: Int = 1) throws {
+        try self.init(FileBytes(path: path), path: path, threads: threads)
+    }
+
+    /// The same file from its start on one thread, whatever has become of its path. This input is of no more use.
+    func again() throws -> LibAVInput {
+        file.seek(to: 0)
+        return try LibAVInput(file, path: path, threads: 1)
+    }
+
+    private init(_ file: FileBytes, path: String, threads: Int) throws {
+        (self.path, self.file) = (path, file)
+        remarked.initialize(to: 0)
         do {
             LibAV.clearLog()
             try openContainer()
             try findStream()
-            try openDecoder()
+            try openDecoder(threads: threads)
         } catch {
             close()
             throw error
         }
     }
 
-    deinit { close() }
+    deinit {
+        close()
+        remarked.deallocate()
+    }
 
     private func close() {
         libav.avcodec_free_context(&decoder)
@@ -95,7 +111,7 @@ final class LibAVInput {
         stream = found
     }
 
-    private func openDecoder() throws {
+    private func openDecoder(threads: Int) throws {
         let parameters = stream.pointee.codecpar!
         if let message = LibAV.message, message.contains("exceeds specified max pixel count") {
             throw MediaError.tooLarge(path: path, found: message)
@@ -111,9 +127,19 @@ final class LibAVInput {
         var status = libav.avcodec_parameters_to_context(decoder, parameters)
         decoder.pointee.pkt_timebase = stream.pointee.time_base
         decoder.pointee.max_pixels = Int64(MediaError.pixelLimit)
-        // Errors then belong to the packet in hand, and libav's messages to this thread.
-        decoder.pointee.thread_count = 1
+        decoder.pointee.opaque = UnsafeMutableRawPointer(remarked)
+        // Other decoders, and this one in fields, do not mention all damage; starting threads takes as long as tiny frames.
+        let isShared =
+            parameters.pointee.codec_id == AV_CODEC_ID_H264
+            && parameters.pointee.field_order == AV_FIELD_PROGRESSIVE
+            && parameters.pointee.width * parameters.pointee.height >= 128 * 128
+        decoder.pointee.thread_count = isShared ? Int32(threads) : 1
         if status >= 0 { status = libav.avcodec_open2(decoder, codec, nil) }
+        if status < 0, threads > 1 {
+            // The system may allow no more of them.
+            libav.avcodec_free_context(&decoder)
+            return try openDecoder(threads: 1)
+        }
         guard status >= 0 else { throw MediaError.notMedia(path: path, found: LibAV.reason(status)) }
     }
 

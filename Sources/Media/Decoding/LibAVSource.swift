@@ -1,5 +1,6 @@
 import CLibAV
 import Foundation
+import Tensor
 
 /// A video or image file decoded by libav, one frame at a time.
 ///
@@ -8,7 +9,7 @@ import Foundation
 package final class LibAVSource: FrameSource {
     let path: String
     package private(set) var properties: MediaProperties
-    private let input: LibAVInput
+    private var input: LibAVInput
     private let converter: FrameConverter
     private let frame: UnsafeMutablePointer<AVFrame>
     private let packet: UnsafeMutablePointer<AVPacket>
@@ -22,9 +23,13 @@ package final class LibAVSource: FrameSource {
     /// How stored frames are turned for display.
     var orientation: Orientation { converter.orientation }
 
+    package var hasThreads: Bool { input.decoder.pointee.thread_count > 1 }
+
     package init(path: String) throws {
         self.path = path
-        input = try LibAVInput(path: path)
+        // One more than may work, since each waits for the frames before its own; few, since each holds frames.
+        let threads = Compute.current.threads
+        input = try LibAVInput(path: path, threads: threads > 1 ? min(threads + 1, 4) : 1)
         messagesMeanDamage = input.isIntraOnlyOrLossless
         converter = FrameConverter(path: path, orientation: try Orientation(of: input.stream, path: path))
         properties = input.properties(orientation: converter.orientation)
@@ -66,7 +71,25 @@ package final class LibAVSource: FrameSource {
     }
 
     /// Puts the next decoded frame into `frame`; false after the last.
+    ///
+    /// Several threads report damage late, flag a concealed frame only by luck, and do not agree on what is interlaced. But they
+    /// remark on damage before its frame is delivered: at the first doubt one thread begins anew and has the last word.
     private func receive() throws -> Bool {
+        guard hasThreads else { return try decode() }
+        if let found = try? decode(), libav_has_remarked(input.decoder) == 0, libav_is_interlaced(frame) == 0
+        {
+            return found
+        }
+        let delivered = framesRead
+        (input, framesRead) = (try input.again(), 0)
+        while framesRead < delivered {
+            guard try decode() else { throw truncated("the file changed while it was read") }
+            framesRead += 1
+        }
+        return try decode()
+    }
+
+    private func decode() throws -> Bool {
         while true {
             LibAV.clearLog()
             switch libav.avcodec_receive_frame(input.decoder, frame) {
@@ -106,7 +129,9 @@ package final class LibAVSource: FrameSource {
             let status = libav.av_read_frame(input.format, packet)
             if status == LibAV.endOfFile {
                 try checkComplete()
-                _ = libav.avcodec_send_packet(input.decoder, nil)
+                // Frames that are still being decoded may fail here.
+                let sent = libav.avcodec_send_packet(input.decoder, nil)
+                guard sent == 0 || sent == LibAV.endOfFile else { throw truncated(LibAV.reason(sent)) }
                 return
             }
             guard status == 0 else { throw truncated(LibAV.reason(status)) }
