@@ -1,5 +1,6 @@
 import CKernels
 import Foundation
+import Synchronization
 import Tensor
 
 /// Two frames of one size, compared value by value.
@@ -26,14 +27,7 @@ package struct FrameDifferences: Sendable {
     }
 
     /// `Σ (a - b)²` over the bytes of all channels.
-    package var squares: Int {
-        first.withUnsafeBufferPointer { first in
-            second.withUnsafeBufferPointer { second in
-                ck_byte_squares(
-                    Compute.current.tier.rawValue, first.baseAddress, second.baseAddress, first.count)
-            }
-        }
-    }
+    package var squares: Int { sum(ck_byte_squares, first, second) }
 
     /// Side of the smallest frame that has a structural similarity.
     package static let similarityWindow = 11
@@ -86,7 +80,31 @@ package struct FrameDifferences: Sendable {
     }()
 }
 
+/// What a kernel adds up over the bytes of two frames. One core gets them from memory more slowly than it computes.
+private func sum(
+    _ kernel: @Sendable (Int32, UnsafePointer<UInt8>?, UnsafePointer<UInt8>?, Int) -> Int,
+    _ first: ArraySlice<UInt8>, _ second: ArraySlice<UInt8>
+) -> Int {
+    let total = Atomic(0)
+    let tier = Compute.current.tier.rawValue
+    Parallel.ranges(first.count, grain: 1 << 17) { range in
+        first.withUnsafeBufferPointer { first in
+            second.withUnsafeBufferPointer { second in
+                let (a, b) = (first.baseAddress! + range.lowerBound, second.baseAddress! + range.lowerBound)
+                _ = total.add(kernel(tier, a, b, range.count), ordering: .relaxed)
+            }
+        }
+    }
+    return total.load(ordering: .relaxed)
+}
+
 extension RGBImage {
+    /// Sum of the absolute byte differences to an image of the same size.
+    public func absoluteDifference(to other: RGBImage) -> Int {
+        precondition((width, height) == (other.width, other.height), "images of different size")
+        return sum(ck_byte_differences, pixels[...], other.pixels[...])
+    }
+
     /// Sum of the absolute byte differences to values 0…1 of the same shape, which are truncated to bytes; nil where one
     /// of them is no number.
     public func absoluteDifference(toFractions values: Tensor) -> Int? {

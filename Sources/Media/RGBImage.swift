@@ -79,12 +79,6 @@ extension RGBImage {
         return canvas.image
     }
 
-    /// Sum of the absolute byte differences to an image of the same size.
-    public func absoluteDifference(to other: RGBImage) -> Int {
-        precondition((width, height) == (other.width, other.height), "images of different size")
-        return ck_byte_differences(Compute.current.tier.rawValue, pixels, other.pixels, pixels.count)
-    }
-
     /// Mean of the absolute byte differences between neighbouring pixels of a row, 0…255.
     public var detail: Double {
         guard width > 1 else { return 0 }

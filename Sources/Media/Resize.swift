@@ -203,11 +203,13 @@ private final class AxisWeights {
             max(0, Int($0 - support + 0.5))..<min(inputSize, Int($0 + support + 0.5))
         }
         return AxisWeights(windows, inputSize: inputSize, isQuantised) { position, weights in
-            func weight(_ input: Int) -> Real { filter((Real(input) - centres[position] + 0.5) * inverse) }
-            let scale = 1 / windows[position].reduce(0) { $0 + weight($1) }
+            var sum: Real = 0
             for (tap, input) in windows[position].enumerated() {
-                weights[tap] = Double(weight(input) * scale)
+                let weight = filter((Real(input) - centres[position] + 0.5) * inverse)
+                weights[tap] = Double(weight)
+                sum += weight
             }
+            for tap in weights.indices { weights[tap] = Double(Real(weights[tap]) * (1 / sum)) }
         }
     }
 

@@ -54,11 +54,13 @@ static void RESAMPLED(const ck_resampling *shape, size_t first, size_t rows, NUM
             }
             NUMBER *wide = ring + next % taps * line;
             /* Loops of a length that the compiler knows, for what frames mostly need. */
-            switch (channels == 3 ? across.taps : 0) {
-            case 0: NAMED(across, RESAMPLED)(source, across, channels, across.taps, wide); break;
-            case 2: NAMED(across, RESAMPLED)(source, across, 3, 2, wide); break;
-            case 4: NAMED(across, RESAMPLED)(source, across, 3, 4, wide); break;
-            default: NAMED(across, RESAMPLED)(source, across, 3, across.taps, wide);
+#define ACROSS(taps) \
+    channels == 3 ? NAMED(across, RESAMPLED)(source, across, 3, taps, wide) \
+                  : NAMED(across, RESAMPLED)(source, across, channels, taps, wide)
+            switch (across.taps) {
+            case 2: ACROSS(2); break;
+            case 4: ACROSS(4); break;
+            default: ACROSS(across.taps);
             }
         }
         const NUMBER *weights = (const NUMBER *)down.weights + row * taps;
@@ -71,6 +73,7 @@ static void RESAMPLED(const ck_resampling *shape, size_t first, size_t rows, NUM
     }
 }
 
+#undef ACROSS
 #undef JOIN
 #undef NAMED
 #undef RESAMPLED
