@@ -18,7 +18,7 @@ func quick(_ flags: String...) -> [SwiftSetting] {
 
 /// Modules with loops over pixels and numbers ask for the optimiser, with a flag that comes after `-Onone`.
 let optimised = quick("-Xfrontend", "-O")
-let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Samples", "Statistics", "Tensor"]
+let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Samples", "Statistics", "Tensor", "Tokenizers"]
 /// Modules that nothing else can be compiled beside are compiled in two halves.
 let halved = quick("-no-whole-module-optimization", "-enable-batch-mode")
 let lastModules: Set = ["Checkpoints", "Experiments", "Generators", "Harness"]
@@ -120,8 +120,9 @@ let package = Package(
         module("Checkpoints", ["Records", "Tensor", "Files", "Hashing", "CZlib"]),
         module("Downloads", ["Checkpoints", "Files", "Hashing", "Tensor", "CCurl"]),
         module("Statistics", ["CKernels", "COpenBLAS", "Tensor"]),
+        module("Tokenizers", ["Tensor", "CZlib"], resources: [.copy("Resources")]),
         module(
-            "Networks", ["Records", "Tensor", "Media", "Checkpoints", "CZlib"],
+            "Networks", ["Records", "Tensor", "Tokenizers", "Media", "Checkpoints"],
             resources: [.copy("Resources")]),
         module(
             "Generators",

@@ -153,8 +153,9 @@ private struct PublishedHeads: WeightSource {
     static func added(to source: any WeightSource, _ file: String) throws -> any WeightSource {
         if source is SyntheticWeights { return PositiveHeads(base: source) }
         guard source.names != nil, source.shape(of: "lin0.model.1.weight") == nil else { return source }
-        return PublishedHeads(
-            base: source, heads: CheckpointWeights(try Checkpoint.open(NetworkResources.path(file))))
+        // Foundation takes a `Resources` folder for the bundle's own layout, and then answers `resourceURL` differently.
+        let path = Bundle.module.bundleURL.appendingPathComponent("Resources/\(file)").path
+        return PublishedHeads(base: source, heads: CheckpointWeights(try Checkpoint.open(path)))
     }
 
     var identity: WeightIdentity { base.identity }

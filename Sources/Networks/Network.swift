@@ -1,4 +1,5 @@
 import Checkpoints
+@_exported import Tokenizers
 import Tensor
 
 /// A neural network with a configuration and weights. The default configuration is that of the published model.
@@ -23,9 +24,12 @@ public protocol Network: Sendable {
 
 extension Network {
     /// The network with the weights of `source`.
+    /// - Parameter optional: whether a tensor may be present although the network does not use it.
     /// - Throws: `CheckpointError.mismatch` listing every missing, misshapen and unknown tensor.
-    public static func load(_ config: Config, from source: any WeightSource) throws -> Self {
-        try loadWeights(name, from: renamed(source, config: config), optional: isOptional) {
+    public static func load(
+        _ config: Config, from source: any WeightSource, optional: (String) -> Bool = Self.isOptional
+    ) throws -> Self {
+        try loadWeights(name, from: renamed(source, config: config), optional: optional) {
             try Self(config, weights: $0)
         }
     }

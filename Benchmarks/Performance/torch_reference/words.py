@@ -4,7 +4,7 @@ import gzip
 import re
 from pathlib import Path
 
-RESOURCES = Path(__file__).resolve().parents[3] / "Sources/Networks/Resources"
+RESOURCES = Path(__file__).resolve().parents[3] / "Sources/Tokenizers/Resources"
 
 
 def lines(name: str) -> list:

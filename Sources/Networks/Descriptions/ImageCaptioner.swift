@@ -117,7 +117,7 @@ public struct TagList: Sendable {
     public static func embedded() throws -> TagList { try loadedEmbedded.get() }
 
     private static let loadedEmbedded = Result {
-        try TagList(file: NetworkResources.path("tag2text-3429.txt.gz"))
+        try TagList(file: TextLines.bundled("tag2text-3429.txt.gz"))
     }
 }
 

@@ -160,7 +160,7 @@ public struct WordPieceVocabulary: Sendable {
     package static func embedded() throws -> WordPieceVocabulary { try loadedEmbedded.get() }
 
     private static let loadedEmbedded = Result {
-        try WordPieceVocabulary(file: NetworkResources.path("bert-base-uncased.txt.gz"))
+        try WordPieceVocabulary(file: TextLines.bundled("bert-base-uncased.txt.gz"))
     }
 
     package func id(of piece: String) -> Int32? { ids[Array(piece.utf8)[...]] }

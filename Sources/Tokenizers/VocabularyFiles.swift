@@ -2,60 +2,39 @@ import CZlib
 import Foundation
 import Tensor
 
-enum NetworkResources {
-    /// The folder is named from the bundle itself: Foundation takes a `Resources` folder for the bundle's own layout and
-    /// answers `resourceURL` differently when there is one.
-    static func path(_ name: String) -> String {
+/// Reads text files of one entry a line, gzipped or not.
+package enum TextLines {
+    /// Where a list lies that comes with the program.
+    package static func bundled(_ name: String) -> String {
         Bundle.module.bundleURL.appendingPathComponent("Resources/\(name)").path
     }
-}
 
-/// Reads text files of one entry a line, gzipped or not.
-enum TextLines {
     /// The lines, without the empty one after the last line end.
-    /// - Parameters:
-    ///   - entry: what a line holds, for error texts.
-    ///   - count: only the first so many that are not empty; nil for all, empty ones too.
+    ///
+    /// - Parameter entry: what a line holds, for error texts.
     /// - Throws: `TokenizerError.vocabulary` naming the file.
-    static func read(_ path: String, each entry: String, first count: Int? = nil) throws -> [String] {
-        guard let text = String(validating: try Gunzip.bytes(ofFile: path), as: UTF8.self) else {
-            throw TokenizerError.vocabulary(file: path, expected: "UTF-8 text", found: "other bytes")
-        }
-        var lines = text.pieces(separatedBy: "\n", limit: count ?? .max) {
-            count == nil || $0 != "" && $0 != "\r"
-        }
-        .map { $0.utf8.last == UInt8(ascii: "\r") ? String($0.dropLast()) : $0 }
+    package static func read(_ path: String, each entry: String) throws -> [String] {
+        var lines = try bytes(path).map(String.init(line:))
         if lines.last?.isEmpty == true { lines.removeLast() }
         guard !lines.isEmpty else {
             throw TokenizerError.vocabulary(file: path, expected: "one \(entry) a line", found: "none")
         }
         return lines
     }
+
+    /// The bytes of every line. Texts would be split by characters, which takes ten times as long.
+    static func bytes(_ path: String) throws -> [ArraySlice<UInt8>] {
+        let bytes = try Gunzip.bytes(ofFile: path)
+        guard String(validating: bytes, as: UTF8.self) != nil else {
+            throw TokenizerError.vocabulary(file: path, expected: "UTF-8 text", found: "other bytes")
+        }
+        return bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            .map { $0.last == UInt8(ascii: "\r") ? $0.dropLast() : $0 }
+    }
 }
 
 extension String {
-    /// The first pieces between an ASCII character, empty ones included. `split` compares characters, for which "\r\n" is one,
-    /// and takes a third of a second for a vocabulary.
-    func pieces(
-        separatedBy separator: Unicode.Scalar, limit: Int, where counts: (String) -> Bool = { _ in true }
-    ) -> [String] {
-        var text = self
-        return text.withUTF8 { bytes in
-            guard var start = bytes.baseAddress else { return [""] }
-            let end = start + bytes.count
-            var pieces: [String] = []
-            while pieces.count < limit {
-                let found = memchr(start, Int32(separator.value), end - start)
-                let stop = found.map { UnsafePointer($0.assumingMemoryBound(to: UInt8.self)) } ?? end
-                let piece = String(
-                    decoding: UnsafeBufferPointer(start: start, count: stop - start), as: UTF8.self)
-                if counts(piece) { pieces.append(piece) }
-                guard found != nil else { break }
-                start = stop + 1
-            }
-            return pieces
-        }
-    }
+    init(line: ArraySlice<UInt8>) { self.init(decoding: line, as: UTF8.self) }
 }
 
 /// Reads gzip files (and plain ones, which zlib passes through).

@@ -124,7 +124,7 @@ extension BytePairVocabulary {
     package static func embedded() throws -> BytePairVocabulary { try loadedEmbedded.get() }
 
     private static let loadedEmbedded = Result {
-        try BytePairVocabulary(mergesFile: NetworkResources.path("bpe_simple_vocab_16e6.txt.gz"))
+        try BytePairVocabulary(mergesFile: TextLines.bundled("bpe_simple_vocab_16e6.txt.gz"))
     }
 
     /// Reads a file of merges, optionally gzipped.
@@ -157,14 +157,15 @@ extension BytePairVocabulary {
 
     /// The two symbols of every line after the first, which is a version; at most as many as CLIP uses.
     private static func pairs(in file: String) throws -> [(left: String, right: String)] {
-        let lines = try TextLines.read(file, each: "merge", first: mergeCount + 1).dropFirst()
+        let lines = try TextLines.bytes(file).filter { !$0.isEmpty }.dropFirst().prefix(mergeCount)
         let pairs = try lines.map { line in
-            let symbols = line.pieces(separatedBy: " ", limit: 3)
+            let symbols = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
             guard symbols.count == 2, !symbols[0].isEmpty, !symbols[1].isEmpty else {
                 throw TokenizerError.vocabulary(
-                    file: file, expected: "merges of two symbols", found: "the line \"\(line.prefix(60))\"")
+                    file: file, expected: "merges of two symbols",
+                    found: "the line \"\(String(line: line).prefix(60))\"")
             }
-            return (left: symbols[0], right: symbols[1])
+            return (left: String(line: symbols[0]), right: String(line: symbols[1]))
         }
         guard !pairs.isEmpty else {
             throw TokenizerError.vocabulary(file: file, expected: "a line for every merge", found: "none")

@@ -89,7 +89,7 @@ enum HTMLEntities {
     private static let table: [String: [Unicode.Scalar]] = {
         guard
             let text = try? String(
-                contentsOfFile: NetworkResources.path("html5_entities.txt"), encoding: .utf8)
+                contentsOfFile: TextLines.bundled("html5_entities.txt"), encoding: .utf8)
         else { preconditionFailure("the table of HTML entities is missing from the package's resources") }
         var table: [String: [Unicode.Scalar]] = [:]
         for line in text.split(separator: "\n") where !line.hasPrefix("#") {
