@@ -31,8 +31,6 @@ struct FeatureReader {
         let pair: String?
         /// With the true number of frames.
         var metadata: VideoMetadata
-        /// Those that were wanted: the new ones, and those from the store if they were asked for.
-        var features: KnownFeatures = [:]
         fileprivate var made = VideoFeatureAccumulator.Result()
         /// nil where the store had everything.
         var decodeSeconds: Double?
@@ -42,6 +40,8 @@ struct FeatureReader {
         var shown: [Int: RGBImage] = [:]
 
         var wasDecoded: Bool { decodeSeconds != nil }
+        /// The features that were made, or failed.
+        var keys: [FeatureKey] { Array(made.found.keys) }
         var subject: FeatureCache.Subject { .frames(content, metadata, pair: pair) }
 
         var timings: [Timing] {
@@ -59,25 +59,10 @@ struct FeatureReader {
     ///   - known: what was found out about the video before; nil for nothing.
     ///   - keys: the features that are wanted.
     ///   - real: what those of pairs compare the frames with.
-    ///   - withStored: whether those that the store has are loaded; sets load theirs when a value is computed.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
         _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
-        _ keys: [FeatureKey], beside real: RealClip? = nil, withStored: Bool = true
-    ) throws -> Pass {
-        var pass = try passIfNeeded(path, hash: hash, under: comparison, known: known, keys, beside: real)
-        let made = pass.made.found
-        pass.features = try cache.features(keys.filter { withStored || made[$0] != nil }, of: pass.subject) {
-            key in
-            // Another process may have pruned it from the store meanwhile.
-            try (made[key] ?? .failure(MetricError.missingFeature(sample: path, key: key))).get()
-        }
-        return pass
-    }
-
-    private func passIfNeeded(
-        _ path: String, hash: String, under comparison: ComparisonProtocol?, known: VideoMetadata?,
-        _ keys: [FeatureKey], beside real: RealClip?
+        _ keys: [FeatureKey], beside real: RealClip? = nil
     ) throws -> Pass {
         let content = Self.content(hash, under: comparison)
         if let known, case let pass = Pass(content: content, pair: real?.pair, metadata: known),
@@ -96,6 +81,14 @@ struct FeatureReader {
             result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
             result.decodeSeconds? += again.decodeSeconds ?? 0
             return result
+        }
+    }
+
+    /// Features of the video that was read: from the store, or else from the pass.
+    func features(_ keys: [FeatureKey], of pass: Pass, at path: String) throws -> KnownFeatures {
+        try cache.features(keys, of: pass.subject) { key in
+            // Another process may have pruned it from the store meanwhile.
+            try (pass.made.found[key] ?? .failure(MetricError.missingFeature(sample: path, key: key))).get()
         }
     }
 

@@ -64,16 +64,17 @@ struct ReferenceVideos {
         let hash = try FileHash.of(path)
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
-        let pass = try reader.read(
-            path, hash: hash, under: comparison, known: metadata, keys, withStored: false)
+        let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
+        // Those that the store has are loaded when a value is computed.
+        let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {
             decoded += 1
-            let fresh = pass.features.fresh
+            let fresh = features.fresh
             try cache.store.keep(
                 fresh.map(\.record),
                 extractors: cache.extractors(of: fresh.map(\.key)), traits: [hash: pass.traits])
         }
-        video.failures = pass.features.compactMapValues {
+        video.failures = features.compactMapValues {
             if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
         }
         video.member = SetMember(content: pass.content, metadata: pass.metadata)

@@ -78,7 +78,7 @@ struct SetEvaluation {
                     failures.append(
                         SetFailure(
                             system: system, metric: metric.descriptor.id,
-                            isOmission: (error as? MetricError)?.isOmission ?? false, cause: Reason(error)))
+                            isOmission: error.leavesOut, cause: Reason(error)))
                 }
                 observer.advance(.sets, done: values.count + failures.count)
             }

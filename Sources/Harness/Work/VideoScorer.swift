@@ -114,7 +114,8 @@ struct VideoScorer {
         let pass = try reader.read(
             path, hash: content, known: file.map(VideoMetadata.init), scored.frameFeatures, beside: real)
         resolved.shown.keep(pass.shown, of: content, sample: unit.sample)
-        let features = try features(of: member, pass.metadata, pass.features, for: scored)
+        let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
+        let features = try features(of: member, pass.metadata, frames, for: scored)
         var timings = pass.timings
         let scores = try metrics.map { metric in
             let begin = share.uptime()
@@ -207,9 +208,8 @@ struct VideoScorer {
             return ScoreRecord(
                 planned, status: .finished, value: score.value, parts: score.parts, engine: engine)
         } catch  where !error.endsRun {
-            let isOmission = (error as? MetricError)?.isOmission == true
             return ScoreRecord(
-                planned, status: isOmission ? .skipped : .failed, cause: Reason(error), engine: engine)
+                planned, status: error.leavesOut ? .skipped : .failed, cause: Reason(error), engine: engine)
         }
     }
 
@@ -275,6 +275,11 @@ private struct ChangedVideo: ReasonedError {
             It is neither scored nor overwritten. Restore the original, or run again to make the video anew beside it.
             """)
     }
+}
+
+extension Error {
+    /// Whether a metric has no value for what it was given, though nothing failed.
+    var leavesOut: Bool { (self as? MetricError)?.isOmission == true }
 }
 
 extension Sample {
