@@ -15,7 +15,10 @@ import tempfile
 
 
 def processor_seconds(programs, arguments, metrics):
-    """User and system time of each program. Every run has a folder of its own: stores beside each other share features."""
+    """User and system time of each program, None where one fails.
+
+    Every run has a folder of its own: stores beside each other share features.
+    """
     with tempfile.TemporaryDirectory() as folder:
         processes = []
         for place, program in enumerate(programs):
@@ -25,9 +28,8 @@ def processor_seconds(programs, arguments, metrics):
                 command += ["--reference", arguments.reference]
             processes.append(subprocess.Popen(command, stdout=subprocess.DEVNULL))
         ends = [os.wait4(process.pid, 0) for process in processes]
-    for process, (_, status, _) in zip(processes, ends):
-        if status:
-            sys.exit(f"failed: {' '.join(process.args)}")
+    if any(status for _, status, _ in ends):
+        return None
     return [used.ru_utime + used.ru_stime for _, _, used in ends]
 
 
@@ -47,13 +49,19 @@ def main():
     parser.add_argument("--metrics", nargs="+", help="a row for each, such as psnr fid,kid (default: every metric)")
     arguments = parser.parse_args()
     print("| metrics | first build, s | second build, s | first / second |\n|---|---:|---:|---:|")
+    failed = []
     for metrics in arguments.metrics or every_metric(arguments.first):
         rounds = [
             processor_seconds([arguments.first, arguments.second], arguments, metrics) for _ in range(arguments.rounds)
         ]
+        if None in rounds:
+            failed.append(metrics)
+            continue
         first, second = (statistics.median(times) for times in zip(*rounds))
         ratio = statistics.median(one / other for one, other in rounds)
         print(f"| `{metrics}` | {first:.1f} | {second:.1f} | {ratio:.2f} |", flush=True)
+    if failed:
+        sys.exit(f"not compared, because `score` failed: {' '.join(failed)}")
 
 
 if __name__ == "__main__":
