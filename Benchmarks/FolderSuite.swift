@@ -12,11 +12,13 @@ public struct FolderSuite: Suite {
     /// What the videos of systems are called below their folders, by path.
     package let names: [String: String]
     package let isScored: Bool
+    public let decoder: MediaDecoder
 
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
     ///
     /// Throws: `SuiteError` saying which file and line is wrong and how.
-    public init(definition: SuiteDefinition, path: String) throws {
+    public init(definition: SuiteDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
+        self.decoder = decoder
         var counts: FileCounts
         switch PathKind(at: path) {
         case nil: throw SuiteError.unreadable(file: path, reason: "no such file or folder")
@@ -38,7 +40,8 @@ public struct FolderSuite: Suite {
     }
 
     /// - Parameter folder: the definition of `folder`, whose protocol finished videos have.
-    fileprivate init(_ videos: VideoSet, _ folder: SuiteDefinition) {
+    fileprivate init(_ videos: VideoSet, _ folder: SuiteDefinition, _ decoder: MediaDecoder) {
+        self.decoder = decoder
         var definition = folder
         (definition.id, definition.title) = ("videos", "Scored videos")
         self.definition = definition
@@ -47,7 +50,7 @@ public struct FolderSuite: Suite {
     }
 
     public func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
-        try sample.reference.map { try MediaDecoder().frames(at: $0) }
+        try sample.reference.map { try decoder.frames(at: $0) }
     }
 
     /// Hash of the definition, the samples and the content of their files.
@@ -72,7 +75,8 @@ extension SuiteRegistry {
     public func videos(
         _ paths: [String], prompts: String? = nil, images: String? = nil
     ) throws -> FolderSuite {
-        FolderSuite(try VideoSet(paths: paths, prompts: prompts, images: images), try definition("folder"))
+        FolderSuite(
+            try VideoSet(paths: paths, prompts: prompts, images: images), try definition("folder"), decoder)
     }
 
     /// Opens finished videos as a suite: several folders as its systems, others as the videos of one.
@@ -88,6 +92,6 @@ extension SuiteRegistry {
     ) throws -> FolderSuite {
         let videos = try VideoSet(
             systems: paths, prompts: prompts, images: images, categories: categories, by: choice)
-        return FolderSuite(videos, try definition("folder"))
+        return FolderSuite(videos, try definition("folder"), decoder)
     }
 }

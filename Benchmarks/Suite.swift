@@ -35,6 +35,8 @@ public protocol Suite: Sendable {
     var hash: String { get throws }
     /// Finished videos of several systems for the same samples; otherwise empty.
     var systems: [ImportedSystem] { get }
+    /// Opens the files of input images and real clips.
+    var decoder: MediaDecoder { get }
     /// Reads the input image of a sample. Throws with the file's name if it cannot be read.
     func firstFrame(of sample: Sample) throws -> RGBImage
     /// The frame of a sample's real clip that its input image is, counted from 0.
@@ -56,24 +58,37 @@ extension Suite {
 
     public var files: FileCounts? { nil }
     public var systems: [ImportedSystem] { [] }
+    public var decoder: MediaDecoder { MediaDecoder() }
     public func referenceFrames(of sample: Sample) throws -> [RGBImage]? { nil }
 
     /// The sample's image, or the frame of its video that the protocol selects.
     public func firstFrame(of sample: Sample) throws -> RGBImage {
-        if let image = sample.image { return try MediaDecoder().image(at: image) }
+        if let image = sample.image { return try decoder.image(at: image) }
         guard let video = sample.video ?? sample.reference else {
             throw SuiteError.definition(
                 file: id,
                 reason: "sample “\(sample.id)” has neither an image nor a video; a first frame is needed")
         }
         let number = try sample.video == nil ? start(inClipOf: sample) : input(of: sample, in: video)
-        return try number == 0 ? MediaDecoder().image(at: video) : VideoReader.frame(number, of: video)
+        return try number == 0 ? decoder.image(at: video) : decoder.video(at: video).frame(number)
     }
 
     /// An image or a video of the sample's own begins with the clip.
     public func start(inClipOf sample: Sample) throws -> Int {
         guard sample.image == nil, sample.video == nil, let clip = sample.reference else { return 0 }
         return try input(of: sample, in: clip)
+    }
+
+    /// All that decides an input image which a version of this program cuts out of a video; nil for other images, and for suites of
+    /// others, which may have rules of their own.
+    package func stamp(ofInput sample: Sample, by version: String) -> FileStamp? {
+        guard self is FolderSuite || self is DatasetSuite, let video = sample.video ?? sample.reference,
+            let content = try? FileHash.of(video)
+        else { return nil }
+        let frozen = (self as? DatasetSuite)?.frozen[sample.id].map { "\($0.frame)" }
+        let rule = frozen ?? "\(definition.conditioningFrame) \(definition.dataset?.seed ?? 0)"
+        return FileStamp(
+            path: "\(video)?input of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")
     }
 
     /// Which frame of a video is the input; it is decoded to its end where its length decides. In two passes, so that a long video is
@@ -123,12 +138,11 @@ extension RGBImage {
 
 extension VideoReader {
     /// One frame of a video, counted from 0. Throws: `MediaError.noFrames` for a video that ends before.
-    static func frame(_ number: Int, of video: String) throws -> RGBImage {
-        let reader = try VideoReader(path: video)
-        for _ in 0..<number { _ = try reader.next() }
-        guard let image = try reader.next() else {
+    func frame(_ number: Int) throws -> RGBImage {
+        for _ in 0..<number { _ = try next() }
+        guard let image = try next() else {
             throw MediaError.noFrames(
-                path: video, found: "\(reader.frameCount), of which number \(number) is the input")
+                path: path, found: "\(frameCount), of which number \(number) is the input")
         }
         return image
     }

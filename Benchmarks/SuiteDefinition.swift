@@ -28,7 +28,11 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         /// Ids of metrics that are not computed on it.
         public var except: [String]?
 
-        public init(id: String, clips: Int?) { (self.id, self.clips) = (id, clips) }
+        public init(
+            id: String, clips: Int?, aliases: [String]? = nil, only: [String]? = nil, except: [String]? = nil
+        ) {
+            (self.id, self.clips, self.aliases, self.only, self.except) = (id, clips, aliases, only, except)
+        }
     }
 
     /// Which frame of a real video becomes the input image.
@@ -51,6 +55,17 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         public var imageGuidance: Double?
         public var frameStride: Int?
         public var negativePrompt: String?
+
+        public init(
+            preset: String? = nil, steps: Int? = nil, textGuidance: Double? = nil,
+            imageGuidance: Double? = nil,
+            frameStride: Int? = nil, negativePrompt: String? = nil
+        ) {
+            (self.preset, self.steps, self.textGuidance) = (preset, steps, textGuidance)
+            (self.imageGuidance, self.frameStride, self.negativePrompt) = (
+                imageGuidance, frameStride, negativePrompt
+            )
+        }
 
         enum CodingKeys: String, CodingKey {
             case preset, steps
@@ -85,6 +100,19 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         public var count: Int?
         /// Decides the selection, captions and conditioning frames.
         public var seed: UInt64
+
+        public init(
+            layout: String, homepage: String, annotations: [String], media: [String],
+            objects: [String]? = nil,
+            scenes: [String]? = nil, prompts: String? = nil, split: String? = nil, release: Int? = nil,
+            count: Int? = nil, seed: UInt64 = 0
+        ) {
+            (self.layout, self.homepage, self.annotations, self.media) = (
+                layout, homepage, annotations, media
+            )
+            (self.objects, self.scenes, self.prompts, self.split) = (objects, scenes, prompts, split)
+            (self.release, self.count, self.seed) = (release, count, seed)
+        }
     }
 
     public var id: String

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Media
 
 /// All suites that the command line knows: the included ones and the user's own.
 public struct SuiteRegistry: Sendable {
@@ -7,6 +8,7 @@ public struct SuiteRegistry: Sendable {
     private var folders: [String: String] = [:]
     /// The user's definitions. Those of the program are read when they are asked for: most commands need one.
     private var checked: [String: SuiteDefinition] = [:]
+    let decoder: MediaDecoder
 
     /// Finds every `ID/suite.yaml` below some folders.
     ///
@@ -14,7 +16,8 @@ public struct SuiteRegistry: Sendable {
     ///   - root: the folder of the suites that come with the program; nil for its own.
     ///   - own: further folders of suites.
     /// - Throws: `SuiteError` for a folder or definition that cannot be used, and for an id that is there twice.
-    public init(root: String? = nil, own: [String] = []) throws {
+    public init(root: String? = nil, own: [String] = [], decoder: MediaDecoder = MediaDecoder()) throws {
+        self.decoder = decoder
         let bundled = Bundle.module.bundleURL.appendingPathComponent("Suites").path
         for root in [root ?? bundled] + own {
             let names: [String]
@@ -79,17 +82,19 @@ public struct SuiteRegistry: Sendable {
         let folder = folder(of: definition)
         switch (definition.source, files) {
         case (.user, let files?):
-            return try FolderSuite(definition: definition, path: files)
+            return try FolderSuite(definition: definition, path: files, decoder: decoder)
         case (.user, nil): throw SuiteError.needsData(suite: id)
         case (.dataset, let files?):
-            return try DatasetSuite(definition: definition, data: files, suiteFolder: folder)
+            var suite = try DatasetSuite(definition: definition, data: files, suiteFolder: folder)
+            suite.decoder = decoder
+            return suite
         case (.dataset, nil):
             throw SuiteError.needsDataset(suite: id, homepage: definition.dataset?.homepage ?? "")
         case (_, let files?): throw SuiteError.takesNoData(suite: id, path: files)
         case (.procedural, nil): return try DemoSuite(definition: definition)
         case (.manifest, nil):
             return try FolderSuite(
-                definition: definition, path: "\(folder)/\(definition.manifest ?? "")")
+                definition: definition, path: "\(folder)/\(definition.manifest ?? "")", decoder: decoder)
         }
     }
 }

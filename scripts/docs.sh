@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes the documentation of the library from a finished build. A broken link in it is an error.
+# Makes the documentation of the library from a finished build. A broken link in it is an error, and so is a released
+# name that is gone.
 # Usage: scripts/docs.sh FOLDER [CONFIGURATION]
 set -euo pipefail
 
@@ -20,9 +21,9 @@ archives=()
 for catalog in Sources/*/*.docc Metrics/*.docc Benchmarks/*.docc Benchmarks/Demo/*.docc Reports/*.docc; do
     module="$(basename "$catalog" .docc)"
     mkdir -p "$scratch/symbols/$module"
-    # `I2VBenchKit` passes on the names of two modules.
+    # `I2VBenchKit` and `Networks` pass on the names of other modules.
     swift symbolgraph-extract -module-name "$module" "${includes[@]}" -target "$(uname -m)-unknown-linux-gnu" \
-        -experimental-allowed-reexported-modules=Experiments,Harness -minimum-access-level public -output-dir "$scratch/symbols/$module"
+        -experimental-allowed-reexported-modules=Experiments,Harness,Tokenizers -minimum-access-level public -output-dir "$scratch/symbols/$module"
     # Comments describe the parameters that need it.
     docc convert "$catalog" --additional-symbol-graph-dir "$scratch/symbols/$module" \
         --fallback-bundle-identifier "i2vbench.$module" --fallback-default-module-kind Module \
@@ -30,6 +31,7 @@ for catalog in Sources/*/*.docc Metrics/*.docc Benchmarks/*.docc Benchmarks/Demo
         --output-dir "$scratch/$module.doccarchive"
     archives+=("$scratch/$module.doccarchive")
 done
+scripts/check-released-names.py "$scratch/symbols" Tests/Example/released-names.txt
 rm -rf "$folder"
 docc merge "${archives[@]}" --synthesized-landing-page-name I2VBench --output-path "$folder"
 echo "documentation: $folder (serve it with: python3 -m http.server --directory $folder)"

@@ -10,6 +10,7 @@ package struct DatasetSuite: Suite {
     let folder: String
     /// What the frozen list says of each sample, by id; empty when drawn just now.
     let frozen: [String: FrozenSamples.Entry]
+    package var decoder = MediaDecoder()
 
     /// - Parameters:
     ///   - data: the data folder, or a list that `suite prepare` froze.

@@ -133,7 +133,7 @@ extension FrozenSamples {
                 return .failure(.tooShort(name, expected: needed, found: frames))
             }
             let number = isImage ? 0 : definition.conditioningFrame(of: sample.id, frames: frames)
-            let input = try VideoReader.frame(number, of: path)
+            let input = try VideoReader(path: path).frame(number)
             return .success(
                 FrozenSamples.Entry(
                     id: sample.id, category: sample.category, prompt: sample.prompt, objects: sample.objects,

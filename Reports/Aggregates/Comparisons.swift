@@ -238,7 +238,8 @@ extension ReportContent.SetValue {
     /// Of the difference. Only sets of the same samples, seeds and reference have blocks that belong together; nil for
     /// others.
     func jackknife(against other: Self) -> PairedJackknife? {
-        guard let pairing, pairing == other.pairing, let blocks = self.blocks, let others = other.blocks,
+        guard let pairing, pairing == other.pairing, let blocks = result.blocks,
+            let others = other.result.blocks,
             blocks.count == others.count
         else { return nil }
         return PairedJackknife(zip(blocks, others).map { ($0, $1) })

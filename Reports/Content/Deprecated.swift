@@ -25,3 +25,48 @@ extension ReportContent.SetValue {
         self.init(system: system, metric: metric, result, pairing: pairing)
     }
 }
+
+extension System {
+    @available(*, deprecated, message: "compare with id, title and folderName")
+    public func isCalled(_ name: String) -> Bool { [id, title, folderName].contains(name) }
+}
+
+@available(*, deprecated, message: "the report's comparisons tell who differs from whom")
+extension Report {
+    /// The best systems, and why some metrics have none.
+    public struct Standings: Sendable {
+        /// By metric: ids of the best system and of those that do not differ significantly from it.
+        public var leaders: [String: Set<String>]
+        /// Why some metrics have no best system, in sentences.
+        public var undecided: [String]
+    }
+
+    public func standings(in metrics: [MetricInfo]) -> Standings {
+        Standings(
+            leaders: metrics.reduce(into: [:]) { $0[$1.id] = Set(leaders[$1.id]?.systems ?? []) },
+            undecided: metrics.compactMap { metric in
+                leaders[metric.id]?.undecided.map { "No best system for \(metric.title): \($0.text)." }
+            })
+    }
+}
+
+extension Timing {
+    @available(
+        *, deprecated,
+        renamed: "init(stage:videos:seconds:peakMemory:flops:profiledFlops:repetitions:operations:)"
+    )
+    public init(
+        name: String, videos: Int, seconds: Double, peakMemory: Int64? = nil, repetitions: Int? = nil,
+        operations: Double? = nil
+    ) {
+        self.init(
+            stage: name, videos: videos, seconds: seconds, peakMemory: peakMemory.map { Int($0) },
+            repetitions: repetitions, operations: operations)
+    }
+
+    @available(*, deprecated, renamed: "stage")
+    public var name: String {
+        get { stage }
+        set { stage = newValue }
+    }
+}

@@ -101,7 +101,7 @@ extension ReportContent {
         /// Mean seconds per video, from request to finished file.
         public var secondsPerVideo: Double?
         /// Peak memory of the process during generation, in bytes.
-        public var peakMemory: Int?
+        public var peakMemory: Int64?
         /// Floating-point operations of one U-Net forward, all matrix products (two per multiply-add).
         public var flopsPerForward: Double?
         /// The same, as counted by the profiler of the generator's paper.
@@ -115,7 +115,7 @@ extension ReportContent {
         }
 
         public init(
-            system: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int? = nil,
+            system: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int64? = nil,
             flopsPerForward: Double? = nil, profiledFlopsPerForward: Double? = nil, stages: [Timing] = []
         ) {
             (self.system, self.videos) = (system, videos)
@@ -314,9 +314,4 @@ extension ReportContent {
                 found: score.value.map { "\($0)" } ?? "no value")
         }
     }
-}
-
-extension Timing {
-    @available(*, deprecated, renamed: "stage")
-    public var name: String { stage }
 }

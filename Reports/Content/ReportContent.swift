@@ -167,6 +167,12 @@ extension ReportContent {
             (self.system, self.metric, self.result, self.pairing) = (system, metric, result, pairing)
         }
 
+        /// The value without each block of videos; empty where it was not computed so.
+        public var blocks: [BlockValues] {
+            get { result.blocks ?? [] }
+            set { result.blocks = newValue }
+        }
+
         public subscript<Value>(dynamicMember field: WritableKeyPath<Statistics.SetValue, Value>) -> Value {
             get { result[keyPath: field] }
             set { result[keyPath: field] = newValue }

@@ -31,7 +31,9 @@ package enum NumberFormat {
         return fixed(value, decimals: min(12, max(0, 2 - exponent)))
     }
 
-    static func gibibytes(_ bytes: Int?) -> String { significant(bytes.map { Double($0) / 1_073_741_824 }) }
+    static func gibibytes(_ bytes: (some BinaryInteger)?) -> String {
+        significant(bytes.map { Double($0) / 1_073_741_824 })
+    }
 
     package static func cell(_ value: Double?, of metric: MetricInfo, decimals: Int? = nil) -> String {
         fixed(value, decimals: decimals ?? metric.decimals, scale: metric.scale)

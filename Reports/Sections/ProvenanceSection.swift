@@ -149,7 +149,7 @@ extension ReportSections {
             Table.texts("Stage") + Table.numbers("Videos", "Seconds per video", "Peak memory, GiB"),
             content.scoringStages.map { stage in
                 [
-                    Table.Cell([.code(stage.stage)]), "\(stage.videos ?? 1)",
+                    Table.Cell([.code(stage.stage)]), "\(stage.videos)",
                     Table.Cell(NumberFormat.significant(stage.seconds)),
                     Table.Cell(NumberFormat.gibibytes(stage.peakMemory)),
                 ]

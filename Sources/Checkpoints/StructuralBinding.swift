@@ -118,7 +118,7 @@ package struct StructuralBinding: Sendable {
 
 extension CheckpointWeights {
     /// Names and shapes of the floating-point tensors in file order.
-    fileprivate var outline: [(String, [Int])] {
+    public var outline: [(name: String, shape: [Int])] {
         checkpoint.weights.filter { !$0.type.isInteger && !$0.type.isComplex }.map { ($0.name, $0.shape) }
     }
 }

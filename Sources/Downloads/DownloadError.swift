@@ -17,7 +17,11 @@ public enum DownloadError: UserFacingError, Sendable, Equatable {
         public let source: String
         public let reason: String
         /// Whether no connection could be made, for example without a network.
-        public private(set) var isUnreachable = false
+        public let isUnreachable: Bool
+
+        public init(source: String, reason: String, isUnreachable: Bool = false) {
+            (self.source, self.reason, self.isUnreachable) = (source, reason, isUnreachable)
+        }
     }
 }
 

@@ -4,23 +4,28 @@ import Tensor
 ///
 /// Each has the side of the published network's input; `vbenchFloat(side: 64)` is the same for a smaller one. Aspect
 /// ratios are kept where a short side is named.
-public struct Preprocessing: Sendable {
-    private let side: Int
+public struct Preprocessing: Sendable, Hashable {
+    /// The same for every side.
+    public let id: String
+    let side: Int
     private let input: @Sendable (RGBImage, _ side: Int) -> Tensor
 
-    init(side: Int = 224, _ input: @escaping @Sendable (RGBImage, _ side: Int) -> Tensor) {
-        (self.side, self.input) = (side, input)
+    init(_ id: String, side: Int = 224, _ input: @escaping @Sendable (RGBImage, _ side: Int) -> Tensor) {
+        (self.id, self.side, self.input) = (id, side, input)
     }
 
     init(
-        _ normalization: Normalization, side: Int = 224,
+        _ id: String, _ normalization: Normalization, side: Int = 224,
         _ frame: @escaping @Sendable (RGBImage, _ side: Int) -> Tensor
     ) {
-        self.init(side: side) { normalization(frame($0, $1)) }
+        self.init(id, side: side) { normalization(frame($0, $1)) }
     }
 
+    public static func == (left: Self, right: Self) -> Bool { (left.id, left.side) == (right.id, right.side) }
+    public func hash(into hasher: inout Hasher) { hasher.combine(id) }
+
     /// The same for inputs of another side.
-    public func callAsFunction(side: Int) -> Preprocessing { Preprocessing(side: side, input) }
+    public func callAsFunction(side: Int) -> Preprocessing { Preprocessing(id, side: side, input) }
 
     /// The network input `[H, W, 3]` of one frame.
     public func callAsFunction(_ image: RGBImage) -> Tensor { input(image, side) }
@@ -82,50 +87,54 @@ public struct Normalization: Sendable, Hashable {
 extension Preprocessing {
     /// Background consistency: torch's bicubic to the short side, centre crop. Source: the CLIP transform on float
     /// frames; values outside the range are not clamped.
-    public static let vbenchFloat = Preprocessing(.clip) { frame, side in
+    public static let vbenchFloat = Preprocessing("vbench_float", .clip) { frame, side in
         Framing.centreCrop(resizedFloat(frame, .torchBicubic, shortSide: side), width: side, height: side)
     }
 
     /// Overall consistency: the same on uint8 frames, which rounds to bytes.
-    public static let vbenchUInt8 = Preprocessing(.clip) {
+    public static let vbenchUInt8 = Preprocessing("vbench_uint8", .clip) {
         cropped($0, .torchBicubic, shortSide: $1, side: $1)
     }
 
     /// OpenAI's CLIP package: Pillow's bicubic to the short side, centre crop.
-    public static let openAIPIL = Preprocessing(.clip) { cropped($0, .pilBicubic, shortSide: $1, side: $1) }
+    public static let openAIPIL = Preprocessing("openai_pil", .clip) {
+        cropped($0, .pilBicubic, shortSide: $1, side: $1)
+    }
 
     /// Subject consistency: torch's bilinear to the short side, without a crop.
-    public static let dinoFloat = Preprocessing(.imageNet) { resizedFloat($0, .torchBilinear, shortSide: $1) }
+    public static let dinoFloat = Preprocessing("dino_float", .imageNet) {
+        resizedFloat($0, .torchBilinear, shortSide: $1)
+    }
 
     /// I2V subject, the input image: Pillow's bicubic to a short side of 8/7 of `side`, centre crop.
-    public static let i2vDinoImage = Preprocessing(.imageNet) {
+    public static let i2vDinoImage = Preprocessing("i2v_dino_image", .imageNet) {
         cropped($0, .pilBicubic, shortSide: $1 * 8 / 7, side: $1)
     }
 
     /// I2V subject, the frames: the same with torch's antialiased bicubic on floats.
-    public static let i2vDinoFrame = Preprocessing(.imageNet) { frame, side in
+    public static let i2vDinoFrame = Preprocessing("i2v_dino_frame", .imageNet) { frame, side in
         Framing.centreCrop(
             resizedFloat(frame, .torchBicubicAntialias, shortSide: side * 8 / 7), width: side, height: side)
     }
 
     /// I2V background, the input image: Pillow's bicubic to a square.
-    public static let dreamSimImage = Preprocessing(.none) {
+    public static let dreamSimImage = Preprocessing("dreamsim_image", .none) {
         Resize.pilBicubic($0, width: $1, height: $1).tensor
     }
 
     /// I2V background, the frames: torch's antialiased bicubic to a square.
-    public static let dreamSimFrame = Preprocessing(.none) {
+    public static let dreamSimFrame = Preprocessing("dreamsim_frame", .none) {
         Resize.torchBicubicAntialias.tensor(of: $0, height: $1, width: $1)
     }
 
     /// Imaging quality: the whole frame, reduced to at most 512 pixels on its longer side.
-    public static let imagingQuality = Preprocessing(.none, side: 512) { frame, side in
+    public static let imagingQuality = Preprocessing("imaging_quality", .none, side: 512) { frame, side in
         let size = Framing.longerSide(atMost: side, width: frame.width, height: frame.height)
         return Resize.torchBilinear.tensor(of: frame, height: size.height, width: size.width)
     }
 
     /// Scene: input of Tag2Text, a square. Videos are scaled from their decoded planes.
-    public static let tag2Text = Preprocessing(.imageNet, side: 384) {
+    public static let tag2Text = Preprocessing("tag2text", .imageNet, side: 384) {
         $0.scaledByFFmpeg(width: $1, height: $1).tensor
     }
 
@@ -146,18 +155,18 @@ extension Preprocessing {
 /// Inputs of the feature networks of FVD, FID and similar metrics: squares.
 extension Preprocessing {
     /// I3D as in TATS, VideoGPT and cd-fvd: torch's bilinear, `2x / 255 - 1`.
-    public static let i3dTATS = Preprocessing {
+    public static let i3dTATS = Preprocessing("i3d_tats") {
         doubled(Resize.torchBilinear.tensor(of: $0, height: $1, width: $1))
     }
 
     /// I3D as in StyleGAN-V, which uses square videos: the same of the centred square.
-    public static let i3dStyleGANV = Preprocessing { frame, side in
+    public static let i3dStyleGANV = Preprocessing("i3d_styleganv") { frame, side in
         let short = min(frame.width, frame.height)
         return i3dTATS(side: side)(Framing.centreCrop(frame, width: short, height: short))
     }
 
     /// CLIP as in CMMD: the centred square, resized by Pillow's bicubic.
-    public static let cmmd = Preprocessing(.clip, side: 336) { frame, side in
+    public static let cmmd = Preprocessing("cmmd", .clip, side: 336) { frame, side in
         let short = min(frame.width, frame.height)
         // Half a pixel is always rounded down here.
         let square = frame.window(
@@ -166,24 +175,26 @@ extension Preprocessing {
     }
 
     /// Inception for FID as in torch-fidelity and the original TensorFlow graph: `(x - 128) / 128`.
-    public static let inceptionTorchFidelity = Preprocessing(side: 299) {
+    public static let inceptionTorchFidelity = Preprocessing("inception_torch_fidelity", side: 299) {
         centred(Resize.tensorFlowBilinear.tensor(of: $0, height: $1, width: $1))
     }
 
     /// Inception for FID as in pytorch-fid: torch's bilinear of `x / 255`, then `2x - 1`.
-    public static let inceptionPyTorchFID = Preprocessing(side: 299) { frame, side in
+    public static let inceptionPyTorchFID = Preprocessing("inception_pytorch_fid", side: 299) { frame, side in
         Resize.torchBilinear(frame.tensor.mapped { $0 / 255 }, height: side, width: side)
             .mapped { 2 * $0 - 1 }
     }
 
     /// Inception for FID as in clean-fid, mode "clean": Pillow's bicubic on floats, clipped; `(x - 128) / 128`.
-    public static let inceptionCleanFID = Preprocessing(side: 299) { frame, side in
+    public static let inceptionCleanFID = Preprocessing("inception_clean_fid", side: 299) { frame, side in
         let resized = Resize.pilBicubicFloat.tensor(of: frame, height: side, width: side)
         return centred(resized.mapped { min(max($0, 0), 255) })
     }
 
     /// C3D as in TGANv2, before the mean volume is subtracted, which depends on the frame's position in the clip.
-    public static let c3dTGANv2 = Preprocessing(side: 112) { c3dFrames(doubled($0.tensor), side: $1) }
+    public static let c3dTGANv2 = Preprocessing("c3d_tganv2", side: 112) {
+        c3dFrames(doubled($0.tensor), side: $1)
+    }
 
     /// TGANv2's conversion of frames in -1…1 to C3D's input, before the mean volume is subtracted.
     ///
@@ -201,7 +212,7 @@ extension Preprocessing {
     }
 
     /// `2x / 255 - 1`.
-    private static func doubled(_ frames: Tensor) -> Tensor { frames.mapped { 2 * $0 / 255 - 1 } }
+    static func doubled(_ frames: Tensor) -> Tensor { frames.mapped { 2 * $0 / 255 - 1 } }
 
     /// `(x - 128) / 128`.
     private static func centred(_ frames: Tensor) -> Tensor { frames.mapped { ($0 - 128) / 128 } }

@@ -2,8 +2,8 @@
 public struct Timing: Sendable, Hashable, Codable {
     /// Name of the stage, such as `generate.denoise`, `decode` or `extract.clip_vit_b32`.
     public var stage: String
-    /// Number of videos behind the means; nil for a single one.
-    public var videos: Int?
+    /// Number of videos behind the means.
+    public var videos: Int
     /// Wall-clock time.
     public var seconds: Double
     /// Peak memory of the process at the end of the stage, in bytes.
@@ -23,7 +23,7 @@ public struct Timing: Sendable, Hashable, Codable {
     }
 
     public init(
-        stage: String, videos: Int? = nil, seconds: Double, peakMemory: Int? = nil, flops: Double? = nil,
+        stage: String, videos: Int = 1, seconds: Double, peakMemory: Int? = nil, flops: Double? = nil,
         profiledFlops: Double? = nil, repetitions: Int? = nil, operations: Double? = nil
     ) {
         (self.stage, self.videos, self.seconds, self.peakMemory) = (stage, videos, seconds, peakMemory)

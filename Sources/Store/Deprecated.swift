@@ -22,6 +22,9 @@ extension Store {
     @available(*, deprecated, renamed: "traits(content:)")
     public func notes(content: String) throws -> [String] { try traits(content: content).map(\.description) }
 
+    @available(*, deprecated, message: "a run is kept under its request's planHash")
+    public func planHash(of request: RunRequest) throws -> String { request.planHash }
+
     @available(*, deprecated, renamed: "settledMetrics(videos:)")
     public func settledMetrics(video: Int64) throws -> Set<String> {
         try settledMetrics(videos: [video])[video] ?? []

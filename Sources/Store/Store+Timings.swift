@@ -49,11 +49,29 @@ extension Store {
             WHERE timing.session <= (SELECT session FROM run WHERE id = :run) AND stage NOT LIKE 'score.%'
             GROUP BY stage
             """, arguments: ["run": run, "system": system]
-        ) { row in
-            Timing(
-                stage: row["stage"], videos: row["videos"], seconds: row["seconds"],
-                peakMemory: row["peak_memory"], flops: row["flops"], profiledFlops: row["profiled_flops"],
-                repetitions: row["repetitions"], operations: row["operations"])
-        }
+        ) { Timing($0) }
+    }
+
+    /// Time and memory of every stage, by video of the run.
+    public func timings(run: Int64) throws -> [Int64: [Timing]] {
+        let found = try fetch(
+            """
+            SELECT timing.*, 1 AS videos FROM timing
+            WHERE video IN (SELECT video FROM run_video WHERE run = :run)
+                AND session <= (SELECT session FROM run WHERE id = :run)
+            ORDER BY stage
+            """, arguments: ["run": run]
+        ) { ($0["video"] as Int64, [Timing($0)]) }
+        return Dictionary(found, uniquingKeysWith: +)
+    }
+}
+
+extension Timing {
+    fileprivate init(_ row: Row) {
+        self.init(
+            stage: row["stage"], videos: row["videos"], seconds: row["seconds"],
+            peakMemory: row["peak_memory"],
+            flops: row["flops"], profiledFlops: row["profiled_flops"], repetitions: row["repetitions"],
+            operations: row["operations"])
     }
 }

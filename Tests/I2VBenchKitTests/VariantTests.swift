@@ -104,7 +104,7 @@ struct VariantTests {
         let report = try RunReport(store: bench.open(), run: outcome.run).report()
         let values = report.content.setValues
         #expect(values.count == 2 && values[0].pairing != nil && values[0].pairing == values[1].pairing)
-        #expect(values.allSatisfy { $0.blocks?.map(\.sizes.count) == [8] })
+        #expect(values.allSatisfy { $0.blocks.map(\.sizes.count) == [8] })
         let found = report.comparisons.all.map { "\($0.metric) \($0.method.rawValue) \($0.count)" }
         #expect(
             found == [

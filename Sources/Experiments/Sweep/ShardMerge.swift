@@ -11,6 +11,7 @@ public struct ShardMerge {
     private let plans: [RunPlan]
     private let planFile: String
     private let folders: [SweepFolder]
+    private let codeVersion: String?
 
     private struct Part {
         var folder: SweepFolder
@@ -29,8 +30,9 @@ public struct ShardMerge {
     /// - Parameters:
     ///   - plans: the resolved plans of the sweep.
     ///   - planFile: what errors call them.
-    public init(_ plans: [RunPlan], planFile: String, folders: [String]) {
-        (self.plans, self.planFile) = (plans, planFile)
+    ///   - codeVersion: the version that must have made the shards; nil for any, if it is the same for all.
+    public init(_ plans: [RunPlan], planFile: String, folders: [String], codeVersion: String? = nil) {
+        (self.plans, self.planFile, self.codeVersion) = (plans, planFile, codeVersion)
         self.folders = folders.map { SweepFolder($0) }
     }
 
@@ -69,6 +71,11 @@ public struct ShardMerge {
                 throw RunnerError.shards(
                     "unknown version of i2vbench in \(part.folder.path): \(run.versions)",
                     advice: "Run the shard again with an i2vbench that has its resource files beside it.")
+            }
+            if let codeVersion, let run = part.runs.first(where: { $0.versions != codeVersion }) {
+                throw RunnerError.unlike(
+                    planFile, part.folder.path, what: "the version of i2vbench", first: codeVersion,
+                    second: run.versions)
             }
             try requireSame(plans, planFile, part)
         }

@@ -220,8 +220,8 @@ extension RunReport {
                     return part
                 }
                 return ReportContent.Cost(
-                    system: system.id, videos: whole.videos ?? 1, secondsPerVideo: whole.seconds,
-                    peakMemory: whole.peakMemory, flopsPerForward: whole.flops,
+                    system: system.id, videos: whole.videos, secondsPerVideo: whole.seconds,
+                    peakMemory: whole.peakMemory.map(Int64.init), flopsPerForward: whole.flops,
                     profiledFlopsPerForward: whole.profiledFlops,
                     stages: Self.sorted(parts, by: Self.order.firstIndex(of:)))
             }

@@ -146,14 +146,15 @@ public struct FileCounts: Sendable, Hashable, Codable {
     }
 
     /// Takes out videos that turned out to be unreadable when they were scored, or samples of which no video could be made.
-    package mutating func fail(_ paths: [String], as reason: Reason = .undecodable) {
+    public mutating func fail(_ paths: [String], as reason: Reason = .undecodable) {
         samples -= paths.count
         for path in paths { leaveOut(path, reason) }
     }
 
     package mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
 
-    package mutating func select(_ count: Int) { deselected = samples - count }
+    /// Records how many samples a run selects.
+    public mutating func select(_ count: Int) { deselected = samples - count }
 
     mutating func add(_ other: FileCounts) {
         (seen, samples) = (seen + other.seen, samples + other.samples)

@@ -30,9 +30,9 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
         }
     }
 
-    private static let format = "i2vbench-system/1"
+    public static let format = "i2vbench-system/1"
 
-    public private(set) var format = Self.format
+    public var format = Self.format
     /// Name in the tables.
     public var name: String
     public var suite: String

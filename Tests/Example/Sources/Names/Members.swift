@@ -1,8 +1,10 @@
 // Members of documented types as programs for version 0.2.0 spell them. That this compiles is the test.
 
+import Benchmarks
 import Checkpoints
 import Generators
 import Media
+import Networks
 import Reports
 import Statistics
 import Store
@@ -33,5 +35,30 @@ func members(_ store: Store, _ content: ReportContent, _ checkpoint: Checkpoint,
         SetFailure(system: 0, metric: "m", isOmission: false, reason: why),
         RunUnit(absent: "a", system: 0, seed: 0, reason: why), WorkerValue.text(why),
         try checkpoint.rawTensors(),
+    ]
+}
+
+/// Those that are reached through an alias or a dynamic member, or whose types could change unnoticed.
+@available(*, deprecated, message: "uses earlier names on purpose")
+func indirect(_ content: ReportContent, _ weights: any WeightSource) throws -> [Any] {
+    var stage = ReportContent.Stage(name: "score", videos: 2, seconds: 1, peakMemory: Int64(1))
+    stage.name += ".more"
+    let (set, memory): (ReportContent.SetValue, Int64?) = (content.setValues[0], content.costs[0].peakMemory)
+    let numbers: [Double?] = [
+        set.value, set.biasCorrected, set.limit, set.limitError, set.slope, set.standardError,
+        set.points[0].value,
+        set.points[0].spread, stage.seconds, stage.operations, stage.rate,
+    ]
+    let counts: [Int?] = [
+        set.videos, set.vectors, set.referenceVideos, set.referenceVectors, set.points[0].count,
+        set.blocks.count,
+        set.warnings.count, stage.videos + 1, stage.repetitions,
+    ]
+    let sides: Set<Preprocessing> = [
+        .vbenchFloat(side: 64), .i3dTATS(side: 64), Preprocessing.cmmd(side: 64),
+    ]
+    return [
+        numbers, counts, memory ?? 0, sides, try GRiT.load(from: weights), ImportedSystem.format,
+        ConsistI2VUNet.widths(ConsistI2VConfig()),
     ]
 }
