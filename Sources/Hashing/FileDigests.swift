@@ -86,7 +86,8 @@ public final class FileDigests: Sendable {
         return try known(stamp, compute: compute)
     }
 
-    private func known(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
+    /// The same for what is no file itself, such as a frame of one: the stamp names it and all that it depends on.
+    package func known(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
         if let known = state.withLock({ $0.known[stamp] }) { return known }
         let digest = try compute()
         state.withLock {

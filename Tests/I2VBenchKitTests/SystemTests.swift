@@ -1,6 +1,7 @@
 import Benchmarks
 import Checkpoints
 import Foundation
+import Hashing
 import Media
 import Reports
 import I2VBenchKit
@@ -99,6 +100,28 @@ struct SystemTests {
         #expect(
             found.count == 1
                 && found[0].contains("A5 16×16, 8 frames, 8 fps; B5 16×16, 5 frames, 8 fps"), "\(found)")
+    }
+
+    @Test("An input image is cut out of its video once, and again when the video has changed")
+    func inputsAreRemembered() throws {
+        let lab = try Lab()
+        let (clips, decodes) = (lab.folder + "/clips", Counter())
+        try FileManager.default.createDirectory(atPath: clips, withIntermediateDirectories: true)
+        let suites = try SuiteRegistry(decoder: MediaDecoder { _ in decodes.add() })
+        var configuration = RunConfiguration(.generate(suite: "folder", files: clips))
+        (configuration.metrics, configuration.weights) = (["temporal_flickering"], "demo")
+        let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: lab.folder))
+        try FileDigests.$current.withValue(FileDigests()) {
+            for (level, count) in [(10, 1), (10, 1), (20, 2)] {
+                if decodes.value < count {
+                    try VideoWriter.write(
+                        [Lab.frame(level), Lab.frame(0)], to: clips + "/a.mkv", frameRate: FrameRate(8))
+                }
+                let resolved = try PlanResolver(suites: suites, locator: locator).resolve(configuration)
+                #expect(resolved.members.map(\.imageHash) == [Lab.frame(level).contentHash])
+                #expect(decodes.value == count)
+            }
+        }
     }
 
     @Test("Metrics are computed on the samples that the suite has for them")

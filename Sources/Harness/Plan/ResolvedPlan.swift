@@ -180,7 +180,7 @@ extension ResolvedPlan {
         // Judges are asked one question at a time.
         if metrics.contains(where: { $0 is ExternalJudge }) { return 1 }
         if let jobs { return min(jobs, most) }
-        // Without networks the time goes into decoding, which takes one thread a file.
+        // Without networks the time goes into decoding, which gains most from one thread a file.
         let hasNetworks = plan.metrics.contains { $0.components?.isEmpty == false }
         if hasNetworks, Compute.current.device != .cpu { return 1 }
         let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
@@ -218,7 +218,12 @@ extension SampleRecord {
         if let image = sample.image {
             imageHash = try? FileHash.ofImage(at: image)
         } else if fromImage {
-            imageHash = (try? firstFrame?(sample) ?? suite.firstFrame(of: sample))?.contentHash
+            func cut() throws -> String {
+                try (firstFrame?(sample) ?? suite.firstFrame(of: sample)).contentHash
+            }
+            // Cutting it out may take decoding the whole video, which a second run is spared.
+            let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text)
+            imageHash = try? stamp.map { try FileDigests.current.known($0, compute: cut) } ?? cut()
         }
         let videoHash = (fromImage ? sample.reference : sample.video).flatMap { try? FileHash.of($0) }
         let fields: [String?] = [
