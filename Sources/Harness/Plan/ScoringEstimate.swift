@@ -1,4 +1,5 @@
 import Benchmarks
+import Files
 import Foundation
 import Hashing
 import Media
@@ -108,9 +109,9 @@ struct ScoringEstimate {
     }
 
     private static let loadedBytesPerSecond = 1e9
-    /// To claim a video and to commit its scores; to write a small report.
+    /// To claim a video and to commit its scores; to begin a run and to write a small report.
     private static let storingSeconds = 0.003
-    private static let reportSeconds = 0.3
+    private static let reportSeconds = 0.6
 
     /// Seconds for everything.
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
@@ -226,17 +227,22 @@ private struct Workload {
         }
     }
 
-    /// Decoding takes 5 to 100 ns a pixel, by codec, bit rate and processor. Where that matters, the file of the middle size is
-    /// tried.
+    /// Decoding takes 5 to 100 ns a pixel, by codec, processor and above all bit rate. Where that matters, the file of the middle
+    /// size is tried.
     ///
     /// - Parameter computing: seconds of the other work.
     func decodingSeconds(beside computing: Double, _ store: Store?) throws -> Double {
-        let pixels = decoded * Double(form.width * form.height * frames)
-        let rough = 3e-8 * pixels / Double(lanes)
-        guard rough > max(0.5, computing / 20), !files.isEmpty else { return rough }
         let sorted = typical.map { (file: $0, size: FileStamp(path: $0.path)?.size ?? 0) }
             .sorted { $0.size < $1.size }
-        let file = sorted[sorted.count / 2].file
+        let middle = sorted.isEmpty ? nil : sorted[sorted.count / 2]
+        let area = Double(max(1, form.width * form.height * frames))
+        let bytes =
+            middle.flatMap { PathKind(at: $0.file.path) == .file ? Double($0.size) / area : nil } ?? 0.1
+        // Three bytes a pixel are not compressed.
+        let perPixel = 8e-9 + (bytes < 3 ? min(2.5e-7 * bytes, 1e-7) : 0)
+        let pixels = decoded * area
+        let rough = perPixel * pixels / Double(max(lanes, min(Compute.current.threads, 2)))
+        guard rough > max(1, computing / 20), let file = middle?.file else { return rough }
         let each = Self.tried(file, try store.map { try GuardedDecoder($0) }) {
             try MachineSpeed.secondsPerPixel(decoding: file.path, lanes: lanes)
         }
