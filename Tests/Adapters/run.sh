@@ -61,6 +61,12 @@ printf 'killed after %d of 16 videos\n' "$(videos)"
 for name in ConsistI2V tiny-i2vgen-xl tiny-svd tiny-cogvideox tiny-wan tiny-ltx Small; do grep --quiet -e "$name" table; done
 [[ $(videos) == 16 ]]
 
+# The same seed makes the same video in another process, also with a pipeline that draws past its generator.
+grep --extended-regexp '^(suites|systems)|i2vgen' plan.yaml > again.yaml
+printf 'metrics: [temporal_flickering]\n' >> again.yaml
+"$program" sweep again.yaml --quiet >/dev/null
+diff --recursive runs/{plan,again}/videos/tiny-i2vgen-xl-*
+
 # A number in its usual forms: the mean of 3, 4.5, 4 and 2.5.
 coproc replies { exec python3 "$here/replies.py"; }
 read -r port <&"${replies[0]}"

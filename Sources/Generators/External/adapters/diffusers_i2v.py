@@ -77,9 +77,12 @@ def make(request):
     if width and height:  # Pipelines stretch a picture of another shape.
         image = ImageOps.fit(image, (width, height), Image.Resampling.LANCZOS)
         options |= {"width": width, "height": height}
+    seed = request["seed"] % 2**63
+    # Some pipelines draw past the generator that they are given, as I2VGen-XL does for the image's latents.
+    torch.manual_seed(seed)
     wanted = dict(
         options, image=image, prompt=request["prompt"], negative_prompt=request["negative_prompt"] or None,
-        generator=torch.Generator("cpu").manual_seed(request["seed"] % 2**63), output_type="np")
+        generator=torch.Generator("cpu").manual_seed(seed), output_type="np")
     frames = numpy.asarray(pipeline(**{name: value for name, value in wanted.items() if name in known}).frames[0])
     advice = "try --generator-option dtype=float32"
     if not numpy.isfinite(frames).all():
