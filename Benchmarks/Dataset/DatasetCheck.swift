@@ -109,7 +109,8 @@ package struct DatasetCheck: Sendable {
                 .changed, file.name, "expected SHA-256 \(expected.prefix(12))…, found \(hash.prefix(12))…")
         }
         do {
-            let reader = try VideoReader(path: file.path)
+            let reader =
+                try depth == .frames ? VideoReader(path: file.path) : MediaDecoder().head(of: file.path)
             guard try reader.next() != nil else {
                 throw MediaError.noFrames(path: file.path, found: "none")
             }

@@ -14,10 +14,13 @@ public final class VideoReader: FrameSource {
     public private(set) var frameCount = 0
 
     /// Opens a video. Throws: `MediaError` with the path of the file.
-    public init(path: String) throws {
+    public convenience init(path: String) throws { try self.init(path: path, isCareful: false) }
+
+    /// - Parameter isCareful: as for `LibAVSource`.
+    fileprivate init(path: String, isCareful: Bool) throws {
         self.path = path
         SHA256.keep(MediaPath(path).file)
-        source = try Self.open(path)
+        source = try Self.open(path, isCareful: isCareful)
     }
 
     public var properties: MediaProperties { source.properties }
@@ -28,7 +31,7 @@ public final class VideoReader: FrameSource {
         return frame
     }
 
-    private static func open(_ path: String) throws -> any FrameSource {
+    private static func open(_ path: String, isCareful: Bool) throws -> any FrameSource {
         let media = MediaPath(path)
         let signature = try FileSignature(path: media.file)
         switch signature {
@@ -43,7 +46,8 @@ public final class VideoReader: FrameSource {
         case .heic:
             throw MediaError.unsupported(
                 path: path, found: "a HEIC photograph", advice: "Save it as JPEG or PNG.")
-        case .png, .webp, .gif, .tiff, .still, .other: return try LibAVSource(path: path)
+        case .png, .webp, .gif, .tiff, .still, .other:
+            return try LibAVSource(path: path, isCareful: isCareful)
         }
     }
 }
@@ -159,6 +163,12 @@ public struct MediaDecoder: Sendable {
         return try VideoReader(path: path)
     }
 
+    /// Opens a video for its properties or its first frame.
+    package func head(of path: String) throws -> VideoReader {
+        onOpen?(path)
+        return try VideoReader(path: path, isCareful: true)
+    }
+
     /// Reads all frames of a video into memory.
     public func frames(at path: String) throws -> [RGBImage] {
         let reader = try video(at: path)
@@ -171,7 +181,7 @@ public struct MediaDecoder: Sendable {
     ///
     /// In folders of frames this tag is ignored, as in the reference code of metrics.
     public func image(at path: String) throws -> RGBImage {
-        guard let image = try video(at: path).next() else {
+        guard let image = try head(of: path).next() else {
             throw MediaError.noFrames(path: path, found: "none")
         }
         return try Orientation(ofImage: path).applied(to: image)
@@ -241,7 +251,7 @@ private final class PacketReader {
     private let input: LibAVInput
     private let packet = libav.av_packet_alloc()!
 
-    private init(path: String) throws { input = try LibAVInput(path: path) }
+    private init(path: String) throws { input = try LibAVInput(path: path, .careful) }
 
     deinit {
         var packet: UnsafeMutablePointer<AVPacket>? = packet

@@ -181,27 +181,29 @@ import Testing
     }
 
     /// The frames before the damage, and the error with their number.
-    @Test(arguments: 0..<24) func threadsChangeNothingInADamagedVideo(_ seed: Int) throws {
+    @Test(arguments: 0..<24) func hasteChangesNothingInADamagedVideo(_ seed: Int) throws {
         let folder = try TemporaryFolder()
         var clip = try bytes(ofFile: fixture("clip05.mp4"))
         for index in 0..<seed % 4 * 20 { clip[1000 + seed * 17_891 + index] ^= 0x55 }
         let path = try folder.write(clip, to: "damaged.mp4")
-        let outcomes = [1, 4].map { threads in
+        let outcomes = [(1, true), (1, false), (4, false)].map { threads, isCareful in
             Compute.$current.withValue(Compute(threads: threads)) {
                 () -> (frames: [[UInt8]], error: String?) in
                 var frames: [[UInt8]] = []
                 do {
-                    let reader = try LibAVSource(path: path)
+                    let reader = try LibAVSource(path: path, isCareful: isCareful)
                     while let frame = try reader.next() { frames.append(frame.pixels) }
-                    if seed % 4 == 0 { #expect(reader.hasThreads == (threads > 1) && frames.count == 16) }
+                    if seed % 4 == 0 { #expect(reader.isHasty != isCareful && frames.count == 16) }
                     return (frames, nil)
                 } catch {
                     return (frames, "\(error)")
                 }
             }
         }
-        #expect(outcomes[0].error == outcomes[1].error)
-        #expect(outcomes[0].frames.elementsEqual(outcomes[1].frames))
+        for hasty in outcomes.dropFirst() {
+            #expect(hasty.error == outcomes[0].error)
+            #expect(hasty.frames.elementsEqual(outcomes[0].frames))
+        }
     }
 
     /// Whatever a byte is changed to, the answer is frames or an error of this module.

@@ -2,6 +2,7 @@ import Foundation
 import Hashing
 import Media
 import Synchronization
+import Tensor
 import Testing
 
 @Suite struct VideoReaderTests {
@@ -22,6 +23,19 @@ import Testing
         for numbers in [1...12, 2...10, 9...10] {
             #expect(try order(numbers.map { "v1.\($0)" }) == Array(0..<UInt8(numbers.count)))
         }
+    }
+
+    @Test(arguments: ["clip05.mp4", "bt709-full.mp4", "turned-90.mp4", "index-first.mp4", "variable.mp4"])
+    func theFirstFrameTellsWhatAProbeWould(_ name: String) throws {
+        let (hasty, careful) = (try decoder.video(at: fixture(name)), try decoder.head(of: fixture(name)))
+        #expect(hasty.properties == careful.properties)
+        // With one thread, haste is nothing but going without the probe.
+        let source = try Compute.$current.withValue(Compute(threads: 1)) {
+            try LibAVSource(path: fixture(name))
+        }
+        #expect(source.isHasty == (name != "variable.mp4"))
+        while let frame = try careful.nextFrame() { #expect(try hasty.nextFrame() == frame) }
+        #expect(try hasty.nextFrame() == nil && hasty.properties == careful.properties)
     }
 
     @Test func variableFrameRatesKeepTheirTimes() throws {

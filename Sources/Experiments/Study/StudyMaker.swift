@@ -141,7 +141,7 @@ package struct StudyMaker {
         if let real {
             let found = (try? VideoSet(references: [real]).samples.compactMap(\.video)) ?? []
             let files = Array(
-                found.lazy.filter { (try? VideoReader(path: $0)) != nil }.prefix(Self.mostChecks))
+                found.lazy.filter { (try? MediaDecoder().head(of: $0)) != nil }.prefix(Self.mostChecks))
             guard !files.isEmpty else {
                 throw RunnerError.option(
                     "--real", expected: "a folder of videos", found: real,

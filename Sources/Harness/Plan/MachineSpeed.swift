@@ -56,7 +56,7 @@ final class MachineSpeed {
     /// From the first frames of a file, decoded so many times at once. Throws: `MediaError`.
     static func secondsPerPixel(decoding path: String, lanes: Int) throws -> Double {
         // The first reader of a process loads the codecs.
-        _ = try VideoReader(path: path)
+        _ = try MediaDecoder().head(of: path)
         let start = ContinuousClock.now
         let pixels = try Parallel.map(lanes, lanes: lanes) { _ in
             let reader = try VideoReader(path: path)

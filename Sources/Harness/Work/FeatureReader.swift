@@ -102,7 +102,7 @@ struct FeatureReader {
         -> VideoMetadata
     {
         try decoder.decode(path, content: hash) {
-            metadata(try environment.decoder.video(at: path).properties, comparison)
+            metadata(try environment.decoder.head(of: path).properties, comparison)
         }
     }
 

@@ -19,26 +19,47 @@ final class LibAVInput {
         "xbin",
     ]
 
-    /// - Parameter threads: how many frames of H.264 are decoded at once. With one, errors belong to the packet in hand, and
-    ///   libav's messages to this thread.
-    convenience init(path: String, threads: Int = 1) throws {
-        try self.init(FileBytes(path: path), path: path, threads: threads)
+    /// How H.264 is read; everything else is read carefully.
+    enum Pace {
+        /// After a probe of the stream, on one thread: errors belong to the packet in hand, and libav's messages to this thread.
+        case careful
+        /// So many frames at once, and without the probe where the file's head says all but what the first frame shows: the probe
+        /// would decode that frame, too.
+        case hasty(threads: Int)
     }
 
-    /// The same file from its start on one thread, whatever has become of its path. This input is of no more use.
+    /// Whether the stream is known from the file's head alone, which may be wrong about its size and lacks its pixel format.
+    private(set) var isUnprobed = false
+
+    /// Whether what is read may differ from what a careful input would find, if the file is damaged or unusual.
+    var isHasty: Bool { isUnprobed || decoder.pointee.thread_count > 1 }
+
+    convenience init(path: String, _ pace: Pace) throws {
+        try self.init(FileBytes(path: path), path: path, pace)
+    }
+
+    /// The same file from its start, carefully, whatever has become of its path. This input is of no more use.
     func again() throws -> LibAVInput {
         file.seek(to: 0)
-        return try LibAVInput(file, path: path, threads: 1)
+        return try LibAVInput(file, path: path, .careful)
     }
 
-    private init(_ file: FileBytes, path: String, threads: Int) throws {
+    private init(_ file: FileBytes, path: String, _ pace: Pace) throws {
         (self.path, self.file) = (path, file)
         remarked.initialize(to: 0)
         do {
             LibAV.clearLog()
             try openContainer()
-            try findStream()
-            try openDecoder(threads: threads)
+            switch pace {
+            case .careful:
+                stream = try probedStream()
+                try openDecoder(threads: 1)
+            case .hasty(let threads):
+                let described = describedStream
+                isUnprobed = described != nil
+                stream = try described ?? probedStream()
+                try openDecoder(threads: threads)
+            }
         } catch {
             close()
             throw error
@@ -93,7 +114,23 @@ final class LibAVInput {
         }
     }
 
-    private func findStream() throws {
+    /// The only video of an MP4 file, if it is H.264 and the head has its length, one rate for all frames, and how far
+    /// they are reordered. A head that tells of no reordering may have been written without knowing.
+    private var describedStream: UnsafeMutablePointer<AVStream>? {
+        let videos = (0..<Int(format.pointee.nb_streams)).compactMap { format.pointee.streams[$0] }
+            .filter { $0.pointee.codecpar.pointee.codec_type == AVMEDIA_TYPE_VIDEO }
+        guard container.hasPrefix("mov"), videos.count == 1 else { return nil }
+        let (video, parameters) = (videos[0].pointee, videos[0].pointee.codecpar.pointee)
+        let (rate, mean) = (video.r_frame_rate, video.avg_frame_rate)
+        let isDescribed =
+            parameters.codec_id == AV_CODEC_ID_H264 && parameters.video_delay > 0 && video.nb_frames > 1
+            && video.duration > 0
+            && rate.num > 0 && (rate.num, rate.den) == (mean.num, mean.den)
+            && (1...MediaError.pixelLimit).contains(Int(parameters.width) * Int(parameters.height))
+        return isDescribed ? videos[0] : nil
+    }
+
+    private func probedStream() throws -> UnsafeMutablePointer<AVStream> {
         var options = [OpaquePointer?](repeating: nil, count: Int(format.pointee.nb_streams))
         for index in options.indices {
             _ = libav.av_dict_set_int(&options[index], "max_pixels", Int64(MediaError.pixelLimit), 0)
@@ -108,7 +145,7 @@ final class LibAVInput {
             throw try cutOff(framesRead: 0)
                 ?? MediaError.noFrames(path: path, found: "no video stream in a \(container) file")
         }
-        stream = found
+        return found
     }
 
     private func openDecoder(threads: Int) throws {
@@ -131,11 +168,11 @@ final class LibAVInput {
         // Other decoders, and this one in fields, do not mention all damage; starting threads takes as long as tiny frames.
         let isShared =
             parameters.pointee.codec_id == AV_CODEC_ID_H264
-            && parameters.pointee.field_order == AV_FIELD_PROGRESSIVE
+            && (isUnprobed || parameters.pointee.field_order == AV_FIELD_PROGRESSIVE)
             && parameters.pointee.width * parameters.pointee.height >= 128 * 128
         decoder.pointee.thread_count = isShared ? Int32(threads) : 1
         if status >= 0 { status = libav.avcodec_open2(decoder, codec, nil) }
-        if status < 0, threads > 1 {
+        if status < 0, isShared, threads > 1 {
             // The system may allow no more of them.
             libav.avcodec_free_context(&decoder)
             return try openDecoder(threads: 1)
@@ -165,13 +202,15 @@ final class LibAVInput {
             || (properties & AV_CODEC_PROP_LOSSLESS != 0 && properties & AV_CODEC_PROP_LOSSY == 0)
     }
 
-    func properties(orientation: Orientation) -> MediaProperties {
-        let parameters = stream.pointee.codecpar!
-        let (width, height) = (Int(parameters.pointee.width), Int(parameters.pointee.height))
+    /// - Parameter first: the first frame, where it takes the place of the probe.
+    func properties(orientation: Orientation, first: AVFrame? = nil) -> MediaProperties {
+        let parameters = stream.pointee.codecpar.pointee
+        let (width, height) = (Int(first?.width ?? parameters.width), Int(first?.height ?? parameters.height))
         var properties = MediaProperties(
             width: orientation.isTransposed ? height : width,
-            height: orientation.isTransposed ? width : height, codec: LibAV.name(parameters.pointee.codec_id),
-            pixelFormat: LibAV.name(AVPixelFormat(parameters.pointee.format)), rotation: orientation.degrees)
+            height: orientation.isTransposed ? width : height, codec: LibAV.name(parameters.codec_id),
+            pixelFormat: LibAV.name(AVPixelFormat(first?.format ?? parameters.format)),
+            rotation: orientation.degrees)
         if container.hasSuffix("_pipe") {
             properties.declaredFrames = 1
             return properties

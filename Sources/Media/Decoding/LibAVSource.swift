@@ -14,6 +14,8 @@ package final class LibAVSource: FrameSource {
     private let frame: UnsafeMutablePointer<AVFrame>
     private let packet: UnsafeMutablePointer<AVPacket>
     private var framesRead = 0
+    /// Whether `frame` holds the next frame already.
+    private var isAhead = false
     private var firstTimestamp: Int64?
     private var traits = HiddenTraits()
     private let messagesMeanDamage: Bool
@@ -23,19 +25,25 @@ package final class LibAVSource: FrameSource {
     /// How stored frames are turned for display.
     var orientation: Orientation { converter.orientation }
 
-    package var hasThreads: Bool { input.decoder.pointee.thread_count > 1 }
+    package var isHasty: Bool { input.isHasty }
 
-    package init(path: String) throws {
+    /// - Parameter isCareful: spares threads and the frames that they would decode ahead, for those who want the head or one frame.
+    package init(path: String, isCareful: Bool = false) throws {
         self.path = path
         // One more than may work, since each waits for the frames before its own; few, since each holds frames.
         let threads = Compute.current.threads
-        input = try LibAVInput(path: path, threads: threads > 1 ? min(threads + 1, 4) : 1)
+        input = try LibAVInput(
+            path: path, isCareful ? .careful : .hasty(threads: threads > 1 ? min(threads + 1, 4) : 1))
         messagesMeanDamage = input.isIntraOnlyOrLossless
         converter = FrameConverter(path: path, orientation: try Orientation(of: input.stream, path: path))
         properties = input.properties(orientation: converter.orientation)
-        // Last: an initialiser that throws earlier runs no deinit.
+        // Last of the properties: an initialiser that throws earlier runs no deinit.
         frame = libav.av_frame_alloc()!
         packet = libav.av_packet_alloc()!
+        guard input.isUnprobed else { return }
+        isAhead = undoubted() == true
+        if !isAhead { input = try input.again() }
+        properties = input.properties(orientation: orientation, first: isAhead ? frame.pointee : nil)
     }
 
     deinit {
@@ -71,15 +79,11 @@ package final class LibAVSource: FrameSource {
     }
 
     /// Puts the next decoded frame into `frame`; false after the last.
-    ///
-    /// Several threads report damage late, flag a concealed frame only by luck, and do not agree on what is interlaced. But they
-    /// remark on damage before its frame is delivered: at the first doubt one thread begins anew and has the last word.
+    /// At the first doubt of a hasty input, a careful one begins anew and has the last word.
     private func receive() throws -> Bool {
-        guard hasThreads else { return try decode() }
-        if let found = try? decode(), libav_has_remarked(input.decoder) == 0, libav_is_interlaced(frame) == 0
-        {
-            return found
-        }
+        if exchange(&isAhead, with: false) { return true }
+        guard input.isHasty else { return try decode() }
+        if let found = undoubted() { return found }
         let delivered = framesRead
         (input, framesRead) = (try input.again(), 0)
         while framesRead < delivered {
@@ -87,6 +91,15 @@ package final class LibAVSource: FrameSource {
             framesRead += 1
         }
         return try decode()
+    }
+
+    /// What a hasty input decodes; nil where it may be wrong.
+    ///
+    /// Several threads report damage late, flag a concealed frame only by luck, and do not agree on what is interlaced. But they
+    /// remark on damage before its frame is delivered.
+    private func undoubted() -> Bool? {
+        guard let found = try? decode() else { return nil }
+        return libav_has_remarked(input.decoder) == 0 && libav_is_interlaced(frame) == 0 ? found : nil
     }
 
     private func decode() throws -> Bool {
