@@ -82,9 +82,10 @@ struct SetTests {
         #expect(failures[0].cause == .lacks(.referenceSet))
     }
 
-    @Test("Reference videos are read once; bad ones are counted")
-    func referenceVideos() throws {
+    @Test("Reference videos are read once, also several at a time; bad ones are counted", arguments: [1, 3])
+    func referenceVideos(jobs: Int) throws {
         let bench = try Bench()
+        bench.jobs = jobs
         bench.sets = [MeanOfSet()]
         var paths = [bench.folder + "/missing.mkv"]
         for index in 0..<3 {
@@ -100,6 +101,11 @@ struct SetTests {
         let store = try bench.open()
         let values = try store.setScores(run: outcome.run).filter { $0.metric == "set_mean" }
         #expect(values.count == 2 && values.allSatisfy { $0.referenceCount == 3 })
+        // In the order in which they were given, whichever was read first.
+        let places = try paths.dropFirst().map {
+            try #require(values[0].details.firstRange(of: FileHash.of($0))).lowerBound
+        }
+        #expect(places == places.sorted())
         let forwards = bench.features.forwards.value
         try bench.run()
         #expect(bench.features.forwards.value == forwards)

@@ -176,15 +176,10 @@ extension ResolvedPlan {
     ///
     /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
     func lanes(_ jobs: Int?) -> Int {
-        let most = 32
         // Judges are asked one question at a time.
-        if metrics.contains(where: { $0 is ExternalJudge }) { return 1 }
-        if let jobs { return min(jobs, most) }
-        // Without networks the time goes into decoding, which gains most from one thread a file.
-        let hasNetworks = plan.metrics.contains { $0.components?.isEmpty == false }
-        if hasNetworks, Compute.current.device != .cpu { return 1 }
-        let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
-        return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
+        metrics.contains { $0 is ExternalJudge }
+            ? 1
+            : Lanes.count(jobs: jobs, hasNetworks: plan.metrics.contains { $0.components?.isEmpty == false })
     }
 
     func request(_ environment: RunEnvironment) throws -> RunRequest {

@@ -20,45 +20,56 @@ struct ReferenceVideos {
     }
 
     private var videos: [Video] = []
-    /// Number of files that had to be read.
-    private(set) var decoded = 0
 
     /// No videos.
     init() {}
 
-    /// Reads one video after another; those that lack features are told and counted.
+    /// Reads what the store lacks of the videos; those that get no features are told and counted.
     ///
     /// - Parameters:
     ///   - comparison: brings videos to this size, length and rate; nil leaves them as they are.
     ///   - metrics: those that need the features.
+    ///   - lanes: how many videos are read at once.
     init(
         _ paths: [String], _ comparison: ComparisonProtocol? = nil, for metrics: [MetricDescriptor],
-        _ reader: FeatureReader, _ interruption: Interruption, _ observer: any RunObserver
+        _ reader: FeatureReader, _ share: SharedWork, lanes: Int
     ) throws {
         let keys = metrics.frameFeatures
         guard !keys.isEmpty else { return }
-        observer.begin(.reference, total: paths.count, done: 0)
-        defer { observer.end(.reference) }
-        for path in paths {
-            try interruption.check()
-            var video = Video(path: path)
-            do {
-                try read(&video, comparison, keys, reader)
-            } catch  where !error.endsRun {
-                for key in keys { video.failures[key] = Reason(error) }
-            }
-            for reason in keys.compactMap({ video.failures[$0] }).uniqued() {
-                observer.detail("failed: reference video \(path): \(reason)")
-            }
-            videos.append(video)
-            observer.advance(.reference, done: videos.count)
+        share.observer.begin(.reference, total: paths.count, done: 0)
+        defer { share.observer.end(.reference) }
+        var (videos, done) = (paths.map { Video(path: $0) }, 0)
+        let rounds = Lanes.rounds(of: Array(paths.indices), in: lanes) {
+            reader.decoder.knowsOfDeaths
+                && (try? FileHash.of(paths[$0])).map(reader.decoder.hasKilled) == true
         }
+        for (places, lanes) in rounds {
+            var left = places[...]
+            try share.inLanes(lanes, next: { left.popFirst() }) { place in
+                try share.interruption.check()
+                var video = Video(path: paths[place])
+                do {
+                    video = try Self.read(video.path, comparison, keys, reader, share)
+                } catch  where !error.endsRun {
+                    for key in keys { video.failures[key] = Reason(error) }
+                }
+                share.tell { observer in
+                    (videos[place], done) = (video, done + 1)
+                    for reason in keys.compactMap({ video.failures[$0] }).uniqued() {
+                        observer.detail("failed: reference video \(video.path): \(reason)")
+                    }
+                    observer.advance(.reference, done: done)
+                }
+            }
+        }
+        self.videos = videos
     }
 
-    private mutating func read(
-        _ video: inout Video, _ comparison: ComparisonProtocol?, _ keys: [FeatureKey], _ reader: FeatureReader
-    ) throws {
-        let (path, cache) = (video.path, reader.cache)
+    private static func read(
+        _ path: String, _ comparison: ComparisonProtocol?, _ keys: [FeatureKey], _ reader: FeatureReader,
+        _ share: SharedWork
+    ) throws -> Video {
+        let cache = reader.cache
         guard MediaPath(path).exists else { throw MediaError.missing(path: path) }
         defer { FileHash.release(path) }
         let hash = try FileHash.of(path)
@@ -68,17 +79,17 @@ struct ReferenceVideos {
         // Those that the store has are loaded when a value is computed.
         let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {
-            decoded += 1
+            share.count { $0.decoded += 1 }
             let fresh = features.fresh
             try cache.store.keep(
                 fresh.map(\.record),
                 extractors: cache.extractors(of: fresh.map(\.key)), traits: [hash: pass.traits])
         }
-        video.failures = features.compactMapValues {
-            if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
-        }
-        video.member = SetMember(content: pass.content, metadata: pass.metadata)
-        video.traits = pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash)
+        return Video(
+            path: path, member: SetMember(content: pass.content, metadata: pass.metadata),
+            failures: features.compactMapValues {
+                if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
+            }, traits: pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash))
     }
 }
 

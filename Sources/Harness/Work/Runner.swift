@@ -94,11 +94,9 @@ public final class Runner {
             return ReferenceVideos()
         }
         let metrics = recorded.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
-        let references = try ReferenceVideos(
-            recorded.part.references(paths), comparison, for: metrics, scorer.reader, share.interruption,
-            share.observer)
-        share.count { $0.decoded += references.decoded }
-        return references
+        return try ReferenceVideos(
+            recorded.part.references(paths), comparison, for: metrics, scorer.reader, share,
+            lanes: recorded.resolved.lanes(scorer.jobs))
     }
 
     private func evaluateSets(against references: ReferenceVideos) throws {

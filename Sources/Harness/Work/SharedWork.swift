@@ -79,17 +79,9 @@ final class SharedWork {
                 }
                 return nil
             }
-            try inLanes(lanes) { [self] in
-                do {
-                    while let open = try turn.withLock(next) {
-                        try releasing(open.map(\.unit)) { try attempt(open) }
-                        turn.withLock { advance(open.count) }
-                    }
-                } catch {
-                    // The others finish what they have begun.
-                    turn.withLock { left = [] }
-                    throw error
-                }
+            try inLanes(lanes, next: next) { [self] open in
+                try releasing(open.map(\.unit)) { try attempt(open) }
+                turn.withLock { advance(open.count) }
             }
             if held.count == pending.count {
                 waiting.announce(at: uptime(), observer)
@@ -111,12 +103,51 @@ final class SharedWork {
         }
     }
 
-    /// Runs `body` so many times at once. It guards what it shares by `turn`.
-    private func inLanes(_ count: Int, _ body: @escaping () throws -> Void) throws {
-        struct Lane: @unchecked Sendable { let body: () throws -> Void }
-        let (lane, digests) = (Lane(body: body), FileDigests.current)
+    /// Works on so many jobs at once, each with its share of the threads. After a failure the others finish what they have begun.
+    ///
+    /// - Parameter next: hands out the jobs, nil after the last. Called by one thread at a time.
+    func inLanes<Job>(
+        _ count: Int, next: @escaping () throws -> Job?, _ body: @escaping (Job) throws -> Void
+    ) throws {
+        var hasFailed = false
+        let lane = Lane { [turn] in
+            do {
+                while let job = try turn.withLock({ try hasFailed ? nil : next() }) { try body(job) }
+            } catch {
+                turn.withLock { hasFailed = true }
+                throw error
+            }
+        }
+        let digests = FileDigests.current
         _ = try Parallel.map(count, lanes: count) { _ in
             try FileDigests.$current.withValue(digests, operation: lane.body)
+        }
+    }
+
+    /// What it shares is guarded by `turn`.
+    private struct Lane: @unchecked Sendable { let body: () throws -> Void }
+}
+
+/// How many videos are read at once.
+enum Lanes {
+    /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
+    static func count(jobs: Int? = nil, hasNetworks: Bool) -> Int {
+        let most = 32
+        if let jobs { return min(jobs, most) }
+        if hasNetworks, Compute.current.device != .cpu { return 1 }
+        // Without networks the time goes into decoding, which gains most from one thread a file.
+        let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
+        return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
+    }
+
+    /// Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep the others
+    /// waiting.
+    static func rounds<Video>(of videos: [Video], in lanes: Int, hasKilled: (Video) -> Bool)
+        -> [(videos: [Video], lanes: Int)]
+    {
+        let groups = Dictionary(grouping: videos, by: hasKilled)
+        return [(groups[false], lanes), (groups[true], 1)].compactMap { group, lanes in
+            group.map { ($0, min(lanes, $0.count)) }
         }
     }
 }

@@ -64,7 +64,9 @@ package struct StatisticsBuilder {
             cache, features, environment,
             framesPerSecond: try suites.definition("folder").protocolSettings.framesPerSecond)
         let read = try ReferenceVideos(
-            set.samples.compactMap(\.video), for: descriptors, reader, interruption, observer)
+            set.samples.compactMap(\.video), for: descriptors, reader,
+            SharedWork(store, observer, interruption, uptime: environment.uptime),
+            lanes: Lanes.count(hasNetworks: true))
         let statistics = try metrics.map { metric in
             let members = read.members(for: metric.descriptor)
             var statistics = try metric.statistics(

@@ -31,14 +31,10 @@ struct VideoScorer {
         let open = units.filter { missing(of: $0, settled, pruned) != nil }
         guard !open.isEmpty else { return }
         defer { for metric in resolved.metrics { (metric as? ExternalJudge)?.rest() } }
-        // Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep
-        // the others waiting.
-        let groups = Dictionary(grouping: open, by: hasKilled)
         var done = units.count - open.count
-        for (group, lanes) in [(groups[false], resolved.lanes(jobs)), (groups[true], 1)] {
-            guard let group else { continue }
+        for (group, lanes) in Lanes.rounds(of: open, in: resolved.lanes(jobs), hasKilled: hasKilled) {
             try share.work(
-                .score, group, done: done, total: units.count, lanes: min(lanes, group.count),
+                .score, group, done: done, total: units.count, lanes: lanes,
                 remaining: { missing(of: $0, try store.settledMetrics(videos: [$0.video]), pruned) },
                 attempt: { for (unit, metrics) in $0 { try commit(unit, metrics) } })
             done += group.count

@@ -115,7 +115,7 @@ struct HarnessOptions: ParsableArguments {
     @Option(
         help: .value(
             "n",
-            "Number of videos to score at once; they share the threads. auto depends on cores and "
+            "Number of videos, also real ones, to read at once; they share the threads. auto depends on cores and "
                 + "memory."))
     var jobs = JobCount.auto
 
