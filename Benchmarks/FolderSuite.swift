@@ -49,6 +49,8 @@ public struct FolderSuite: Suite {
         (systems, names, isScored) = (videos.systems, videos.names, true)
     }
 
+    public func inputRule(of sample: Sample) -> String? { definition.conditioningRule }
+
     public func referenceFrames(of sample: Sample) throws -> [RGBImage]? {
         try sample.reference.map { try decoder.frames(at: $0) }
     }

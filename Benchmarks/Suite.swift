@@ -41,6 +41,9 @@ public protocol Suite: Sendable {
     func firstFrame(of sample: Sample) throws -> RGBImage
     /// The frame of a sample's real clip that its input image is, counted from 0.
     func start(inClipOf sample: Sample) throws -> Int
+    /// Words for all that decides, beside the video, which frame is cut out of it as a sample's input image. With them, the hash of
+    /// that image is remembered; with nil, the default, every run cuts it out again.
+    func inputRule(of sample: Sample) -> String?
     /// The real clip of a sample, if any. It is scored as the system "real clips".
     func referenceFrames(of sample: Sample) throws -> [RGBImage]?
 }
@@ -59,6 +62,7 @@ extension Suite {
     public var files: FileCounts? { nil }
     public var systems: [ImportedSystem] { [] }
     public var decoder: MediaDecoder { MediaDecoder() }
+    public func inputRule(of sample: Sample) -> String? { nil }
     public func referenceFrames(of sample: Sample) throws -> [RGBImage]? { nil }
 
     /// The sample's image, or the frame of its video that the protocol selects.
@@ -79,14 +83,11 @@ extension Suite {
         return try input(of: sample, in: clip)
     }
 
-    /// All that decides an input image which a version of this program cuts out of a video; nil for other images, and for suites of
-    /// others, which may have rules of their own.
+    /// All that decides an input image which a version of this program cuts out of a video; nil for other images.
     package func stamp(ofInput sample: Sample, by version: String) -> FileStamp? {
-        guard self is FolderSuite || self is DatasetSuite, let video = sample.video ?? sample.reference,
+        guard let rule = inputRule(of: sample), let video = sample.video ?? sample.reference,
             let content = try? FileHash.of(video)
         else { return nil }
-        let frozen = (self as? DatasetSuite)?.frozen[sample.id].map { "\($0.frame)" }
-        let rule = frozen ?? "\(definition.conditioningFrame) \(definition.dataset?.seed ?? 0)"
         return FileStamp(
             path: "\(video)?input of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")
     }
@@ -94,8 +95,10 @@ extension Suite {
     /// Which frame of a video is the input; it is decoded to its end where its length decides. In two passes, so that a long video is
     /// never in memory as a whole.
     func input(of sample: Sample, in video: String) throws -> Int {
-        definition.conditioningFrame == .first
-            ? 0 : definition.conditioningFrame(of: sample.id, frames: try VideoReader.frameCount(of: video))
+        guard definition.conditioningFrame != .first else { return 0 }
+        let reader = try decoder.video(at: video)
+        while try reader.next() != nil {}
+        return definition.conditioningFrame(of: sample.id, frames: reader.frameCount)
     }
 }
 
@@ -145,12 +148,5 @@ extension VideoReader {
                 path: path, found: "\(frameCount), of which number \(number) is the input")
         }
         return image
-    }
-
-    /// Frames that can be decoded; none is kept.
-    static func frameCount(of video: String) throws -> Int {
-        let reader = try VideoReader(path: video)
-        while try reader.next() != nil {}
-        return reader.frameCount
     }
 }

@@ -269,6 +269,9 @@ extension SuiteDefinition {
         return category.only?.contains(metric) != false && category.except?.contains(metric) != true
     }
 
+    /// What `conditioningFrame(of:frames:)` depends on beside its arguments.
+    var conditioningRule: String { "\(conditioningFrame) \(dataset?.seed ?? 0)" }
+
     func conditioningFrame(of id: String, frames: Int) -> Int {
         switch conditioningFrame {
         case .first: 0

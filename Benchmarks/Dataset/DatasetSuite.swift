@@ -59,6 +59,10 @@ package struct DatasetSuite: Suite {
         return try sample.reference.map { try input(of: sample, in: $0) } ?? 0
     }
 
+    package func inputRule(of sample: Sample) -> String? {
+        frozen[sample.id].map { "\($0.frame)" } ?? definition.conditioningRule
+    }
+
     /// Hash of the definition, the samples and the content of their files.
     ///
     /// Throws: `SuiteError.incomplete` when a file is not the one that was frozen.
