@@ -157,7 +157,8 @@ extension BytePairVocabulary {
 
     /// The two symbols of every line after the first, which is a version; at most as many as CLIP uses.
     private static func pairs(in file: String) throws -> [(left: String, right: String)] {
-        let lines = try TextLines.bytes(file).filter { !$0.isEmpty }.dropFirst().prefix(mergeCount)
+        let lines = try Array(
+            TextLines.bytes(file).lazy.filter { !$0.isEmpty }.dropFirst().prefix(mergeCount))
         let pairs = try lines.map { line in
             let symbols = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
             guard symbols.count == 2, !symbols[0].isEmpty, !symbols[1].isEmpty else {

@@ -14,22 +14,25 @@ package enum TextLines {
     /// - Parameter entry: what a line holds, for error texts.
     /// - Throws: `TokenizerError.vocabulary` naming the file.
     package static func read(_ path: String, each entry: String) throws -> [String] {
-        var lines = try bytes(path).map(String.init(line:))
-        if lines.last?.isEmpty == true { lines.removeLast() }
+        let lines = try bytes(path).map(String.init(line:))
         guard !lines.isEmpty else {
             throw TokenizerError.vocabulary(file: path, expected: "one \(entry) a line", found: "none")
         }
         return lines
     }
 
-    /// The bytes of every line. Texts would be split by characters, which takes ten times as long.
-    static func bytes(_ path: String) throws -> [ArraySlice<UInt8>] {
+    /// The bytes of one line after another. Texts would be split by characters, which is slow.
+    static func bytes(_ path: String) throws -> some Sequence<ArraySlice<UInt8>> {
         let bytes = try Gunzip.bytes(ofFile: path)
         guard String(validating: bytes, as: UTF8.self) != nil else {
             throw TokenizerError.vocabulary(file: path, expected: "UTF-8 text", found: "other bytes")
         }
-        return bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            .map { $0.last == UInt8(ascii: "\r") ? $0.dropLast() : $0 }
+        return sequence(state: bytes[...]) { rest in
+            guard !rest.isEmpty else { return nil }
+            let line = rest.prefix { $0 != UInt8(ascii: "\n") }
+            rest = rest.dropFirst(line.count + 1)
+            return line.last == UInt8(ascii: "\r") ? line.dropLast() : line
+        }
     }
 }
 
