@@ -1,4 +1,8 @@
+import Checkpoints
+import Media
+import Networks
 import Statistics
+import Tensor
 
 /// Fréchet video distance: the distance between videos of a model and real videos, from I3D features.
 ///
@@ -97,5 +101,34 @@ extension FrechetMetric {
             set.moments(of: set.units.indices), sizes: blocks.map(\.count), against: reference,
             divisor: divisor
         ) { try set.moments(of: blocks[$0]) }
+    }
+}
+
+extension ExtractorRegistration {
+    /// I3D for the first 16 frames of a video, in the forms of TATS and of StyleGAN-V.
+    static let i3d = ExtractorRegistration(
+        I3D.name, frames: [.i3dTATS, .i3dStyleGANV], work: 300, operations: .video(0.036e12),
+        published: I3DConfig(), demo: .demo
+    ) { config, weights, _, onForward in
+        // StyleGAN-V's port follows the original graph, whose batch normalisation has another ε.
+        var original = config
+        original.batchNormEpsilon = I3DConfig.tensorFlow.batchNormEpsilon
+        // The network halves a side five times before its pool.
+        let side = config.poolSize[1] * 32
+        let forms: [(key: FeatureKey, network: I3D, prepare: Preprocessing)] = [
+            (.i3dTATS, try I3D.load(config, from: weights), .i3dTATS(side: side)),
+            (.i3dStyleGANV, try I3D.load(original, from: weights), .i3dStyleGANV(side: side)),
+        ]
+        return NetworkFeatures { keys, _ in
+            LeadingFramesAccumulator(16, for: "I3D") { frames in
+                var features: [FeatureKey: Tensor] = [:]
+                for (key, network, prepare) in forms where keys.contains(key) {
+                    onForward(1)
+                    let clip = prepare(frames)
+                    features[key] = try network.features(clip.reshaped([1] + clip.shape))
+                }
+                return features
+            }
+        }
     }
 }

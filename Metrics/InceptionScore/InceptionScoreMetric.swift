@@ -1,4 +1,8 @@
+import Checkpoints
+import Media
+import Networks
 import Statistics
+import Tensor
 
 /// Inception Score of videos or frames: classifier confidence and class diversity.
 ///
@@ -51,5 +55,23 @@ package struct InceptionScoreMetric: SetMetric {
         value.warn(StatisticsWarning.about(set: features.name, count: features.rows, dimension: 1))
         try value.assess(features.name) { try score($0).mean }
         return value
+    }
+}
+
+extension ExtractorRegistration {
+    /// Class scores of C3D for the first 16 frames of a video, prepared as TGANv2 does.
+    static let c3d = ExtractorRegistration(
+        C3D.name, frames: [.c3dLogits], companion: C3DMean.fileID, work: 440, operations: .video(0.036e12),
+        published: C3DConfig(), demo: .demo
+    ) { config, weights, mean, onForward in
+        let (network, mean) = (try C3D.load(config, from: weights), try C3DMean(from: mean, config: config))
+        let prepare = Preprocessing.c3dTGANv2(side: config.imageSize)
+        return NetworkFeatures { _, _ in
+            LeadingFramesAccumulator(config.frames, for: "C3D") { frames in
+                onForward(1)
+                let clip = prepare(frames)
+                return [.c3dLogits: try network(mean.subtracted(from: clip.reshaped([1] + clip.shape))).fc8]
+            }
+        }
     }
 }

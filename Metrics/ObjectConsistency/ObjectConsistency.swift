@@ -1,3 +1,5 @@
+import Checkpoints
+import Media
 import Networks
 import Tensor
 
@@ -32,5 +34,21 @@ package struct ObjectConsistency: PerVideoMetric {
             return succeeds ? 1.0 : 0.0
         }
         return .mean(of: success, part: "success")
+    }
+}
+
+extension ExtractorRegistration {
+    /// Names of what GRiT finds in 16 frames spread over a video.
+    static let grit = ExtractorRegistration(
+        GRiT.name, frames: [.gritObjects],
+        // The frames, and what is found in them.
+        operations: FeatureOperations(
+            most: { _ in 2 }, { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 90e9) }),
+        published: GRiTConfig(), demo: .demo, using: GRiT.sparing
+    ) { config, weights, _, onForward in
+        let detector = try ObjectDetector(network: GRiT.load(config, from: weights))
+        return texts([.gritObjects: FeatureText.frames], onForward) { frames in
+            try detector.detect(frames).map { Set($0.map(\.text)).sorted().joined(separator: "\n") }
+        }
     }
 }

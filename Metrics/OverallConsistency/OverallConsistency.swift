@@ -1,3 +1,6 @@
+import Checkpoints
+import Media
+import Networks
 import Tensor
 
 /// Similarity of the whole video and the prompt: the cosine of their ViCLIP features.
@@ -18,5 +21,26 @@ public struct OverallConsistency: PerVideoMetric {
         try require(1, framesOf: clip)
         let text = try clip.prompt(.viclipText32)
         return VideoScore(value: Cosine.of(try clip.frames(.viclipVideo8), 0, text, 0))
+    }
+}
+
+extension ExtractorRegistration {
+    static let viclip = ExtractorRegistration(
+        ViCLIP.name, frames: [.viclipVideo8], prompts: [.viclipText32], operations: .video(1.65e12),
+        published: ViCLIPConfig(), demo: .demo
+    ) { config, weights, _, onForward in
+        let (network, tokenizer) = (try ViCLIP.load(config, from: weights), Shared<CLIPTokenizer>())
+        let prepare = Preprocessing.vbenchUInt8(side: config.imageResolution)
+        return NetworkFeatures(prompt: { prompt in
+            onForward(1)
+            let tokens = try tokenizer.value(CLIPTokenizer.init).tokens(prompt, context: config.contextLength)
+            return try network.text([tokens])
+        }) { _, clip in
+            ChosenFramesAccumulator(config.frames, of: clip) { frames in
+                onForward(1)
+                let input = prepare(frames)
+                return [.viclipVideo8: try network.video(input.reshaped([1] + input.shape))]
+            }
+        }
     }
 }

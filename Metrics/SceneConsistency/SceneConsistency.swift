@@ -1,3 +1,5 @@
+import Checkpoints
+import Media
 import Networks
 import Tensor
 
@@ -35,5 +37,20 @@ package struct SceneConsistency: PerVideoMetric {
             SceneCaptions.succeeds(captions[$0], scene: scene) ? 1.0 : 0.0
         }
         return .mean(of: success, part: "success")
+    }
+}
+
+extension ExtractorRegistration {
+    /// Captions of Tag2Text for 16 frames spread over a video, or for those whose captions count.
+    static let tag2text = ExtractorRegistration(
+        Tag2Text.name, frames: [.tag2textCaptions, .tag2textEarlyCaptions], work: 430,
+        operations: FeatureOperations { _, keys in keys.contains(.tag2textCaptions) ? 3.6e12 : 1.6e12 },
+        published: Tag2TextConfig(), demo: .demo
+    ) { config, weights, _, onForward in
+        let captioner = try ImageCaptioner(network: Tag2Text.load(config, from: weights))
+        let early = SceneCaptions.vbench.sourceFrames(count: FeatureText.frames).last! + 1
+        return texts([.tag2textCaptions: FeatureText.frames, .tag2textEarlyCaptions: early], onForward) {
+            try captioner($0).map(\.text)
+        }
     }
 }

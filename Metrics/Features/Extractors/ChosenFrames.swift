@@ -1,0 +1,94 @@
+import Media
+import Tensor
+
+extension ExtractorRegistration {
+    /// Texts about frames spread over a video.
+    ///
+    /// - Parameter counts: how many of the chosen frames each feature describes.
+    static func texts(
+        _ counts: [FeatureKey: Int], _ onForward: @escaping OnForward,
+        describe: @escaping @Sendable ([RGBImage]) throws -> [String]
+    ) -> any FeatureExtractor {
+        NetworkFeatures { keys, clip in
+            let counts = counts.filter { keys.contains($0.key) }
+            return ChosenFramesAccumulator(FeatureText.frames, of: clip) { frames in
+                let needed = frames.prefix(counts.values.max() ?? 0)
+                // A short video repeats its last frame, which needs no second description.
+                let distinct = needed.prefix(min(needed.count, clip.frames ?? .max))
+                onForward(distinct.count)
+                let texts = try describe(Array(distinct))
+                let all = texts + Array(repeating: texts.last ?? "", count: needed.count - texts.count)
+                return counts.mapValues { FeatureText.encode(Array(all.prefix($0))) }
+            }
+        }
+    }
+}
+
+/// Keeps n frames spread over the video and makes the feature when all are there.
+final class ChosenFramesAccumulator: FeatureAccumulator {
+    private let announced: Int?
+    /// The chosen frames' places in order; a short video repeats its last one.
+    private let chosen: [Int]
+    private let embed: ([RGBImage]) throws -> [FeatureKey: Tensor]
+    private var kept: [Int: RGBImage] = [:]
+    private var seen = 0
+
+    init(
+        _ count: Int, of clip: VideoMetadata,
+        embed: @escaping ([RGBImage]) throws -> [FeatureKey: Tensor]
+    ) {
+        self.embed = embed
+        announced = clip.frames.flatMap { $0 > 0 ? $0 : nil }
+        chosen = announced.map { MiddleFrames.indices(count, of: $0) } ?? []
+    }
+
+    func append(_ frames: [RGBImage]) {
+        for frame in frames {
+            if chosen.contains(seen) { kept[seen] = frame }
+            seen += 1
+        }
+    }
+
+    func finish() throws -> [FeatureKey: Tensor] {
+        guard seen == announced else { throw UnexpectedFrameCount(announced: announced, found: seen) }
+        return try embed(chosen.compactMap { kept[$0] })
+    }
+}
+
+/// Selects n frames: the middle one of each of n equal parts of a video.
+///
+/// With m = min(n, F) and cuts e_k = ⌊k F / m⌋: frame ⌊(e_k + e_{k+1} - 1) / 2⌋ of every stretch; shorter videos
+/// repeat the last index until there are n.
+/// Source: VBench, “middle” sampling of its video reader.
+package enum MiddleFrames {
+    package static func indices(_ count: Int, of frames: Int) -> [Int] {
+        precondition(frames > 0 && count > 0, "\(count) of \(frames) frames")
+        let stretches = min(count, frames)
+        let cuts = (0...stretches).map { (cut: Int) -> Int in cut * frames / stretches }
+        let middle = zip(cuts, cuts.dropFirst()).map { (start: Int, end: Int) -> Int in (start + end - 1) / 2
+        }
+        return middle + [Int](repeating: middle[stretches - 1], count: count - stretches)
+    }
+}
+
+/// Text stored as features: one row per frame, one UTF-8 byte per column, padded with zeros.
+package enum FeatureText {
+    /// Frames spread over a video that are put into words.
+    package static let frames = 16
+
+    package static func encode(_ lines: [String]) -> Tensor {
+        let bytes = lines.map { Array($0.utf8) }
+        let width = max(1, bytes.map(\.count).max() ?? 1)
+        return Tensor(
+            [lines.count, width],
+            bytes.flatMap { $0.map { Float($0) } + [Float](repeating: 0, count: width - $0.count) })
+    }
+
+    package static func decode(_ rows: Tensor) -> [String] {
+        let elements = rows.values
+        return (0..<rows.rows).map { row in
+            let bytes = elements[row * rows.width..<(row + 1) * rows.width].prefix { $0 != 0 }
+            return String(decoding: bytes.map { UInt8(clamping: Int($0)) }, as: UTF8.self)
+        }
+    }
+}
