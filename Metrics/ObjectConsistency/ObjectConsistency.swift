@@ -41,9 +41,9 @@ extension ExtractorRegistration {
     /// Names of what GRiT finds in 16 frames spread over a video.
     static let grit = ExtractorRegistration(
         GRiT.name, frames: [.gritObjects],
-        // The frames, and what is found in them.
+        // The frames, and some ten objects in each.
         operations: FeatureOperations(
-            most: { _ in 2 }, { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 90e9) }),
+            most: { _ in 2 }, { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 170e9) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing
     ) { config, weights, _, onForward in
         let detector = try ObjectDetector(network: GRiT.load(config, from: weights))

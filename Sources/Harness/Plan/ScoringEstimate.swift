@@ -60,8 +60,8 @@ struct ScoringEstimate {
         let references = paths.compactMap { path in (try? FileHash.of(path)).map { Workload.File(path, $0) } }
         var real = try Workload(references, like: made, looks: comparison == nil, store)
         try real.count(compared, under: comparison, caches)
-        // Reference videos are read one after another, real clips beside their videos and as far as those go.
-        if real.decoded == 0 { real.lanes = scored.lanes }
+        real.lanes = scored.lanes
+        // Real clips are read beside their videos, and as far as those go.
         let pairs = paired.compactMap { scored.videos[$0.extractor] }.max() ?? 0
         real.decoded += pairs * min(1, Double(scored.frames) / Double(real.frames))
         self.real = real
@@ -111,7 +111,7 @@ struct ScoringEstimate {
     private static let loadedBytesPerSecond = 1e9
     /// To claim a video and to commit its scores; to begin a run and to write a small report.
     private static let storingSeconds = 0.003
-    private static let reportSeconds = 0.6
+    private static let reportSeconds = 0.3
 
     /// Seconds for everything.
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
@@ -157,7 +157,7 @@ private struct Workload {
     /// How many go through each network, and how many are decoded.
     var videos: [String: Double] = [:]
     var decoded = 0.0
-    /// How many are decoded at once.
+    /// How many may be decoded at once.
     var lanes = 1
 
     var frames: Int { max(1, form.frames ?? 16) }
@@ -176,7 +176,7 @@ private struct Workload {
         if found.isEmpty {
             let decoder = try store.map { try GuardedDecoder($0) }
             found = typical.compactMap { file in
-                Self.tried(file, decoder) { try VideoReader(path: file.path).properties }
+                Self.tried(file, decoder) { try MediaDecoder().head(of: file.path).properties }
             }.map {
                 VideoMetadata(
                     width: $0.width, height: $0.height, frames: $0.declaredFrames,
@@ -240,7 +240,8 @@ private struct Workload {
             middle.flatMap { PathKind(at: $0.file.path) == .file ? Double($0.size) / area : nil } ?? 0.1
         // Three bytes a pixel are not compressed.
         let perPixel = 8e-9 + (bytes < 3 ? min(2.5e-7 * bytes, 1e-7) : 0)
-        let pixels = decoded * area
+        let (pixels, lanes) = (decoded * area, min(lanes, max(1, Int(decoded.rounded(.up)))))
+        // The frames of one file wait for each other: further threads add little to the second.
         let rough = perPixel * pixels / Double(max(lanes, min(Compute.current.threads, 2)))
         guard rough > max(1, computing / 20), let file = middle?.file else { return rough }
         let each = Self.tried(file, try store.map { try GuardedDecoder($0) }) {
