@@ -39,6 +39,9 @@ public struct Report: Sendable {
         curves = MeanCurve.all(in: content)
     }
 
+    /// The level of the intervals, such as `95 %`.
+    var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
+
     /// The content under the names that tables and charts show.
     public var shown: ReportContent {
         var shown = content

@@ -89,7 +89,7 @@ extension OverviewChart {
         guard ranked.count > 1, families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
         series = content.systems.map { ranked.contains($0.id) ? $0.title : "" }
         subtitle =
-            "Each row has its own scale; lines are 95 % confidence intervals"
+            "Each row has its own scale; lines are \(report.confidence) confidence intervals"
             + (noisy.isEmpty ? "" : "; without noisy metrics")
         description =
             "For every metric, the values of \(ReportSections.listed(ranked.map(content.title(of:)))) with their "
@@ -103,7 +103,7 @@ extension OverviewChart {
                 let group = report.aggregates.group(system: system.id, metric: metric.id)
             else { return nil }
             let value = group.summary.mean
-            let half = content.halfWidth(system: system.id, metric: metric.id, group) ?? 0
+            let half = report.halfWidth(system: system.id, metric: metric.id, group) ?? 0
             return Point(
                 series: place, value: value, lower: group.interval?.lower ?? value - half,
                 upper: group.interval?.upper ?? value + half)
@@ -118,10 +118,11 @@ extension OverviewChart {
     }
 }
 
-extension ReportContent {
-    /// Half of the 95 % confidence interval: of the bootstrap interval of a mean, or 1.96 standard errors of a set's value.
+extension Report {
+    /// Half of the confidence interval: of the bootstrap interval of a mean, or at 95 % 1.96 standard errors of a set's value.
     func halfWidth(system: String, metric: String, _ group: Aggregate) -> Double? {
         if let interval = group.interval { return (interval.upper - interval.lower) / 2 }
-        return set(system, metric)?.standardError.map { 1.96 * $0 }
+        let errors = (100 * StandardNormal.quantile((1 + bootstrap.level) / 2)).rounded() / 100
+        return content.set(system, metric)?.standardError.map { errors * $0 }
     }
 }

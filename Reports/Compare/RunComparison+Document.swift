@@ -17,7 +17,7 @@ extension RunComparison {
         let (drawn, bootstrap) = (PairedPermutationTest(), run.bootstrap)
         return .text(
             "Videos of the same sample and seed are paired. Difference: first minus second, with its "
-                + "\(NumberFormat.short(bootstrap.level * 100)) % confidence interval (BCa bootstrap over samples, "
+                + "\(run.confidence) confidence interval (BCa bootstrap over samples, "
                 + "\(bootstrap.resamples) resamples, seed \(bootstrap.seed)). d: mean difference divided by the standard "
                 + "deviation of the differences between samples (Cohen's d of paired values). Higher in: share of pairs "
                 + "with the higher first value, ties counting half. p: two-sided sign permutation of paired scores, the "

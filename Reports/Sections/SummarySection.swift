@@ -100,7 +100,8 @@ extension ReportSections {
             .text(
                 " \(countPhraseInFull)."
                     + (isPartial ? " Means are over the samples that all ranked systems have." : "")
-                    + table.legend(report.bold) + (hasMargins ? " With 95 % confidence intervals." : ""))
+                    + table.legend(report.bold)
+                    + (hasMargins ? " With \(report.confidence) confidence intervals." : ""))
         ]
         let notes: [[Span]] = [
             [.text(String(table.explainRemarks().drop { $0 == " " }))], rankingNote(explainsScope: true),
@@ -160,7 +161,7 @@ extension ReportSections {
     }
 
     private func halfWidth(_ system: System, _ metric: MetricInfo) -> Double? {
-        group(system, metric).flatMap { content.halfWidth(system: system.id, metric: metric.id, $0) }
+        group(system, metric).flatMap { report.halfWidth(system: system.id, metric: metric.id, $0) }
     }
 
     /// Decimals of a metric: up to the first digit of the smallest margin.
@@ -188,7 +189,7 @@ extension ReportSections {
             return cell
         }
         table.title = [
-            .strong("Means with \(NumberFormat.short(bootstrap.level * 100)) % confidence intervals.")
+            .strong("Means with \(report.confidence) confidence intervals.")
         ]
         table.explanation = [
             .text(

@@ -36,9 +36,17 @@ import Testing
         #expect(try #require(drawn.first).pValue >= 0.25)
         let intervals = try [0.5, 0.95].map { level in
             let report = try Report(content, bootstrap: ClusterBootstrap(level: level))
+            #expect(MarkdownRenderer().render(report.document).contains("95 % confidence") == (level == 0.95))
             return try #require(report.aggregates.all.first?.interval)
         }
         #expect(intervals[0].lower > intervals[1].lower && intervals[0].upper < intervals[1].upper)
+    }
+
+    @available(*, deprecated, message: "uses an earlier name on purpose")
+    @Test func standingsNameTheBestSystem() throws {
+        let content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
+        let standings = try Report(content).standings(in: content.metrics)
+        #expect(standings.leaders == ["clipsim": ["no-frameinit"]] && standings.undecided.isEmpty)
     }
 
     @Test func pairedScoresAreComparedWhateverTheirOrder() throws {
