@@ -1,6 +1,7 @@
 import Benchmarks
 import Foundation
 import I2VBenchKit
+import Store
 import Testing
 import TestSupport
 
@@ -59,6 +60,8 @@ struct BatchTests {
         bench.jobs = jobs
         let outcome = try bench.run()
         #expect(outcome.isComplete && outcome.work.scored == 72)
+        let timings = try bench.open().timings(run: outcome.run).values
+        #expect(timings.count == 36 && timings.allSatisfy { $0.count { $0.stage == "score" } == 1 })
         #expect(try bench.contents() == alone.contents())
         #expect(try bench.run().work == RunOutcome.Work())
     }

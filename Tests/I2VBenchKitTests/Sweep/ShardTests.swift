@@ -36,9 +36,10 @@ struct ShardTests {
         try store.close()
     }
 
-    private static func merge(_ shards: [Bench], into target: Bench) throws {
+    private static func merge(_ shards: [Bench], into target: Bench, version: String? = nil) throws {
         let store = try ShardMerge(
-            [try target.plan().plan], planFile: "plan.yaml", folders: shards.map(\.folder)
+            [try target.plan().plan], planFile: "plan.yaml", folders: shards.map(\.folder),
+            codeVersion: version
         ).join(into: SweepFolder(target.folder))
         target.part = .joined
         let outcome = try target.run(store: store)
@@ -224,6 +225,16 @@ struct ShardTests {
                 "\(folders[0]) and \(folders[1]) cannot be merged: they differ in \(what).\n")
         }
         #expect(!FileManager.default.fileExists(atPath: target.storePath))
+    }
+
+    @Test("A program may ask for the version that made the shards")
+    func version() throws {
+        let shards = try Self.shards(2) { $1.codeVersion = "0.0.9" }
+        let error = #expect(throws: RunnerError.self) {
+            try Self.merge(shards, into: try Self.bench(), version: "0.1.0")
+        }
+        #expect(error?.description.contains("they differ in the version of i2vbench") == true)
+        try Self.merge(shards, into: try Self.bench(), version: "0.0.9")
     }
 
     @Test("Shards that agree among each other and not with the plan are refused too")
