@@ -129,6 +129,6 @@ public struct PlanFilter: Sendable, Hashable {
         let words =
             (suite.map { ["--suite", $0] } ?? []) + systems.flatMap { ["--row", $0] }
             + (metrics.map { ["--metrics", $0.joined(separator: ",")] } ?? [])
-        return words.map { " " + ShellWords.quoted($0) }.joined()
+        return words.map { " " + ShellText.quoted($0) }.joined()
     }
 }

@@ -40,9 +40,7 @@ package struct ShellWords: Sendable, Equatable {
         self.words = words
     }
 
-    package var text: String { words.map(Self.quoted).joined(separator: " ") }
-
-    package static func quoted(_ word: String) -> String { ShellText.quoted(word) }
+    package var text: String { words.map(ShellText.quoted).joined(separator: " ") }
 
     /// The value of the last `--name value` or `--name=value`.
     package func value(of option: String) -> String? {

@@ -51,7 +51,7 @@ struct ReproduceCommand: ExampleCommand {
         let arguments = try reproduction.arguments(
             out: folder.path, metrics: place?.metrics, row: place?.row,
             systems: systems(reproduction, found))
-        let change = reproduction.plan.directory.map { "cd \(ShellWords.quoted($0)) && " } ?? ""
+        let change = reproduction.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
         let command = change + ShellWords(["i2vbench"] + arguments).text
         for notice in reproduction.notices { printToStandardError("note: \(notice)") }
         guard execute else { return print(command) }

@@ -67,12 +67,12 @@ struct SlurmScripts {
         # the local files, or on another node from the backup.
         set -uo pipefail\(suites)
         shard=$SLURM_ARRAY_TASK_ID
-        work=\(submit.nodeFolder.map(ShellWords.quoted) ?? "${SLURM_TMPDIR:-${TMPDIR:-/tmp}}")/i2vbench-$SLURM_ARRAY_JOB_ID-$shard
-        record=\(ShellWords.quoted(folder.jobs))/shard-$shard.exit
+        work=\(submit.nodeFolder.map(ShellText.quoted) ?? "${SLURM_TMPDIR:-${TMPDIR:-/tmp}}")/i2vbench-$SLURM_ARRAY_JOB_ID-$shard
+        record=\(ShellText.quoted(folder.jobs))/shard-$shard.exit
         rm -f "$record"
 
-        \(command(binding: "\"${work%/*}\"")) sweep \(ShellWords.quoted(plan)) --shard "$shard/\(submit.array)" --out "$work" \\
-            --save-to \(ShellWords.quoted(folder.path + "/shards"))/"$shard-of-\(submit.array)" --save-every \(submit.saveEvery) \\
+        \(command(binding: "\"${work%/*}\"")) sweep \(ShellText.quoted(plan)) --shard "$shard/\(submit.array)" --out "$work" \\
+            --save-to \(ShellText.quoted(folder.path + "/shards"))/"$shard-of-\(submit.array)" --save-every \(submit.saveEvery) \\
             --threads "${SLURM_CPUS_PER_TASK:-$(nproc)}"\(device) &
         program=$!
 
@@ -104,9 +104,9 @@ struct SlurmScripts {
     }
 
     var report: String {
-        let record = ShellWords.quoted("\(folder.jobs)/report.exit")
+        let record = ShellText.quoted("\(folder.jobs)/report.exit")
         let shards = (1...submit.array).map {
-            ShellWords.quoted(folder.shard($0, of: submit.array).path)
+            ShellText.quoted(folder.shard($0, of: submit.array).path)
         }
         return """
             #!/bin/bash
@@ -115,7 +115,7 @@ struct SlurmScripts {
             # Merges the shards and writes the reports. Missing or unfinished shards are named in the log.
             set -uo pipefail\(suites)
             rm -f \(record)
-            \(command()) merge \(ShellWords.quoted(plan)) --out \(ShellWords.quoted(folder.path))\(submit.published.withPublished ? " --with-published" : "")\(device) \\
+            \(command()) merge \(ShellText.quoted(plan)) --out \(ShellText.quoted(folder.path))\(submit.published.withPublished ? " --with-published" : "")\(device) \\
                 \(shards.joined(separator: " \\\n    "))
             status=$?
             echo "$status" >\(record)
@@ -129,16 +129,16 @@ struct SlurmScripts {
     ///
     /// - Parameter place: one more folder for the container, in the shell's words.
     private func command(binding place: String? = nil) -> String {
-        guard let image else { return ShellWords.quoted(program) }
+        guard let image else { return ShellText.quoted(program) }
         // The weights lie in folders of their own.
         let weights = [WeightLocator.standard.cache, WeightLocator.standard.hub.folder].map(\.path)
             .filter(FileManager.default.fileExists)
         let folders = Set(
             [plan.parentFolder, directory, folder.path] + submit.options.own.folders + weights)
-        let bound = folders.sorted().map(ShellWords.quoted) + [place].compactMap(\.self)
+        let bound = folders.sorted().map(ShellText.quoted) + [place].compactMap(\.self)
         return
             (["apptainer run"] + (usesGPU ? ["--nv"] : []) + bound.map { "--bind \($0)" }
-            + [ShellWords.quoted(image)]).joined(separator: " ")
+            + [ShellText.quoted(image)]).joined(separator: " ")
     }
 
     private var device: String { submit.options.device.map { " --device \($0.name)" } ?? "" }
@@ -146,7 +146,7 @@ struct SlurmScripts {
     private var suites: String {
         let folders = submit.options.own.folders
         return folders.isEmpty
-            ? "" : "\nexport I2VBENCH_SUITES=" + ShellWords.quoted(folders.joined(separator: ":"))
+            ? "" : "\nexport I2VBENCH_SUITES=" + ShellText.quoted(folders.joined(separator: ":"))
     }
 
     private func header(_ suffix: String, log: String, isArray: Bool) -> String {

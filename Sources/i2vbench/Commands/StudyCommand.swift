@@ -143,7 +143,7 @@ extension StudyCommand {
                     + "\(CountText.text(pages.count, "rater")), "
                     + "pages per rater: \(range.joined(separator: " to "))")
             print("study: \(folder.relativePath)")
-            print("Show it with: i2vbench study serve \(ShellWords.quoted(folder.relativePath))")
+            print("Show it with: i2vbench study serve \(ShellText.quoted(folder.relativePath))")
         }
     }
 
