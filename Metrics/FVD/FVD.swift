@@ -107,7 +107,7 @@ extension FrechetMetric {
 extension ExtractorRegistration {
     /// I3D for the first 16 frames of a video, in the forms of TATS and of StyleGAN-V.
     static let i3d = ExtractorRegistration(
-        I3D.name, frames: [.i3dTATS, .i3dStyleGANV], work: 300, operations: .video(0.036e12),
+        I3D.name, frames: [.i3dTATS, .i3dStyleGANV], work: 300, operations: .video(0.027e12),
         published: I3DConfig(), demo: .demo
     ) { config, weights, _, onForward in
         // StyleGAN-V's port follows the original graph, whose batch normalisation has another ε.

@@ -1,4 +1,5 @@
-/// Floating-point operations for the features of one video, two per multiply-add.
+/// Floating-point operations for the features of one video, two per multiply-add. Convolutions that take a shorter way count as
+/// many as matrix products do in their time.
 public struct FeatureOperations: Sendable {
     public typealias Count = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Double
 

@@ -95,7 +95,7 @@ extension ExtractorRegistration {
         InceptionV3.name, frames: inceptionKeys, work: 300,
         // Logits come from the forward of other features.
         operations: FeatureOperations { clip, keys in
-            clip.length * Double(max(1, keys.count { $0 != .inceptionLogits })) * 11.4e9
+            clip.length * Double(max(1, keys.count { $0 != .inceptionLogits })) * 9e9
         }, published: InceptionV3Config(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try InceptionV3.load(config, from: weights)
