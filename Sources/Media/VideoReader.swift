@@ -14,13 +14,12 @@ public final class VideoReader: FrameSource {
     public private(set) var frameCount = 0
 
     /// Opens a video. Throws: `MediaError` with the path of the file.
-    public convenience init(path: String) throws { try self.init(path: path, isCareful: false) }
+    public convenience init(path: String) throws { try self.init(path: path, .hasty) }
 
-    /// - Parameter isCareful: as for `LibAVSource`.
-    fileprivate init(path: String, isCareful: Bool) throws {
+    fileprivate init(path: String, _ pace: DecodingPace) throws {
         self.path = path
         SHA256.keep(MediaPath(path).file)
-        source = try Self.open(path, isCareful: isCareful)
+        source = try Self.open(path, pace)
     }
 
     public var properties: MediaProperties { source.properties }
@@ -31,7 +30,7 @@ public final class VideoReader: FrameSource {
         return frame
     }
 
-    private static func open(_ path: String, isCareful: Bool) throws -> any FrameSource {
+    private static func open(_ path: String, _ pace: DecodingPace) throws -> any FrameSource {
         let media = MediaPath(path)
         let signature = try FileSignature(path: media.file)
         switch signature {
@@ -47,7 +46,7 @@ public final class VideoReader: FrameSource {
             throw MediaError.unsupported(
                 path: path, found: "a HEIC photograph", advice: "Save it as JPEG or PNG.")
         case .png, .webp, .gif, .tiff, .still, .other:
-            return try LibAVSource(path: path, isCareful: isCareful)
+            return try LibAVSource(path: path, pace)
         }
     }
 }
@@ -166,7 +165,7 @@ public struct MediaDecoder: Sendable {
     /// Opens a video for its properties or its first frame.
     package func head(of path: String) throws -> VideoReader {
         onOpen?(path)
-        return try VideoReader(path: path, isCareful: true)
+        return try VideoReader(path: path, .careful)
     }
 
     /// Reads all frames of a video into memory.

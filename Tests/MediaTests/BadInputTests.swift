@@ -186,14 +186,15 @@ import Testing
         var clip = try bytes(ofFile: fixture("clip05.mp4"))
         for index in 0..<seed % 4 * 20 { clip[1000 + seed * 17_891 + index] ^= 0x55 }
         let path = try folder.write(clip, to: "damaged.mp4")
-        let outcomes = [(1, true), (1, false), (4, false)].map { threads, isCareful in
+        let ways: [(Int, DecodingPace)] = [(1, .careful), (1, .hasty), (2, .hasty), (4, .hasty)]
+        let outcomes = ways.map { threads, pace in
             Compute.$current.withValue(Compute(threads: threads)) {
                 () -> (frames: [[UInt8]], error: String?) in
                 var frames: [[UInt8]] = []
                 do {
-                    let reader = try LibAVSource(path: path, isCareful: isCareful)
+                    let reader = try LibAVSource(path: path, pace)
                     while let frame = try reader.next() { frames.append(frame.pixels) }
-                    if seed % 4 == 0 { #expect(reader.isHasty != isCareful && frames.count == 16) }
+                    if seed % 4 == 0 { #expect(reader.isHasty == (pace == .hasty) && frames.count == 16) }
                     return (frames, nil)
                 } catch {
                     return (frames, "\(error)")

@@ -1,5 +1,16 @@
 import CLibAV
 import Foundation
+import Tensor
+
+/// How H.264 is read; everything else is read carefully.
+package enum DecodingPace: Sendable {
+    /// After a probe of the stream, on one thread: errors belong to the packet in hand, libav's messages to this thread, and no
+    /// frame is decoded ahead.
+    case careful
+    /// Several frames at once, and without the probe where the file's head says all but what the first frame shows: the probe
+    /// would decode that frame, too.
+    case hasty
+}
 
 /// An opened container, its video stream and that stream's decoder.
 final class LibAVInput {
@@ -19,22 +30,13 @@ final class LibAVInput {
         "xbin",
     ]
 
-    /// How H.264 is read; everything else is read carefully.
-    enum Pace {
-        /// After a probe of the stream, on one thread: errors belong to the packet in hand, and libav's messages to this thread.
-        case careful
-        /// So many frames at once, and without the probe where the file's head says all but what the first frame shows: the probe
-        /// would decode that frame, too.
-        case hasty(threads: Int)
-    }
-
     /// Whether the stream is known from the file's head alone, which may be wrong about its size and lacks its pixel format.
     private(set) var isUnprobed = false
 
     /// Whether what is read may differ from what a careful input would find, if the file is damaged or unusual.
     var isHasty: Bool { isUnprobed || decoder.pointee.thread_count > 1 }
 
-    convenience init(path: String, _ pace: Pace) throws {
+    convenience init(path: String, _ pace: DecodingPace) throws {
         try self.init(FileBytes(path: path), path: path, pace)
     }
 
@@ -44,7 +46,7 @@ final class LibAVInput {
         return try LibAVInput(file, path: path, .careful)
     }
 
-    private init(_ file: FileBytes, path: String, _ pace: Pace) throws {
+    private init(_ file: FileBytes, path: String, _ pace: DecodingPace) throws {
         (self.path, self.file) = (path, file)
         remarked.initialize(to: 0)
         do {
@@ -54,11 +56,13 @@ final class LibAVInput {
             case .careful:
                 stream = try probedStream()
                 try openDecoder(threads: 1)
-            case .hasty(let threads):
+            case .hasty:
                 let described = describedStream
                 isUnprobed = described != nil
                 stream = try described ?? probedStream()
-                try openDecoder(threads: threads)
+                // More frames than cores, since each waits for those before it; few, since each takes memory.
+                let cores = Compute.current.threads
+                try openDecoder(threads: cores > 1 ? min(3 * cores, 8) : 1)
             }
         } catch {
             close()

@@ -1,6 +1,5 @@
 import CLibAV
 import Foundation
-import Tensor
 
 /// A video or image file decoded by libav, one frame at a time.
 ///
@@ -27,13 +26,9 @@ package final class LibAVSource: FrameSource {
 
     package var isHasty: Bool { input.isHasty }
 
-    /// - Parameter isCareful: spares threads and the frames that they would decode ahead, for those who want the head or one frame.
-    package init(path: String, isCareful: Bool = false) throws {
+    package init(path: String, _ pace: DecodingPace = .hasty) throws {
         self.path = path
-        // One more than may work, since each waits for the frames before its own; few, since each holds frames.
-        let threads = Compute.current.threads
-        input = try LibAVInput(
-            path: path, isCareful ? .careful : .hasty(threads: threads > 1 ? min(threads + 1, 4) : 1))
+        input = try LibAVInput(path: path, pace)
         messagesMeanDamage = input.isIntraOnlyOrLossless
         converter = FrameConverter(path: path, orientation: try Orientation(of: input.stream, path: path))
         properties = input.properties(orientation: converter.orientation)
