@@ -40,9 +40,6 @@ struct GuardedDecoder {
             """)
     }
 
-    /// Whether any process has ended while it decoded a file.
-    var knowsOfDeaths: Bool { !crashes.isEmpty }
-
     /// The image that a sample's video begins with: a file, or cut out of a video.
     func firstFrame(of sample: Sample, in suite: any Suite) throws -> RGBImage {
         let video = sample.reference ?? sample.video
@@ -54,4 +51,20 @@ struct GuardedDecoder {
 
     /// Whether a process was killed from outside while it decoded the file, as for want of memory.
     func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
+
+    /// Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep the others
+    /// waiting.
+    ///
+    /// - Parameter contents: what a video is decoded under; asked only if any process was killed.
+    func rounds<Video>(of videos: [Video], in lanes: Int, contents: (Video) throws -> [String?]) rethrows
+        -> [(videos: [Video], lanes: Int)]
+    {
+        let wasAnyKilled = crashes.keys.contains(where: hasKilled)
+        let groups = try Dictionary(grouping: videos) {
+            try wasAnyKilled && contents($0).compactMap(\.self).contains(where: hasKilled)
+        }
+        return [(groups[false], lanes), (groups[true], 1)].compactMap { group, lanes in
+            group.map { ($0, min(lanes, $0.count)) }
+        }
+    }
 }

@@ -39,9 +39,9 @@ struct ReferenceVideos {
         share.observer.begin(.reference, total: paths.count, done: 0)
         defer { share.observer.end(.reference) }
         var (videos, done) = (paths.map { Video(path: $0) }, 0)
-        let rounds = Lanes.rounds(of: Array(paths.indices), in: lanes) {
-            reader.decoder.knowsOfDeaths
-                && (try? FileHash.of(paths[$0])).map(reader.decoder.hasKilled) == true
+        let rounds = try reader.decoder.rounds(of: Array(paths.indices), in: lanes) { place in
+            try share.interruption.check()
+            return [try? FileHash.of(paths[place])]
         }
         for (places, lanes) in rounds {
             var left = places[...]

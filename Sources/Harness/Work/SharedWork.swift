@@ -139,17 +139,6 @@ enum Lanes {
         let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
         return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
     }
-
-    /// Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep the others
-    /// waiting.
-    static func rounds<Video>(of videos: [Video], in lanes: Int, hasKilled: (Video) -> Bool)
-        -> [(videos: [Video], lanes: Int)]
-    {
-        let groups = Dictionary(grouping: videos, by: hasKilled)
-        return [(groups[false], lanes), (groups[true], 1)].compactMap { group, lanes in
-            group.map { ($0, min(lanes, $0.count)) }
-        }
-    }
 }
 
 /// Other processes that have all the videos that are left.

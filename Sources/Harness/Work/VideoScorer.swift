@@ -32,7 +32,7 @@ struct VideoScorer {
         guard !open.isEmpty else { return }
         defer { for metric in resolved.metrics { (metric as? ExternalJudge)?.rest() } }
         var done = units.count - open.count
-        for (group, lanes) in Lanes.rounds(of: open, in: resolved.lanes(jobs), hasKilled: hasKilled) {
+        for (group, lanes) in reader.decoder.rounds(of: open, in: resolved.lanes(jobs), contents: contents) {
             try share.work(
                 .score, group, done: done, total: units.count, lanes: lanes,
                 remaining: { missing(of: $0, try store.settledMetrics(videos: [$0.video]), pruned) },
@@ -41,14 +41,13 @@ struct VideoScorer {
         }
     }
 
-    /// Whether a process was killed while it read a video, alone or beside its real clip.
-    private func hasKilled(_ unit: RunUnit) -> Bool {
-        guard reader.decoder.knowsOfDeaths, let content = resolved.content(of: unit),
-            let path = try? resolved.path(of: unit, in: store)
-        else { return false }
+    /// What identifies a video that is decoded alone, and beside its real clip.
+    private func contents(of unit: RunUnit) -> [String?] {
+        guard let content = resolved.content(of: unit), let path = try? resolved.path(of: unit, in: store)
+        else { return [] }
         let real = resolved.realClips?.clip(
             of: run.member(unit).sample, for: path, hash: content, reader.decoder)
-        return [content, real?.pair].compactMap(\.self).contains(where: reader.decoder.hasKilled)
+        return [content, real?.pair]
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
