@@ -87,14 +87,7 @@ struct SetTests {
         let bench = try Bench()
         bench.jobs = jobs
         bench.sets = [MeanOfSet()]
-        var paths = [bench.folder + "/missing.mkv"]
-        for index in 0..<3 {
-            let path = "\(bench.folder)/real \(index).mkv"
-            let frame = RGBImage(
-                width: 16, height: 16, pixels: [UInt8](repeating: UInt8(10 * index), count: 768))
-            try VideoWriter.write([frame, frame], to: path, frameRate: FrameRate(8), encoding: .ffv1)
-            paths.append(path)
-        }
+        let paths = try realVideos(in: bench.folder)
         bench.reference = .videos(paths)
         let outcome = try bench.run()
         #expect(outcome.exitCode == 2 && outcome.failedReferences == 1)
@@ -109,5 +102,31 @@ struct SetTests {
         let forwards = bench.features.forwards.value
         try bench.run()
         #expect(bench.features.forwards.value == forwards)
+    }
+
+    @Test("Real clips of a data set are opened once, and not at all when their features are known")
+    func referencesUnderAProtocol() throws {
+        let bench = try Bench(samples: 1)
+        bench.sets = [MeanOfSet()]
+        let form = SuiteProtocol(frames: 2, width: 8, height: 8, framesPerSecond: 8)
+        bench.reference = .videos(try realVideos(in: bench.folder), ComparisonProtocol(form))
+        // The missing one leaves the run open, so that the second looks at all of them again.
+        for _ in 0..<2 {
+            let outcome = try bench.run()
+            #expect(outcome.failedReferences == 1 && bench.decodes.value == outcome.videos + 3)
+            #expect(try bench.open().setScores(run: outcome.run).map(\.referenceCount) == [3, 3])
+        }
+    }
+
+    /// One that is missing, then three of two frames.
+    private func realVideos(in folder: String) throws -> [String] {
+        try [folder + "/missing.mkv"]
+            + (0..<3).map { index in
+                let path = "\(folder)/real \(index).mkv"
+                let frame = RGBImage(
+                    width: 16, height: 16, pixels: [UInt8](repeating: UInt8(10 * index), count: 768))
+                try VideoWriter.write([frame, frame], to: path, frameRate: FrameRate(8), encoding: .ffv1)
+                return path
+            }
     }
 }

@@ -97,23 +97,19 @@ struct FeatureReader {
         comparison.map { SHA256.hex(of: "\(hash) \($0.id)".utf8) } ?? hash
     }
 
-    /// What the container says. Throws: `MediaError`.
+    /// What is known of a video before its frames are read: what the protocol makes of it, else what its container says.
+    /// Throws: `MediaError`.
     func metadata(of path: String, hash: String, under comparison: ComparisonProtocol?) throws
         -> VideoMetadata
     {
-        try decoder.decode(path, content: hash) {
-            metadata(try environment.decoder.head(of: path).properties, comparison)
-        }
+        try comparison?.metadata
+            ?? decoder.decode(path, content: hash) {
+                metadata(try environment.decoder.head(of: path).properties)
+            }
     }
 
-    /// What is known of a video before its frames are read.
-    private func metadata(_ properties: MediaProperties, _ comparison: ComparisonProtocol?) -> VideoMetadata {
-        if let comparison {
-            return VideoMetadata(
-                width: comparison.width, height: comparison.height, frames: comparison.frames,
-                framesPerSecond: comparison.framesPerSecond)
-        }
-        return VideoMetadata(
+    private func metadata(_ properties: MediaProperties) -> VideoMetadata {
+        VideoMetadata(
             width: properties.width, height: properties.height, frames: properties.declaredFrames,
             framesPerSecond: properties.frameRate?.value ?? framesPerSecond,
             areImages: properties.traits.contains(.setOfImages))
@@ -126,7 +122,7 @@ struct FeatureReader {
     ) throws -> Pass {
         let begin = environment.uptime()
         let source = try environment.decoder.video(at: path)
-        var metadata = metadata(source.properties, comparison)
+        var metadata = comparison?.metadata ?? metadata(source.properties)
         if let known { metadata.frames = known }
         var result = Pass(content: content, pair: real?.pair, metadata: metadata)
         let keys = try cache.missing(wanted, of: [result.subject])[0]
@@ -166,6 +162,12 @@ struct FeatureReader {
             result.made.found[key] = .failure(MetricError.notFinite(sample: path, key: key))
         }
         return result
+    }
+}
+
+extension ComparisonProtocol {
+    fileprivate var metadata: VideoMetadata {
+        VideoMetadata(width: width, height: height, frames: frames, framesPerSecond: framesPerSecond)
     }
 }
 
