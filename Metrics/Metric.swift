@@ -71,7 +71,8 @@ extension Metric {
 extension MetricDescriptor {
     /// - Throws: `MetricError.outOfRange` for what the metric cannot be, such as NaN.
     public func check(_ value: Double, of sample: String) throws {
-        guard value.isFinite, range.contains(value) else {
+        // A value at an end of the range may be rounded past it, as the Inception Score of equal videos is.
+        guard value.isFinite, abs(value - min(max(value, range.lowerBound), range.upperBound)) <= 1e-12 else {
             throw MetricError.outOfRange(sample: sample, metric: info.id, value: value, range: range)
         }
     }

@@ -114,6 +114,18 @@ struct PatternSet: FeatureSet {
         }
     }
 
+    /// Every split has one video, so the score is 1, which sums reach from either side.
+    @Test func tenVideosHaveAnInceptionScoreOfOne() throws {
+        let metric = InceptionScoreMetric(.c3d)
+        let scores = try (UInt64(0)..<20).map { seed in
+            let set = PatternSet("ten", videos: 10, rows: 1, columns: 101, shift: 0, seed: seed)
+            return try metric.evaluate(set, against: nil).value
+        }
+        #expect(scores.contains { $0 < 1 } && scores.allSatisfy { abs($0 - 1) < 1e-14 })
+        for score in scores { try metric.descriptor.check(score, of: "ten") }
+        #expect(throws: MetricError.self) { try metric.descriptor.check(1 - 1e-9, of: "ten") }
+    }
+
     /// A folder of images is one video.
     @Test func oneVideoHasAKernelDistanceWithoutAnError() throws {
         let images = PatternSet("images", videos: 1, rows: 40, columns: 6, shift: 0.1, seed: 7)
