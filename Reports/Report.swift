@@ -42,6 +42,13 @@ public struct Report: Sendable {
     /// The level of the intervals, such as `95 %`.
     var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
 
+    /// Half of the confidence interval: of the bootstrap interval of a mean, or at 95 % 1.96 standard errors of a set's value.
+    func halfWidth(system: String, metric: String, _ group: Aggregate) -> Double? {
+        if let interval = group.interval { return (interval.upper - interval.lower) / 2 }
+        guard let error = content.set(system, metric)?.standardError else { return nil }
+        return (100 * StandardNormal.quantile((1 + bootstrap.level) / 2)).rounded() / 100 * error
+    }
+
     /// The content under the names that tables and charts show.
     public var shown: ReportContent {
         var shown = content

@@ -117,12 +117,3 @@ extension OverviewChart {
         return Row(title: metric.title, isHigherBetter: metric.direction == .higher, points: points)
     }
 }
-
-extension Report {
-    /// Half of the confidence interval: of the bootstrap interval of a mean, or at 95 % 1.96 standard errors of a set's value.
-    func halfWidth(system: String, metric: String, _ group: Aggregate) -> Double? {
-        if let interval = group.interval { return (interval.upper - interval.lower) / 2 }
-        let errors = (100 * StandardNormal.quantile((1 + bootstrap.level) / 2)).rounded() / 100
-        return content.set(system, metric)?.standardError.map { errors * $0 }
-    }
-}
