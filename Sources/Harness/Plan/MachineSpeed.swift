@@ -53,16 +53,22 @@ final class MachineSpeed {
         }
     }
 
-    /// From the first frames of a file, decoded so many times at once. Throws: `MediaError`.
-    static func secondsPerPixel(decoding path: String, lanes: Int) throws -> Double {
+    /// Of videos of so many frames, from the first frames of a file that is decoded so many times at once. Throws: `MediaError`.
+    static func secondsPerPixel(decoding path: String, frames: Int, lanes: Int) throws -> Double {
         // The first reader of a process loads the codecs.
         _ = try MediaDecoder().head(of: path)
-        let start = ContinuousClock.now
-        let pixels = try Parallel.map(lanes, lanes: lanes) { _ in
+        let each = try Parallel.map(lanes, lanes: lanes) { _ in
+            let start = ContinuousClock.now
             let reader = try VideoReader(path: path)
+            // The first frame is far slower than the others: it builds on none, and those after it are begun meanwhile.
+            _ = try reader.next()
+            let first = ContinuousClock.now
             while reader.frameCount < 16, try reader.next() != nil {}
-            return reader.frameCount * reader.properties.width * reader.properties.height
+            let further = (ContinuousClock.now - first) / max(1, reader.frameCount - 1)
+            let pixels = frames * reader.properties.width * reader.properties.height
+            return (first - start + further * (frames - 1)) / .seconds(1) / Double(max(1, pixels))
         }
-        return (ContinuousClock.now - start) / .seconds(1) / Double(max(1, pixels.reduce(0, +)))
+        // A run takes a fifth longer: it holds its frames in batches, and compares them.
+        return 1.2 * each.reduce(0, +) / Double(lanes) / Double(lanes)
     }
 }

@@ -245,7 +245,7 @@ private struct Workload {
         let rough = perPixel * pixels / Double(max(lanes, min(Compute.current.threads, 2)))
         guard rough > max(1, computing / 20), let file = middle?.file else { return rough }
         let each = Self.tried(file, try store.map { try GuardedDecoder($0) }) {
-            try MachineSpeed.secondsPerPixel(decoding: file.path, lanes: lanes)
+            try MachineSpeed.secondsPerPixel(decoding: file.path, frames: frames, lanes: lanes)
         }
         return each.map { $0 * pixels } ?? rough
     }
