@@ -71,8 +71,7 @@ extension Metric {
 extension MetricDescriptor {
     /// - Throws: `MetricError.outOfRange` for what the metric cannot be, such as NaN.
     public func check(_ value: Double, of sample: String) throws {
-        // A value at an end of the range may be rounded past it, as the Inception Score of equal videos is.
-        guard value.isFinite, abs(value - min(max(value, range.lowerBound), range.upperBound)) <= 1e-12 else {
+        guard value.isFinite, range.contains(value) else {
             throw MetricError.outOfRange(sample: sample, metric: info.id, value: value, range: range)
         }
     }

@@ -50,7 +50,9 @@ package struct InceptionScoreMetric: SetMetric {
             return try InceptionScore(logits: rows.map(matrix.selecting) ?? matrix, form: form)
         }
         let whole = try score(nil)
-        var value = SetValue(value: whole.mean, videos: features.units.count, vectors: features.rows)
+        // Sums may be rounded past an end of the range, as for equal videos.
+        let mean = min(max(whole.mean, descriptor.range.lowerBound), descriptor.range.upperBound)
+        var value = SetValue(value: mean, videos: features.units.count, vectors: features.rows)
         value.parts = ["split_deviation": whole.standardDeviation]
         value.warn(StatisticsWarning.about(set: features.name, count: features.rows, dimension: 1))
         try value.assess(features.name) { try score($0).mean }

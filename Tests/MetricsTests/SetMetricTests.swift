@@ -121,9 +121,8 @@ struct PatternSet: FeatureSet {
             let set = PatternSet("ten", videos: 10, rows: 1, columns: 101, shift: 0, seed: seed)
             return try metric.evaluate(set, against: nil).value
         }
-        #expect(scores.contains { $0 < 1 } && scores.allSatisfy { abs($0 - 1) < 1e-14 })
-        for score in scores { try metric.descriptor.check(score, of: "ten") }
-        #expect(throws: MetricError.self) { try metric.descriptor.check(1 - 1e-9, of: "ten") }
+        #expect(scores.allSatisfy { (1...1 + 1e-14).contains($0) })
+        #expect(throws: MetricError.self) { try metric.descriptor.check(1.0.nextDown, of: "ten") }
     }
 
     /// A folder of images is one video.
