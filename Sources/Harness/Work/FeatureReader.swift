@@ -97,19 +97,26 @@ struct FeatureReader {
         comparison.map { SHA256.hex(of: "\(hash) \($0.id)".utf8) } ?? hash
     }
 
-    /// What is known of a video before its frames are read: what the protocol makes of it, else what its container says.
-    /// Throws: `MediaError`.
+    /// What is known of a video before its frames are read. Throws: `MediaError`.
     func metadata(of path: String, hash: String, under comparison: ComparisonProtocol?) throws
         -> VideoMetadata
     {
-        try comparison?.metadata
-            ?? decoder.decode(path, content: hash) {
-                metadata(try environment.decoder.head(of: path).properties)
-            }
+        try metadata(under: comparison) {
+            try decoder.decode(path, content: hash) { try environment.decoder.head(of: path).properties }
+        }
     }
 
-    private func metadata(_ properties: MediaProperties) -> VideoMetadata {
-        VideoMetadata(
+    /// What the protocol makes of a video, else what its container says.
+    private func metadata(under comparison: ComparisonProtocol?, container: () throws -> MediaProperties)
+        rethrows -> VideoMetadata
+    {
+        if let comparison {
+            return VideoMetadata(
+                width: comparison.width, height: comparison.height, frames: comparison.frames,
+                framesPerSecond: comparison.framesPerSecond)
+        }
+        let properties = try container()
+        return VideoMetadata(
             width: properties.width, height: properties.height, frames: properties.declaredFrames,
             framesPerSecond: properties.frameRate?.value ?? framesPerSecond,
             areImages: properties.traits.contains(.setOfImages))
@@ -122,7 +129,7 @@ struct FeatureReader {
     ) throws -> Pass {
         let begin = environment.uptime()
         let source = try environment.decoder.video(at: path)
-        var metadata = comparison?.metadata ?? metadata(source.properties)
+        var metadata = metadata(under: comparison) { source.properties }
         if let known { metadata.frames = known }
         var result = Pass(content: content, pair: real?.pair, metadata: metadata)
         let keys = try cache.missing(wanted, of: [result.subject])[0]
@@ -162,12 +169,6 @@ struct FeatureReader {
             result.made.found[key] = .failure(MetricError.notFinite(sample: path, key: key))
         }
         return result
-    }
-}
-
-extension ComparisonProtocol {
-    fileprivate var metadata: VideoMetadata {
-        VideoMetadata(width: width, height: height, frames: frames, framesPerSecond: framesPerSecond)
     }
 }
 
