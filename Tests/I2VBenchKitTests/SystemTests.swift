@@ -8,6 +8,7 @@ import I2VBenchKit
 import Store
 import Testing
 import TestSupport
+import Workers
 
 @Testing.Suite("Systems that were imported", .slow)
 struct SystemTests {
@@ -122,6 +123,33 @@ struct SystemTests {
                 #expect(decodes.value == count)
             }
         }
+    }
+
+    @Test("Whether an input image has room to pan is known without decoding it again", arguments: [32, 16])
+    func sizesAreRemembered(width: Int) throws {
+        let lab = try Lab()
+        let (clips, decodes) = (lab.folder + "/clips", Counter())
+        try FileManager.default.createDirectory(atPath: clips, withIntermediateDirectories: true)
+        let frame = RGBImage(width: width, height: 16, pixels: [UInt8](repeating: 9, count: width * 48))
+        try VideoWriter.write([frame, frame], to: clips + "/a.mkv", frameRate: FrameRate(8))
+        var configuration = RunConfiguration(.generate(suite: "folder", files: clips))
+        (configuration.metrics, configuration.weights) = (["temporal_flickering"], "demo")
+        configuration.generatorOptions = ["camera": .text("pan_left")]
+        let resolver = PlanResolver(
+            suites: try SuiteRegistry(decoder: MediaDecoder { _ in decodes.add() }),
+            locator: WeightLocator(environment: [:], home: URL(fileURLWithPath: lab.folder)))
+        let counts = try FileDigests.$current.withValue(FileDigests()) {
+            try (0..<2).map { _ in
+                do {
+                    _ = try resolver.resolve(configuration)
+                    #expect(width == 32)
+                } catch RunnerError.firstFrame(_, let reason) {
+                    #expect(width == 16 && reason.contains("16×16"))
+                }
+                return decodes.value
+            }
+        }
+        #expect(counts[0] > 0 && counts[1] == counts[0])
     }
 
     @Test("Videos of a higher bit rate are announced to take longer")

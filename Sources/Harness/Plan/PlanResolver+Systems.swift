@@ -6,7 +6,6 @@ import Media
 import Workers
 
 extension PlanResolver {
-    /// - Throws: also for a first frame that a generator cannot use.
     func madeAnswers(
         to samples: [Sample], _ configuration: RunConfiguration, _ suite: any Suite, weights: String
     ) throws
@@ -15,7 +14,6 @@ extension PlanResolver {
         let all = try suiteSystems(configuration, suite, weights: weights)
         let systems = try Self.narrowed(all, to: configuration.onlySystems)
         let firstFrame = try firstFrames(of: samples, in: suite)
-        for system in systems { try system.checkFirstFrames(of: samples, firstFrame) }
         var settings = suite.protocolSettings
         // Also of rows that were dropped: what one system is compared with does not depend on the others being made.
         if let size = all.lazy.compactMap(\.size).first {

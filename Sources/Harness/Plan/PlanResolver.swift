@@ -48,6 +48,9 @@ public struct PlanResolver: Sendable {
                 $0.sample, position: $0.position, suite: suite, fromImage: answers.firstFrame != nil,
                 firstFrame: answers.firstFrame)
         }
+        if let firstFrame = answers.firstFrame {
+            for system in answers.systems { try system.checkFirstFrames(of: members, firstFrame) }
+        }
         let reference = try reference(configuration, answers.systems, suite, members)
         try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))

@@ -43,15 +43,25 @@ public struct PlannedSystem: Sendable {
         cost.map { ($0.frames, $0.width, $0.height) } ?? format.map { ($0.frames, $0.width, $0.height) }
     }
 
-    /// Looks at every first frame, where a generator cannot use all; one that cannot be read fails later.
-    func checkFirstFrames(of samples: [Sample], _ firstFrame: (Sample) throws -> RGBImage) throws {
+    /// Looks at the size of every first frame, where a generator cannot use all; one that cannot be read fails later.
+    func checkFirstFrames(of members: [SampleRecord], _ firstFrame: (Sample) throws -> RGBImage) throws {
         guard let firstFrameCheck else { return }
-        for sample in samples {
-            guard let image = try? firstFrame(sample) else { continue }
+        for member in members {
+            guard let hash = member.imageHash else { continue }
+            // Remembered, so that other systems and a second run need not decode it again.
+            let size = try? FileDigests.current.known(
+                FileStamp(path: "?size of \(hash)", text: I2VBenchVersion.text)
+            ) {
+                let image = try firstFrame(member.sample)
+                return "\(image.width) \(image.height)"
+            }
+            guard let sides = size?.split(separator: " ").compactMap({ Int($0) }), sides.count == 2 else {
+                continue
+            }
             do {
-                try firstFrameCheck(image.width, image.height)
+                try firstFrameCheck(sides[0], sides[1])
             } catch {
-                throw RunnerError.firstFrame(sample: sample.id, reason: "\(error)")
+                throw RunnerError.firstFrame(sample: member.id, reason: "\(error)")
             }
         }
     }
