@@ -83,7 +83,7 @@ private final class GridTracks: FeatureAccumulator {
 
 extension ExtractorRegistration {
     static let coTracker = ExtractorRegistration(
-        CoTracker.name, frames: [.cameraTracks], operations: .frames(0.1e12), published: CoTrackerConfig(),
+        CoTracker.name, frames: [.cameraTracks], operations: .frames(0.115e12), published: CoTrackerConfig(),
         demo: .demo
     ) { config, weights, _, onForward in
         let network = try CoTracker.load(config, from: weights)

@@ -34,7 +34,7 @@ extension FeatureKey {
 extension ExtractorRegistration {
     static let dreamSim = ExtractorRegistration(
         DreamSim.name, frames: [.dreamSimFrame, .dreamSimImage], companion: DINO.name,
-        operations: .frames(0.085e12), published: DreamSimConfig(), demo: .demo
+        operations: .frames(0.105e12), published: DreamSimConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let (network, side) = (try DreamSim.load(config, from: weights), config.backbone.imageSize)
         return NetworkFeatures(

@@ -154,7 +154,7 @@ extension ExtractorRegistration {
             PairAccumulator(keys) { pair, key in key == .pairedPSNR ? pair.psnr : try pair.ssim() }
         }
     }
-    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, 3.9e9) { $0.distance }
+    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, 4.4e9) { $0.distance }
     static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, 39e9) { $0.distance }
 
     private static func lpips<Net: Network>(

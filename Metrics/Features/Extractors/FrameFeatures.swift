@@ -74,7 +74,7 @@ extension ExtractorRegistration {
         // The shorter side has one length.
         operations: FeatureOperations { clip, keys in
             let sides = [Double(clip.width), Double(clip.height)].sorted()
-            return clip.length * Double(keys.count) * 29e9 * sides[1] / max(1, sides[0])
+            return clip.length * Double(keys.count) * 33e9 * sides[1] / max(1, sides[0])
         }, published: DINOConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let (network, side) = (try DINO.load(config, from: weights), config.imageSize)

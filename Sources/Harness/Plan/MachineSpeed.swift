@@ -7,7 +7,7 @@ final class MachineSpeed {
     /// Operations a second of every round so far, and what all rounds took.
     private var trials: [Compute: (rates: [Double], seconds: Double)] = [:]
 
-    /// Seconds that networks take for so many operations. The more there are, the longer the processor is tried: for a hundredth
+    /// Seconds that networks take for so many operations. The more there are, the longer the processor is tried: for a fiftieth
     /// of that time, and half a second at most.
     ///
     /// - Throws: `AcceleratorError` of a device that does not answer.
@@ -20,10 +20,9 @@ final class MachineSpeed {
                 if trial.rates.isEmpty { trial.rates = [try Self.deviceRate()] }
                 return
             }
-            while trial.rates.count < 3 || trial.seconds < min(0.5, seconds / 100) {
-                let round = ContinuousClock().measure { _ = layer(input) } / .seconds(1)
-                // Networks reach five sixths of a single product's rate.
-                trial.rates.append(0.83 * 2 * Double(input.count * input.width) / max(round, 1e-6))
+            while trial.rates.count < 3 || trial.seconds < min(0.5, seconds / 50) {
+                let round = ContinuousClock().measure { _ = layer(input, activation: .gelu) } / .seconds(1)
+                trial.rates.append(2 * Double(input.count * Self.outputs) / max(round, 1e-6))
                 trial.seconds += round
             }
         }
@@ -31,8 +30,10 @@ final class MachineSpeed {
         return seconds
     }
 
-    private lazy var layer = Linear(weight: Tensor([768, 768], filledWith: 0.01), bias: nil)
-    private lazy var input = Tensor([768, 768], filledWith: 0.5)
+    /// A layer of ViT-B for two images. Its weights do not fit into a core's cache, so other load slows it as much as networks.
+    private lazy var layer = Linear(weight: Tensor([Self.outputs, 768], filledWith: 0.001), bias: nil)
+    private lazy var input = Tensor([394, 768], filledWith: 0.5)
+    private static let outputs = 3072
 
     /// The rate of a device: of products large enough that the way there and back does not count.
     private static func deviceRate() throws -> Double {
