@@ -83,13 +83,13 @@ extension Suite {
         return try input(of: sample, in: clip)
     }
 
-    /// All that decides an input image which a version of this program cuts out of a video; nil for other images.
+    /// All that decides an input image as a version of this program reads it; nil where no file does.
     package func stamp(ofInput sample: Sample, by version: String) -> FileStamp? {
-        guard let rule = inputRule(of: sample), let video = sample.video ?? sample.reference,
-            let content = try? FileHash.of(video)
+        guard let rule = sample.image == nil ? inputRule(of: sample) : "of \(id)",
+            let file = sample.image ?? sample.video ?? sample.reference, let content = try? FileHash.of(file)
         else { return nil }
         return FileStamp(
-            path: "\(video)?input of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")
+            path: "\(file)?pixels of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")
     }
 
     /// Which frame of a video is the input; it is decoded to its end where its length decides. In two passes, so that a long video is

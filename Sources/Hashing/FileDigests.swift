@@ -86,8 +86,13 @@ public final class FileDigests: Sendable {
         return try known(stamp, compute: compute)
     }
 
-    /// The same for what is no file itself, such as a frame of one: the stamp names it and all that it depends on.
-    package func known(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
+    /// A value found in what is no file itself, such as a frame of one: the stamp names it and all that it depends on.
+    package func fact<Fact: Codable>(_ stamp: FileStamp, find: () throws -> Fact) throws -> Fact {
+        let text = try known(stamp) { String(decoding: try JSONEncoder().encode(find()), as: UTF8.self) }
+        return try JSONDecoder().decode(Fact.self, from: Data(text.utf8))
+    }
+
+    private func known(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
         if let known = state.withLock({ $0.known[stamp] }) { return known }
         let digest = try compute()
         state.withLock {

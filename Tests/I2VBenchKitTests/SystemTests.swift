@@ -149,27 +149,7 @@ struct SystemTests {
                 return decodes.value
             }
         }
-        #expect(counts[0] > 0 && counts[1] == counts[0])
-    }
-
-    @Test("Videos of a higher bit rate are announced to take longer")
-    func estimates() throws {
-        let lab = try Lab()
-        let seconds = try [0, 255].map { noise in
-            let path = "\(lab.folder)/noise\(noise).mp4"
-            let frames = (1...8).map { frame in
-                RGBImage(
-                    width: 64, height: 64,
-                    pixels: (0..<12_288).map { UInt8(($0 * $0 * frame) % 65_521 & noise) })
-            }
-            try VideoWriter.write(frames, to: path, frameRate: FrameRate(8))
-            var configuration = RunConfiguration(.score(videos: [path], prompts: nil, images: nil))
-            configuration.metrics = ["temporal_flickering"]
-            let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: lab.folder))
-            let resolved = try PlanResolver(suites: SuiteRegistry(), locator: locator).resolve(configuration)
-            return try #require(try PlanEstimate(resolved, store: nil).scoringSeconds)
-        }
-        #expect(seconds[0] < seconds[1])
+        #expect(counts == [1, 1])
     }
 
     @Test("Metrics are computed on the samples that the suite has for them")

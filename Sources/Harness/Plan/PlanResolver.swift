@@ -43,13 +43,10 @@ public struct PlanResolver: Sendable {
             : finishedAnswers(to: samples, configuration, suite)
         let features = networks ?? FeatureExtractors(WeightChoice(weights), locator: locator)
         var columns = try metrics.map { try Self.column($0, features) }
-        let members = try chosen.places.map {
-            try SampleRecord(
-                $0.sample, position: $0.position, suite: suite, fromImage: answers.firstFrame != nil,
-                firstFrame: answers.firstFrame)
-        }
-        if let firstFrame = answers.firstFrame {
-            for system in answers.systems { try system.checkFirstFrames(of: members, firstFrame) }
+        let members = try chosen.places.map { place in
+            let input = answers.firstFrame.map { InputImage(of: place.sample, in: suite, read: $0) }
+            if let input { for system in answers.systems { try system.check(input, of: place.sample) } }
+            return try SampleRecord(place.sample, position: place.position, suite: suite, input: input)
         }
         let reference = try reference(configuration, answers.systems, suite, members)
         try reference.require(for: metrics)

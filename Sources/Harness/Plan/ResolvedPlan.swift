@@ -43,26 +43,13 @@ public struct PlannedSystem: Sendable {
         cost.map { ($0.frames, $0.width, $0.height) } ?? format.map { ($0.frames, $0.width, $0.height) }
     }
 
-    /// Looks at the size of every first frame, where a generator cannot use all; one that cannot be read fails later.
-    func checkFirstFrames(of members: [SampleRecord], _ firstFrame: (Sample) throws -> RGBImage) throws {
-        guard let firstFrameCheck else { return }
-        for member in members {
-            guard let hash = member.imageHash else { continue }
-            // Remembered, so that other systems and a second run need not decode it again.
-            let size = try? FileDigests.current.known(
-                FileStamp(path: "?size of \(hash)", text: I2VBenchVersion.text)
-            ) {
-                let image = try firstFrame(member.sample)
-                return "\(image.width) \(image.height)"
-            }
-            guard let sides = size?.split(separator: " ").compactMap({ Int($0) }), sides.count == 2 else {
-                continue
-            }
-            do {
-                try firstFrameCheck(sides[0], sides[1])
-            } catch {
-                throw RunnerError.firstFrame(sample: member.id, reason: "\(error)")
-            }
+    /// Looks at the size of a sample's first frame, where a generator cannot use all.
+    func check(_ input: InputImage, of sample: Sample) throws {
+        guard let firstFrameCheck, let pixels = input.pixels else { return }
+        do {
+            try firstFrameCheck(pixels.width, pixels.height)
+        } catch {
+            throw RunnerError.firstFrame(sample: sample.id, reason: "\(error)")
         }
     }
 
@@ -205,43 +192,6 @@ extension ResolvedPlan {
             samples: members, systems: plan.systems, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
-    }
-}
-
-extension SampleRecord {
-    /// Looks up what a sample stands for: the hashes of its files, or of the pixels of an image that is rendered
-    /// or cut out of a video. A file that cannot be read has no hash; the sample fails later, with the reason.
-    ///
-    /// - Parameters:
-    ///   - fromImage: whether videos are made from the sample's input image.
-    ///   - firstFrame: reads that image where it is not a file; the suite does unless told otherwise.
-    public init(
-        _ sample: Sample, position: Int, suite: any Suite, fromImage: Bool,
-        firstFrame: ((Sample) throws -> RGBImage)? = nil
-    ) throws {
-        var imageHash: String?
-        if let image = sample.image {
-            imageHash = try? FileHash.ofImage(at: image)
-        } else if fromImage {
-            func cut() throws -> String {
-                try (firstFrame?(sample) ?? suite.firstFrame(of: sample)).contentHash
-            }
-            // Cutting it out may take decoding the whole video, which a second run is spared.
-            let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text)
-            imageHash = try? stamp.map { try FileDigests.current.known($0, compute: cut) } ?? cut()
-        }
-        let videoHash = (fromImage ? sample.reference : sample.video).flatMap { try? FileHash.of($0) }
-        let fields: [String?] = [
-            sample.id, sample.category, sample.prompt, imageHash, videoHash, sample.scene,
-        ]
-        // Arrays and folders of frames have the suite's rate.
-        let hasRate = sample.video.map { MediaPath($0).canStateFrameRate } ?? true
-        let rate = fromImage || hasRate ? [] : ["\(suite.protocolSettings.framesPerSecond) fps"]
-        self.init(
-            position: position, sample: sample,
-            hash: SHA256.hex(
-                of: try CanonicalJSON.text(fields + sample.objects.map(Optional.some) + rate).utf8),
-            imageHash: imageHash, videoHash: videoHash)
     }
 }
 

@@ -1,0 +1,66 @@
+import Benchmarks
+import Foundation
+import Hashing
+import Media
+import Store
+
+/// The image that videos of a sample are made from. Reading it may take decoding a whole video, so that is done once at most,
+/// and not again by a later run. Of an image that cannot be read nothing is known; its sample fails later, with the reason.
+final class InputImage {
+    struct Pixels: Codable {
+        let hash: String
+        let width: Int
+        let height: Int
+    }
+
+    private let sample: Sample
+    private let suite: any Suite
+    private let read: (Sample) throws -> RGBImage
+
+    init(of sample: Sample, in suite: any Suite, read: @escaping (Sample) throws -> RGBImage) {
+        (self.sample, self.suite, self.read) = (sample, suite, read)
+    }
+
+    private(set) lazy var pixels: Pixels? = {
+        func look() throws -> Pixels {
+            let image = try read(sample)
+            return Pixels(hash: image.contentHash, width: image.width, height: image.height)
+        }
+        guard let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
+        return try? FileDigests.current.fact(stamp, find: look)
+    }()
+}
+
+extension SampleRecord {
+    /// Looks up what a sample stands for: the hashes of its files, or of the pixels of an image that is rendered
+    /// or cut out of a video. A file that cannot be read has no hash; the sample fails later, with the reason.
+    ///
+    /// - Parameters:
+    ///   - fromImage: whether videos are made from the sample's input image.
+    ///   - firstFrame: reads that image where it is not a file; the suite does unless told otherwise.
+    public init(
+        _ sample: Sample, position: Int, suite: any Suite, fromImage: Bool,
+        firstFrame: ((Sample) throws -> RGBImage)? = nil
+    ) throws {
+        let input = fromImage ? InputImage(of: sample, in: suite, read: firstFrame ?? suite.firstFrame) : nil
+        try self.init(sample, position: position, suite: suite, input: input)
+    }
+
+    /// - Parameter input: nil where the videos are finished.
+    init(_ sample: Sample, position: Int, suite: any Suite, input: InputImage?) throws {
+        let imageHash =
+            if let image = sample.image { try? FileHash.ofImage(at: image) } else { input?.pixels?.hash }
+        let videoHash = (input == nil ? sample.video : sample.reference).flatMap { try? FileHash.of($0) }
+        let fields: [String?] = [
+            sample.id, sample.category, sample.prompt, imageHash, videoHash, sample.scene,
+        ]
+        // Arrays and folders of frames have the suite's rate.
+        let hasRate = sample.video.map { MediaPath($0).canStateFrameRate } ?? true
+        let rate = input != nil || hasRate ? [] : ["\(suite.protocolSettings.framesPerSecond) fps"]
+        self.init(
+            position: position, sample: sample,
+            hash: SHA256.hex(
+                of: try CanonicalJSON.text(fields + sample.objects.map(Optional.some) + rate).utf8),
+            imageHash: imageHash, videoHash: videoHash)
+    }
+}
