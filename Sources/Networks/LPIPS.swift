@@ -48,9 +48,10 @@ package struct LPIPS: Sendable {
         func convolution(
             _ place: Int, _ input: Int, _ output: Int, kernel: Int = 3, stride: Int = 1, padding: Int? = nil
         ) throws -> Convolution2D {
+            // AlexNet's maps are so small that transforming its weights for every pair would show.
             try Convolution2D(
                 weights("features")(place), input: input, output: output, kernel: kernel, stride: stride,
-                padding: padding.map { .all($0) })
+                padding: padding.map { .all($0) }, keepsTransform: config.backbone == .alex)
         }
         func head(_ stage: Int, _ channels: Int) throws -> [Double] {
             try weights("lin\(stage)")("model")(1).tensor("weight", [1, channels, 1, 1]).values.map(

@@ -37,12 +37,12 @@ extension Convolution2D {
     /// - Parameter padding: half the kernel on all sides when nil.
     convenience init(
         _ scope: WeightScope, input: Int, output: Int, kernel: Int = 3, stride: Int = 1,
-        padding: Padding2D? = nil, bias: Bool = true, slopes: Tensor? = nil
+        padding: Padding2D? = nil, bias: Bool = true, slopes: Tensor? = nil, keepsTransform: Bool = false
     ) throws {
         self.init(
             weight: try scope.tensor("weight", [output, input, kernel, kernel]),
             bias: bias ? try scope.tensor("bias", [output]) : nil, stride: stride,
-            padding: padding ?? .all(kernel / 2), slopes: slopes)
+            padding: padding ?? .all(kernel / 2), slopes: slopes, keepsTransform: keepsTransform)
     }
 
     /// 3×3 taps and PReLU: the convolution is entry 0 of the scope, the slopes entry 1.
