@@ -171,7 +171,8 @@ struct BenchmarkTable {
 /// Serves one case on standard input and output, so that another program can time it in turn with others.
 ///
 /// Prints `ready`, then answers every line: `run` with the seconds of one call on the clock and of the processors,
-/// `sum` with the number of outputs and the sum of their magnitudes.
+/// `sum` with the number of outputs and the sum of their magnitudes, `floor` with the seconds that its operations take at the
+/// processor's peak.
 struct Worker {
     /// A sample of a short call is the median of calls that fill this many seconds.
     static let sampleSeconds = 0.25
@@ -195,7 +196,8 @@ struct Worker {
             switch line {
             case "run": try Self.time(forward)
             case "sum": print(output.count, Self.magnitude(output))
-            default: throw ValidationError("--worker: expected run or sum, found “\(line)”")
+            case "floor": print(work.operations / MachinePeak.measured().allThreads / 1e9)
+            default: throw ValidationError("--worker: expected run, sum or floor, found “\(line)”")
             }
             fflush(nil)
         }

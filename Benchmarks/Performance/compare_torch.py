@@ -12,7 +12,7 @@ PyTorch runs twice: as installed, and with an allocator that keeps freed memory,
 runs as it is and compiled.
 A worker prints `ready`, then answers every line `run` (or `run WAY`) with the seconds of one call, on the clock and of
 the processors, and `sum` with the number of its outputs and the sum of their magnitudes; candidates that disagree are not
-compared. PyTorch's workers
+compared. Ours answer `floor` with the seconds that the work takes at the processor's peak. PyTorch's workers
 answer `ways` with the ways in which they can do the work: as written in torch_reference, and by the libraries that
 have the same network (transformers, timm, torchvision, diffusers), where these are installed; the peak of their memory
 then covers both.
@@ -85,6 +85,8 @@ class Candidate:
     command: list
     environment: dict = field(default_factory=dict)
     is_ours: bool = False
+    # Whether the processor's peak in fp32 is what limits it.
+    has_floor: bool = False
 
 
 class Worker:
@@ -136,6 +138,13 @@ class Result:
     # On the clock, and of the processors, for every round.
     seconds: list = field(default_factory=list)
     peak: int = 0
+    # Seconds at the processor's peak, for every round; 0 for work that counts no operations.
+    floors: list = field(default_factory=list)
+
+    @property
+    def share(self):
+        """Of the best peak that was seen: other load only lowers it."""
+        return f"{100 * min(self.floors) / self.median:.0f}" if any(self.floors) else "–"
 
     @property
     def median(self):
@@ -173,6 +182,8 @@ def measure(case, candidates, rounds: int, precision: str):
                     result = results.setdefault((one.candidate.label, way), Result())
                     result.seconds.append(one.run(way))
                     result.peak = max(result.peak, one.peak)
+                    if one.candidate.has_floor:
+                        result.floors.append(float(one.ask("floor")))
                     print(
                         f"{case.name} round {number + 1}/{rounds} {one.candidate.label} {way}: "
                         f"{result.seconds[-1][0] * 1000:.1f} ms", file=sys.stderr)
@@ -192,14 +203,16 @@ def rows(case, results, candidates):
         ratios = [f"{r.median / ours.median:.2f} ({r.busy / ours.busy:.2f})" for r in found] if ours else []
         peaks = [f"{r.peak / 2**30:.2f}" for r in times]
         title = case.title + (f" ({way})" if way else "")
-        yield [title, *(f"{r.median * 1000:.1f}" for r in times), *ratios, " / ".join(peaks)]
+        shares = [ours.share for c in candidates if c.has_floor]
+        yield [title, *(f"{r.median * 1000:.1f}" for r in times), *ratios, *shares, " / ".join(peaks)]
 
 
 def header(candidates):
     labels = [c.label for c in candidates]
     others = [c.label for c in candidates if not c.is_ours]
     ratios = [f"ratio to {label} (of processor time)" for label in others] if len(others) < len(candidates) else []
-    return ["case", *(f"{label}, ms" for label in labels), *ratios, "peak of main memory, GiB"]
+    shares = [f"{c.label}, % of the processor's peak" for c in candidates if c.has_floor]
+    return ["case", *(f"{label}, ms" for label in labels), *ratios, *shares, "peak of main memory, GiB"]
 
 
 def candidates(options):
@@ -221,7 +234,7 @@ def candidates(options):
         raise SystemExit(
             f"{options.ours}: not found; run `swift build -c release --product i2vbench-benchmark`, "
             "or time PyTorch alone with --torch-only")
-    return [Candidate(label, ours, is_ours=True), *peers]
+    return [Candidate(label, ours, is_ours=True, has_floor=is_cpu and options.precision == "fp32"), *peers]
 
 
 def main():
