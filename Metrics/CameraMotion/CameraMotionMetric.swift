@@ -83,8 +83,8 @@ private final class GridTracks: FeatureAccumulator {
 
 extension ExtractorRegistration {
     static let coTracker = ExtractorRegistration(
-        CoTracker.name, frames: [.cameraTracks], operations: .frames(0.115e12), published: CoTrackerConfig(),
-        demo: .demo
+        CoTracker.name, frames: [.cameraTracks], operations: .frames(0.115e12, demo: 25e9),
+        published: CoTrackerConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try CoTracker.load(config, from: weights)
         return NetworkFeatures(memory: { ($0.frames ?? 0) * $0.width * $0.height * 3 }) { _, _ in

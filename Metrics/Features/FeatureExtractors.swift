@@ -212,9 +212,10 @@ public final class FeatureExtractors: Sendable {
     ) {
         guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1) }
         let operations = network.registration.operations
-        return size == .demo
-            ? (operations.demo(clip, keys), false, operations.most(keys))
-            : (operations.published(clip, keys), operations.isWide, operations.most(keys))
+        if size == .demo, let demo = operations.demo {
+            return (demo(clip, keys), false, operations.most(keys))
+        }
+        return (operations.published(clip, keys), operations.isWide, operations.most(keys))
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.

@@ -5,8 +5,8 @@ public struct FeatureOperations: Sendable {
 
     /// Of the published network.
     let published: Count
-    /// Of the demo's, most of which see frames of at most 64×64.
-    let demo: Count
+    /// Of the demo's, most of which see frames of at most 64×64; nil where the demo does the same work.
+    let demo: Count?
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
     let isWide: Bool
     /// How many times as many some videos take, by what they show.
@@ -14,18 +14,23 @@ public struct FeatureOperations: Sendable {
 
     init(
         isWide: Bool = true, most: @escaping @Sendable ([FeatureKey]) -> Double = { _ in 1 },
-        demo: @escaping Count = { clip, _ in clip.length * 1e8 },
+        demo: Count? = { clip, _ in clip.length * 1e8 },
         _ published: @escaping Count
     ) {
         (self.published, self.demo, self.isWide, self.most) = (published, demo, isWide, most)
     }
 
     /// For what takes no network, in the demo as elsewhere.
-    public static func pixels(_ count: @escaping Count) -> Self { Self(isWide: false, demo: count, count) }
+    public static func pixels(_ count: @escaping Count) -> Self { Self(isWide: false, demo: nil, count) }
 
     /// For networks that see all frames at one size, each once for every feature.
     static func frames(_ each: Double) -> Self {
         Self { clip, keys in clip.length * Double(keys.count) * each }
+    }
+
+    /// The same where the demo's network takes large frames, too.
+    static func frames(_ each: Double, demo: Double) -> Self {
+        Self(demo: frames(demo).published, frames(each).published)
     }
 
     /// For networks that see as much of every video.

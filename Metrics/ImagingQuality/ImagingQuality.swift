@@ -30,8 +30,8 @@ extension FeatureKey {
 
 extension ExtractorRegistration {
     static let musiq = ExtractorRegistration(
-        MUSIQ.name, frames: [.musiqScores], operations: .frames(0.026e12), published: MUSIQConfig(),
-        demo: .demo
+        MUSIQ.name, frames: [.musiqScores], operations: .frames(0.026e12, demo: 7e9),
+        published: MUSIQConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try MUSIQ.load(config, from: weights)
         return NetworkFeatures { keys, _ in

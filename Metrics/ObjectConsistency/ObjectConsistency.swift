@@ -43,7 +43,11 @@ extension ExtractorRegistration {
         GRiT.name, frames: [.gritObjects],
         // The frames, and some ten objects in each.
         operations: FeatureOperations(
-            most: { _ in 2 }, { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 170e9) }),
+            most: { _ in 2 },
+            demo: { clip, _ in
+                Double(FeatureText.frames) * ((2.7e9 + 0.2e9 * clip.area) * clip.area + 0.3e9)
+            },
+            { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 170e9) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing
     ) { config, weights, _, onForward in
         let detector = try ObjectDetector(network: GRiT.load(config, from: weights))

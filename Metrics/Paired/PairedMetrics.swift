@@ -154,16 +154,20 @@ extension ExtractorRegistration {
             PairAccumulator(keys) { pair, key in key == .pairedPSNR ? pair.psnr : try pair.ssim() }
         }
     }
-    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, 4.4e9) { $0.distance }
-    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, 39e9) { $0.distance }
+    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (3e9, 0.55e9)) { $0.distance }
+    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (36e9, 3.5e9)) { $0.distance }
 
+    /// - Parameter operations: for a pair of 256×256 pixels, and for going through the weights at any size.
     private static func lpips<Net: Network>(
-        _ network: Net.Type, _ backbone: LPIPSConfig.Backbone, _ key: FeatureKey, _ operations: Double,
+        _ network: Net.Type, _ backbone: LPIPSConfig.Backbone, _ key: FeatureKey,
+        _ operations: (pixels: Double, weights: Double),
         distance: @escaping @Sendable (Net) -> LPIPS
     ) -> ExtractorRegistration where Net.Config == LPIPSConfig {
         ExtractorRegistration(
             Net.name, frames: [key],
-            operations: FeatureOperations { clip, _ in clip.length * operations * clip.area },
+            operations: FeatureOperations(demo: nil) { clip, _ in
+                clip.length * (operations.pixels * clip.area + operations.weights)
+            },
             published: LPIPSConfig(backbone), demo: LPIPSConfig(backbone)
         ) { config, weights, _, onForward in
             let measure = distance(try Net.load(config, from: weights))

@@ -44,7 +44,9 @@ extension ExtractorRegistration {
     /// Captions of Tag2Text for 16 frames spread over a video, or for those whose captions count.
     static let tag2text = ExtractorRegistration(
         Tag2Text.name, frames: [.tag2textCaptions, .tag2textEarlyCaptions], work: 430,
-        operations: FeatureOperations { _, keys in keys.contains(.tag2textCaptions) ? 4e12 : 1.8e12 },
+        operations: FeatureOperations(
+            demo: { $1.contains(.tag2textCaptions) ? 27e9 : 11e9 },
+            { $1.contains(.tag2textCaptions) ? 4e12 : 1.8e12 }),
         published: Tag2TextConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let captioner = try ImageCaptioner(network: Tag2Text.load(config, from: weights))

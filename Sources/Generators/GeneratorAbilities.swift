@@ -46,6 +46,9 @@ public struct GenerationCost: Sendable, Hashable {
     package var profiledFlopsPerForward: Double?
     /// Cost of each stage, under the names of `GeneratedVideo.seconds`. Stages without matrix products are omitted.
     package var stages: [String: Stage]
+    /// The part of the rate of large matrix products that a model as small as the demo's reaches, which does not fill a processor;
+    /// nil for a published size.
+    package var smallUtilization: Double?
 
     package struct Stage: Sendable, Hashable, Codable {
         /// Floating-point operations in total, two per multiply-add, without repeated work.

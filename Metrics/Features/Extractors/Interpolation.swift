@@ -7,7 +7,7 @@ extension ExtractorRegistration {
     /// How far odd frames lie from what AMT-S interpolates between their neighbours.
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
-        operations: FeatureOperations(isWide: false, demo: { 0.6 * operations($0, $1) }, operations),
+        operations: FeatureOperations(isWide: false, demo: { 0.7 * operations($0, $1) }, operations),
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try AMT.load(config, from: weights)

@@ -8,7 +8,7 @@ extension ExtractorRegistration {
     static let raft = ExtractorRegistration(
         RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic],
         operations: FeatureOperations(
-            most: { $0 == [.raftMotion8] ? 3 : 1 }, demo: { pairs($1, of: $0) * 4e9 * min(1, 16 * $0.area) }
+            most: { $0 == [.raftMotion8] ? 3 : 1 }, demo: { pairs($1, of: $0) * 3.3e9 * min(1, 16 * $0.area) }
         ) {
             // Every place of one frame is compared with every place of the other.
             pairs($1, of: $0) * 65e9 * pow($0.area, 1.06)

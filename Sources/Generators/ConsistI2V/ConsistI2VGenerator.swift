@@ -102,6 +102,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
             forwards: settings.chunks * settings.steps * settings.guidance.mode.copies,
             flopsPerForward: forward.total, necessary: forward.necessary)
         cost.profiledFlopsPerForward = forward.profiled
+        cost.smallUtilization = forward.isSmall ? 0.65 : nil
         return cost
     }
 }

@@ -123,10 +123,12 @@ package struct LookBackGenerator: BundledGenerator {
         let inversion =
             settings.initialization == .inversion
             ? (settings.steps + settings.frames - 1) / settings.frames : 0
-        return GenerationCost(
+        var cost = GenerationCost(
             of: settings.format, by: model.configuration.autoencoder, steps: settings.steps,
             forwards: settings.steps * copies + inversion, flopsPerForward: forward.total,
             necessary: forward.necessary)
+        cost.smallUtilization = forward.isSmall ? 0.36 : nil
+        return cost
     }
 
     package func generate(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws

@@ -103,10 +103,14 @@ extension PlanEstimate {
         return open
     }
 
+    /// As many as matrix products do in the time of all stages of a video.
     private static func operations(of cost: GenerationCost) -> Double {
-        // The small maps of the demo's generator do not fill a processor.
-        let share = cost.flopsPerForward > 1e12 ? 1 : 0.7
-        return Double(cost.forwards) * cost.necessaryFlopsPerForward / share
+        let denoising = Double(cost.forwards) * cost.necessaryFlopsPerForward
+        let coding = cost.stages.filter { $0.key != "denoise" }.values.reduce(0) { $0 + $1.operations }
+        if let utilization = cost.smallUtilization { return (denoising + coding) / utilization }
+        // Winograd's algorithm shortens the convolutions, of which an autoencoder consists and a U-Net in part.
+        let isShortened = Compute.current.device == .cpu && Compute.current.allowsWinograd
+        return isShortened ? denoising / 1.15 + coding / 2.3 : denoising + coding
     }
 
     /// Seconds for the missing videos of one system; nil if nobody knows.
@@ -117,18 +121,38 @@ extension PlanEstimate {
         _ machine: MachineSpeed
     ) throws -> Double? {
         let system = resolved.plan.systems[index]
-        guard system.kind == .generated else { return 0 }
+        guard system.kind != .imported else { return 0 }
         let units = known.filter { $0.system == index }
         let measured = units.compactMap { timings[$0.video] }
         let missing =
-            resolved.plan.selection.count * system.seeds.count - units.count { $0.status == .finished }
+            resolved.plan.selection.count * max(1, system.seeds.count)
+            - units.count { $0.status == .finished }
         guard missing > 0 else { return 0 }
         guard measured.isEmpty else {
             return Double(missing) * measured.reduce(0, +) / Double(measured.count)
         }
+        let writing = Double(missing * pixels(of: resolved, system: index)) * writingSecondsPerPixel
+        guard system.kind == .generated else { return writing + Double(missing) * realClipSeconds }
+        let loading =
+            tokenizerSeconds + Double(weightBytes(resolved, system: index))
+            / ScoringEstimate.loadedBytesPerSecond
         return try resolved.sources[index].cost.map {
-            try machine.seconds(for: Double(missing) * operations(of: $0), Compute.current)
+            try loading + machine.seconds(for: Double(missing) * operations(of: $0), Compute.current)
+                + writing
         }
+    }
+
+    /// To encode a video and read it back; to render a real clip of the demo; to read the vocabulary.
+    private static let writingSecondsPerPixel = 4e-7
+    private static let realClipSeconds = 0.2
+    private static let tokenizerSeconds = 0.2
+
+    /// Of all frames of one video.
+    private static func pixels(of resolved: ResolvedPlan, system: Int) -> Int {
+        let settings = resolved.plan.suite.settings
+        let (frames, width, height) =
+            resolved.sources[system].size ?? (settings.frames, settings.width, settings.height)
+        return frames * width * height
     }
 
     private static func memory(_ resolved: ResolvedPlan) -> Int {
@@ -140,14 +164,15 @@ extension PlanEstimate {
     private static func generatorMemory(_ resolved: ResolvedPlan, system: Int) -> Int {
         guard let cost = resolved.sources[system].cost else { return 0 }
         // The decoder's widest maps, three of them at once, in 32-bit floats.
-        let maps = 3 * 4 * 128 * cost.frames * cost.width * cost.height
-        guard cost.flopsPerForward > 1e12 else { return maps }
-        let generator = try? GeneratorRegistry.generator(resolved.plan.systems[system].generator?.id ?? "")
-        return maps + 4 * parameters(generator?.descriptor.networks ?? [])
+        return 3 * 4 * 128 * cost.frames * cost.width * cost.height + weightBytes(resolved, system: system)
     }
 
-    private static func parameters(_ networks: some Sequence<String>) -> Int {
-        networks.reduce(0) { $0 + ((try? NetworkRegistry.network($1))?.parameters ?? 0) }
+    private static func weightBytes(_ resolved: ResolvedPlan, system: Int) -> Int {
+        guard let cost = resolved.sources[system].cost, cost.smallUtilization == nil else { return 0 }
+        let generator = try? GeneratorRegistry.generator(resolved.plan.systems[system].generator?.id ?? "")
+        return (generator?.descriptor.networks ?? []).reduce(0) {
+            $0 + 4 * ((try? NetworkRegistry.network($1))?.parameters ?? 0)
+        }
     }
 
     /// Compressed videos take about a tenth of a byte per pixel and frame at the default quality.

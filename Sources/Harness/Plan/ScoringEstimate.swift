@@ -108,10 +108,11 @@ struct ScoringEstimate {
         }.sorted { ($0.seconds, $1.network) > ($1.seconds, $0.network) }
     }
 
-    private static let loadedBytesPerSecond = 1e9
-    /// To claim a video and to commit its scores; to begin a run and to write a small report.
+    static let loadedBytesPerSecond = 1e9
+    /// To claim a video and to commit its scores.
     private static let storingSeconds = 0.003
-    private static let reportSeconds = 0.3
+    /// To begin a run and to write a small report, with a table and a chart for each metric.
+    private var reportSeconds: Double { 0.27 + 0.03 * Double(metrics.count) }
 
     /// Seconds for everything.
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
@@ -119,7 +120,7 @@ struct ScoringEstimate {
         // Values of sets that no new video changes are there already.
         guard unscored > 0 || workloads.contains(where: { $0.decoded > 0 }) else { return computing }
         computing += try machine.seconds(for: setOperations, Compute.current.scoring)
-        return try workloads.reduce(computing + unscored * Self.storingSeconds + Self.reportSeconds) {
+        return try workloads.reduce(computing + unscored * Self.storingSeconds + reportSeconds) {
             try $0 + $1.decodingSeconds(beside: computing, store)
         }
     }

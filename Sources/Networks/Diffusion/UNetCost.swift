@@ -47,6 +47,9 @@ package struct UNetCost: Sendable {
         self.init(config.unet, (height, width), frames, tokens, nil, lookBackTaps: taps)
     }
 
+    /// Whether the U-Net is narrower than the published ones, as the demo's is.
+    package var isSmall: Bool { config.blockOutChannels[0] < 320 }
+
     /// Everything from the first convolution to the last, as `UNetTrunk` goes.
     private init(
         _ config: UNetConfig, _ size: (height: Int, width: Int), _ frames: Int, _ tokens: Int,

@@ -1,0 +1,85 @@
+import Benchmarks
+import Checkpoints
+import Foundation
+import Generators
+import I2VBenchKit
+import Media
+import Metrics
+import Testing
+
+/// What is counted; how near it comes to the clock is the subject of `compare_estimates.py`.
+@Testing.Suite("The announced time")
+struct EstimateTests {
+    private static func estimate(_ configuration: RunConfiguration, home: String) throws -> PlanEstimate {
+        let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: home))
+        let resolved = try PlanResolver(suites: SuiteRegistry(), locator: locator).resolve(configuration)
+        return try PlanEstimate(resolved, store: nil)
+    }
+
+    @Test("Videos of a higher bit rate are announced to take longer")
+    func bitRates() throws {
+        let bench = try Bench()
+        let seconds = try [0, 255].map { noise in
+            let path = "\(bench.folder)/noise\(noise).mp4"
+            let frames = (1...8).map { frame in
+                RGBImage(
+                    width: 64, height: 64,
+                    pixels: (0..<12_288).map { UInt8(($0 * $0 * frame) % 65_521 & noise) })
+            }
+            try VideoWriter.write(frames, to: path, frameRate: FrameRate(8))
+            var configuration = RunConfiguration(.score(videos: [path], prompts: nil, images: nil))
+            configuration.metrics = ["temporal_flickering"]
+            return try #require(try Self.estimate(configuration, home: bench.folder).scoringSeconds)
+        }
+        #expect(seconds[0] < seconds[1])
+    }
+
+    @Test("The autoencoder counts beside the steps", arguments: [0.5, nil])
+    func stages(utilization: Double?) throws {
+        var cost = GenerationCost(
+            flopsPerForward: 1e9, necessaryFlopsPerForward: 1e9, forwards: 0, frames: 8, width: 16,
+            height: 16,
+            stages: ["decode": .init(operations: 1e9, repetitions: 8)])
+        cost.smallUtilization = utilization
+        #expect(try PlanEstimate.seconds(of: cost) > 0)
+    }
+
+    @Test("The weights of the published size count for small videos, too")
+    func smallVideos() throws {
+        let bench = try Bench()
+        let images = bench.folder + "/images"
+        try FileManager.default.createDirectory(atPath: images, withIntermediateDirectories: true)
+        let image = RGBImage(width: 64, height: 64, pixels: [UInt8](repeating: 9, count: 12_288))
+        try PNGWriter.write(image, to: images + "/a.png")
+        var configuration = RunConfiguration(.generate(suite: "folder", files: images))
+        configuration.metrics = ["temporal_flickering"]
+        configuration.generatorOptions = ["width": .integer(64), "height": .integer(64)]
+        let memory = try ["demo", "synthetic"].map {
+            configuration.weights = $0
+            return try Self.estimate(configuration, home: bench.folder).memory
+        }
+        #expect(memory[0] < 1 << 30 && memory[1] > 5 << 30)
+    }
+
+    @Test("Making real clips takes time")
+    func realClips() throws {
+        var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        (configuration.metrics, configuration.onlySystems) = (["fvd"], ["real clips"])
+        configuration.limit = 2
+        let estimate = try Self.estimate(configuration, home: Bench().folder)
+        #expect(estimate.missingVideos == 2 && estimate.untimed.isEmpty)
+        #expect(try #require(estimate.generationSeconds) > 0)
+    }
+
+    @Test("LPIPS has no smaller network for the demo, and counts the same there")
+    func sameNetwork() {
+        let clip = VideoMetadata(width: 256, height: 256, frames: 16, framesPerSecond: 8)
+        let counts = [ExtractorSize.demo, .published].map { size in
+            let extractors = FeatureExtractors(size) { _ in SyntheticWeights() }
+            return [FeatureKey.pairedLPIPSAlex, .pairedLPIPSVGG].map {
+                extractors.operations(of: [$0], in: clip).count
+            }
+        }
+        #expect(counts[0] == counts[1] && 0 < counts[0][0] && counts[0][0] < counts[0][1])
+    }
+}
