@@ -155,7 +155,7 @@ extension ExtractorRegistration {
         }
     }
     static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (3e9, 0.55e9)) { $0.distance }
-    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (36e9, 3.5e9)) { $0.distance }
+    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (32e9, 3.5e9)) { $0.distance }
 
     /// - Parameter operations: for a pair of 256×256 pixels, and for going through the weights at any size.
     private static func lpips<Net: Network>(
