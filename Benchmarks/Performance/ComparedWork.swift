@@ -148,11 +148,8 @@ struct ComparedWork: Sendable {
         lpips("lpips_alex", "AlexNet", 3.5e9) { try LPIPSAlex.load(LPIPSConfig(.alex), from: $0).distance },
         lpips("lpips_vgg", "VGG-16", 80e9) { try LPIPSVGG.load(LPIPSConfig(.vgg), from: $0).distance },
         network("musiq", "MUSIQ", MUSIQ.self, MUSIQConfig(), [1, 3, 256, 256], 20e9, range: 1) { try $0($1) },
-        // Its own `load` merges the adapters; the one that all networks share does not.
-        ComparedWork("dreamsim", "DreamSim", "1×3×224×224", 105e9) {
-            let network = try DreamSim.load(DreamSimConfig(), from: SyntheticWeights())
-            let image = frames("dreamsim", [1, 3, 224, 224], range: 1)
-            return { try network(image) }
+        network("dreamsim", "DreamSim", DreamSim.self, DreamSimConfig(), [1, 3, 224, 224], 105e9, range: 1) {
+            try $0($1)
         },
         ComparedWork("cotracker", "CoTracker2, 100 points", "8×3×384×512", 820e9) {
             let network = try CoTracker.load(CoTrackerConfig(), from: BenchmarkWeights.coTracker)

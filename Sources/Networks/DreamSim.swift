@@ -198,12 +198,13 @@ public struct DreamSim: Network {
         }
     }
 
-    /// The ensemble with the weights of `source`, adapters merged.
-    ///
     /// The published archive says how its adapters are merged. Synthetic weights have adapters of rank 16 with half their
     /// product.
-    /// - Throws: `CheckpointError` for weights that do not fit and for unsupported adapters.
-    public static func load(_ config: DreamSimConfig, from source: any WeightSource) throws -> DreamSim {
+    ///
+    /// - Throws: `CheckpointError` for unsupported adapters.
+    public static func completed(_ config: DreamSimConfig, by source: any WeightSource) throws
+        -> DreamSimConfig
+    {
         var config = config
         if let checkpoint = (source as? CheckpointWeights)?.checkpoint,
             let json = checkpoint.metadata["adapter_config.json"]
@@ -212,7 +213,7 @@ public struct DreamSim: Network {
         } else if source.names == nil, config.adapters == nil {
             config.adapters = LowRankAdapters(rank: 16, alpha: 8)
         }
-        return try loadWeights(name, from: source) { try DreamSim(config, weights: $0) }
+        return config
     }
 
     /// - Throws: `NetworkError.input` for images of another size than the configured one.

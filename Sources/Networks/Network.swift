@@ -15,6 +15,9 @@ public protocol Network: Sendable {
     /// Builds the network from `weights`. `loadWeights` reports tensors that do not fit.
     init(_ config: Config, weights: WeightScope) throws
 
+    /// The configuration with what a file of weights says about itself.
+    static func completed(_ config: Config, by source: any WeightSource) throws -> Config
+
     /// Renames the weights of published files that do not use the network's names.
     static func renamed(_ source: any WeightSource, config: Config) throws -> any WeightSource
 
@@ -29,10 +32,14 @@ extension Network {
     public static func load(
         _ config: Config, from source: any WeightSource, optional: (String) -> Bool = Self.isOptional
     ) throws -> Self {
-        try loadWeights(name, from: renamed(source, config: config), optional: optional) {
+        let config = try completed(config, by: source)
+        return try loadWeights(name, from: renamed(source, config: config), optional: optional) {
             try Self(config, weights: $0)
         }
     }
+
+    /// Adds nothing, because most files hold tensors only.
+    public static func completed(_ config: Config, by source: any WeightSource) throws -> Config { config }
 
     /// Keeps all names, because most published files use the network's own.
     public static func renamed(_ source: any WeightSource, config: Config) throws -> any WeightSource {

@@ -78,6 +78,14 @@ import Testing
         config.adapters = LowRankAdapters(rank: 16, alpha: 8)
         _ = try DreamSim.load(config, from: table)
     }
+
+    @Test func codeForAnyNetworkMergesTheAdaptersToo() throws {
+        func load<Model: Network>(_ config: Model.Config) throws -> Model {
+            try Model.load(config, from: SyntheticWeights())
+        }
+        let network: DreamSim = try load(.demo)
+        #expect(network.config.adapters == LowRankAdapters(rank: 16, alpha: 8))
+    }
 }
 
 /// A small ensemble in the layout of the published files, with synthetic weights.
