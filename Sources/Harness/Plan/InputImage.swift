@@ -8,7 +8,8 @@ import Store
 /// and not again by a later run. Of an image that cannot be read nothing is known; its sample fails later, with the reason.
 final class InputImage {
     struct Pixels: Codable {
-        let hash: String
+        /// Nil for an image that is a file, which has a hash already.
+        let hash: String?
         let width: Int
         let height: Int
     }
@@ -24,7 +25,8 @@ final class InputImage {
     private(set) lazy var pixels: Pixels? = {
         func look() throws -> Pixels {
             let image = try read(sample)
-            return Pixels(hash: image.contentHash, width: image.width, height: image.height)
+            let hash = sample.image == nil ? image.contentHash : nil
+            return Pixels(hash: hash, width: image.width, height: image.height)
         }
         guard let stamp = suite.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
         return try? FileDigests.current.fact(stamp, find: look)
