@@ -61,6 +61,22 @@ struct EstimateTests {
         #expect(memory[0] < 1 << 30 && memory[1] > 5 << 30)
     }
 
+    @Test("Each generator's videos take the disk of their own size")
+    func disk() throws {
+        let bench = try Bench()
+        let bytes = try [[64, 64], [64, 128], [128, 64], [128, 128]].map { widths in
+            var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+            (configuration.metrics, configuration.limit) = (["temporal_flickering"], 1)
+            configuration.generators = zip(["a", "b"], widths).map { name, width in
+                var generator = ChosenGenerator("consisti2v")
+                (generator.name, generator.options) = (name, ["width": .integer(width)])
+                return generator
+            }
+            return try Self.estimate(configuration, home: bench.folder).disk
+        }
+        #expect(bytes[0] < bytes[1] && bytes[2] < bytes[3])
+    }
+
     @Test("Making real clips takes time")
     func realClips() throws {
         var configuration = RunConfiguration(.generate(suite: "demo", files: nil))

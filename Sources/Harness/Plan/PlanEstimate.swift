@@ -58,15 +58,18 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let open = try Self.unscored(resolved, known, store)
         missingScores = open.values.reduce(0, +)
         let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
-        disk = Self.disk(resolved, missing: missingVideos, frames: scoring.frames)
+        let unmade = Self.unmade(plan, known)
+        let features = missingVideos * Self.featureBytes(resolved, frames: scoring.frames)
+        disk = Self.videoBytes(resolved, unmade) + features
         guard Compute.current.hasDevice else { return }
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
-        let seconds = try resolved.plan.systems.indices.map { index in
-            try Self.generationSeconds(of: index, resolved, known, timings, machine)
+        let seconds = try unmade.map { index, count in
+            let measured = known.filter { $0.system == index }.compactMap { timings[$0.video] }
+            return try Self.generationSeconds(of: count, system: index, resolved, measured, machine)
         }
-        generationSeconds = seconds.compactMap(\.self).reduce(0, +)
-        untimed = zip(resolved.plan.systems, seconds).filter { $1 == nil }.map(\.0.title)
+        generationSeconds = seconds.compactMap(\.self).reduce(Self.loadingSeconds(resolved, unmade), +)
+        untimed = zip(unmade, seconds).filter { $1 == nil }.map { plan.systems[$0.0.system].title }
         networks = try scoring.networks(on: machine)
         scoringSeconds = try scoring.seconds(beside: networks, on: machine)
     }
@@ -113,33 +116,39 @@ extension PlanEstimate {
         return isShortened ? denoising / 1.15 + coding / 2.3 : denoising + coding
     }
 
-    /// Seconds for the missing videos of one system; nil if nobody knows.
+    /// How many videos each system has yet to make; those that have none to make are left out.
+    private typealias Unmade = [(system: Int, count: Int)]
+
+    private static func unmade(_ plan: RunPlan, _ known: [RunUnit]) -> Unmade {
+        plan.systems.enumerated().compactMap { index, system in
+            let finished = known.count { $0.system == index && $0.status == .finished }
+            let count = plan.selection.count * max(1, system.seeds.count) - finished
+            return system.kind != .imported && count > 0 ? (index, count) : nil
+        }
+    }
+
+    /// Seconds for videos of one system; nil if nobody knows.
     ///
-    /// - Parameter timings: seconds by video that is there already.
+    /// - Parameter measured: the seconds of those that it has made.
     private static func generationSeconds(
-        of index: Int, _ resolved: ResolvedPlan, _ known: [RunUnit], _ timings: [Int64: Double],
-        _ machine: MachineSpeed
+        of count: Int, system: Int, _ resolved: ResolvedPlan, _ measured: [Double], _ machine: MachineSpeed
     ) throws -> Double? {
-        let system = resolved.plan.systems[index]
-        guard system.kind != .imported else { return 0 }
-        let units = known.filter { $0.system == index }
-        let measured = units.compactMap { timings[$0.video] }
-        let missing =
-            resolved.plan.selection.count * max(1, system.seeds.count)
-            - units.count { $0.status == .finished }
-        guard missing > 0 else { return 0 }
-        guard measured.isEmpty else {
-            return Double(missing) * measured.reduce(0, +) / Double(measured.count)
+        guard measured.isEmpty else { return Double(count) * measured.reduce(0, +) / Double(measured.count) }
+        let writing = Double(count * pixels(of: resolved, system: system)) * writingSecondsPerPixel
+        guard resolved.plan.systems[system].kind == .generated else {
+            return writing + Double(count) * realClipSeconds
         }
-        let writing = Double(missing * pixels(of: resolved, system: index)) * writingSecondsPerPixel
-        guard system.kind == .generated else { return writing + Double(missing) * realClipSeconds }
-        let loading =
-            tokenizerSeconds + Double(weightBytes(resolved, system: index))
-            / ScoringEstimate.loadedBytesPerSecond
-        return try resolved.sources[index].cost.map {
-            try loading + machine.seconds(for: Double(missing) * operations(of: $0), Compute.current)
-                + writing
+        return try resolved.sources[system].cost.map {
+            try machine.seconds(for: Double(count) * operations(of: $0), Compute.current) + writing
         }
+    }
+
+    /// The rows of an ablation or a grid share their weights, which are loaded once.
+    private static func loadingSeconds(_ resolved: ResolvedPlan, _ unmade: Unmade) -> Double {
+        let bundled = unmade.map(\.system).filter { resolved.sources[$0].cost != nil }
+        let loaded = bundled.uniqued { resolved.plan.systems[$0].generator?.weights }
+        let bytes = loaded.reduce(0) { $0 + weightBytes(resolved, system: $1) }
+        return Double(loaded.count) * tokenizerSeconds + Double(bytes) / ScoringEstimate.loadedBytesPerSecond
     }
 
     /// To encode a video and read it back; to render a real clip of the demo; to read the vocabulary.
@@ -175,16 +184,19 @@ extension PlanEstimate {
         }
     }
 
-    /// Compressed videos take about a tenth of a byte per pixel and frame at the default quality.
-    private static func disk(_ resolved: ResolvedPlan, missing: Int, frames: Int) -> Int {
-        let settings = resolved.plan.suite.settings
-        let pixels = Double(frames * settings.width * settings.height)
+    /// Compressed videos take about a fifth of a byte per pixel and frame at the default quality.
+    private static func videoBytes(_ resolved: ResolvedPlan, _ unmade: Unmade) -> Int {
         let perPixel =
             switch resolved.encoding {
             case .h264: 0.2
             case .ffv1, .pngFolder: 1.8
             }
-        let features = Set(resolved.metrics.flatMap(\.descriptor.allFeatures)).count * frames * 768 * 4
-        return missing * (Int(resolved.makesVideos ? pixels * perPixel : 0) + features)
+        let all = unmade.reduce(0) { $0 + $1.count * pixels(of: resolved, system: $1.system) }
+        return Int(perPixel * Double(all))
+    }
+
+    /// Of one video.
+    private static func featureBytes(_ resolved: ResolvedPlan, frames: Int) -> Int {
+        Set(resolved.metrics.flatMap(\.descriptor.allFeatures)).count * frames * 768 * 4
     }
 }
