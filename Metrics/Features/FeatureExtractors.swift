@@ -206,16 +206,16 @@ public final class FeatureExtractors: Sendable {
     }
 
     /// Operations for a network's features of one video, two per multiply-add; whether they gain from AVX-512; how many times as
-    /// many some videos take.
+    /// many a video may take.
     package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> (
-        count: Double, isWide: Bool, most: Double
+        count: Double, isWide: Bool, spread: ClosedRange<Double>
     ) {
-        guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1) }
+        guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1...1) }
         let operations = network.registration.operations
         if size == .demo, let demo = operations.demo {
-            return (demo(clip, keys), false, operations.most(keys))
+            return (demo(clip, keys), false, operations.spread(keys))
         }
-        return (operations.published(clip, keys), operations.isWide, operations.most(keys))
+        return (operations.published(clip, keys), operations.isWide, operations.spread(keys))
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.

@@ -9,15 +9,16 @@ public struct FeatureOperations: Sendable {
     let demo: Count?
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
     let isWide: Bool
-    /// How many times as many some videos take, by what they show.
-    let most: @Sendable ([FeatureKey]) -> Double
+    /// How many times as many a video may take, by what it shows.
+    let spread: @Sendable ([FeatureKey]) -> ClosedRange<Double>
 
     init(
-        isWide: Bool = true, most: @escaping @Sendable ([FeatureKey]) -> Double = { _ in 1 },
+        isWide: Bool = true,
+        spread: @escaping @Sendable ([FeatureKey]) -> ClosedRange<Double> = { _ in 1...1 },
         demo: Count? = { clip, _ in clip.length * 1e8 },
         _ published: @escaping Count
     ) {
-        (self.published, self.demo, self.isWide, self.most) = (published, demo, isWide, most)
+        (self.published, self.demo, self.isWide, self.spread) = (published, demo, isWide, spread)
     }
 
     /// For what takes no network, in the demo as elsewhere.

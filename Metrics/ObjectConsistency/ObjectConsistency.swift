@@ -43,7 +43,7 @@ extension ExtractorRegistration {
         GRiT.name, frames: [.gritObjects],
         // The frames, and some ten objects in each.
         operations: FeatureOperations(
-            most: { _ in 2 },
+            spread: { _ in 0.5...2 },
             demo: { clip, _ in
                 Double(FeatureText.frames) * ((2.7e9 + 0.2e9 * clip.area) * clip.area + 0.3e9)
             },

@@ -49,18 +49,34 @@ struct NoteProcessTests {
             groups?.map { $0["places"] as? [String] } == [["broken.mp4"], ["short.mkv"]], "\(groups ?? [])")
     }
 
-    @Test("The estimate says how much longer videos take that stand still")
+    @Test("The estimate lies halfway between videos that move and videos that stand still, and names both")
     func estimate() throws {
         try video("v/a.mkv", greys: Array(0..<40))
-        func further(_ metric: String) throws -> Double? {
+        func cost(_ metric: String) throws -> [String: Double] {
             let result = try score("--metrics", metric, "--dry-run", "--json")
             let record = try JSONSerialization.jsonObject(with: Data(result.output.utf8)) as? [String: Any]
             let network = try #require((record?["networks"] as? [[String: Any]])?.first)
-            return try (network["further_seconds"] as? Double).map {
-                try $0 / #require(network["seconds"] as? Double)
-            }
+            return network.compactMapValues { $0 as? Double }
         }
-        #expect(abs(try #require(try further("dynamic_degree")) - 2) < 1e-9)
-        #expect(try further("dynamic_degree@flow") == nil)
+        let found = try cost("dynamic_degree")
+        let half = try #require(found["seconds"]) / 2
+        #expect(abs(try #require(found["fewer_seconds"]) - half) < 1e-9)
+        #expect(abs(try #require(found["further_seconds"]) - half) < 1e-9)
+        #expect(Array(try cost("dynamic_degree@flow").keys) == ["seconds"])
+    }
+
+    @Test("Both ends of the time are announced where the videos' motion decides much of it")
+    func spread() throws {
+        let frame = RGBImage(width: 832, height: 480, pixels: .init(repeating: 0, count: 832 * 480 * 3))
+        let path = workspace.path("large.mkv")
+        try VideoWriter.write(Array(repeating: frame, count: 16), to: path, frameRate: FrameRate(8))
+        func namesEnds(_ metrics: String) throws -> Bool {
+            let options = ["--weights", "synthetic", "--threads", "1", "--out", workspace.path("out")]
+            let plan = try Tool.run(["score", path, "--metrics", metrics, "--dry-run"] + options).output
+            try #require(plan.contains("to score"), "\(plan)")
+            return plan.contains("by what the videos show")
+        }
+        #expect(try namesEnds("dynamic_degree"))
+        #expect(try !namesEnds("dynamic_degree@flow"))
     }
 }

@@ -8,7 +8,8 @@ extension ExtractorRegistration {
     static let raft = ExtractorRegistration(
         RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic],
         operations: FeatureOperations(
-            most: { $0 == [.raftMotion8] ? 3 : 1 }, demo: { pairs($1, of: $0) * 3.3e9 * min(1, 16 * $0.area) }
+            spread: { $0 == [.raftMotion8] ? 0.5...1.5 : 1...1 },
+            demo: { pairs($1, of: $0) * 3.3e9 * min(1, 16 * $0.area) }
         ) {
             // Every place of one frame is compared with every place of the other.
             pairs($1, of: $0) * 65e9 * pow($0.area, 1.06)
@@ -32,8 +33,8 @@ extension ExtractorRegistration {
         if keys.contains(.raftStatic) {
             return clip.length + 1 + (thinned < clip.length && keys.count > 1 ? thinned : 0)
         }
-        // A quarter of them tells that a video moves, as most do; three quarters that it does not.
-        return max(1, keys.contains(.raftFlow8) ? thinned - 1 : thinned / 4)
+        // A quarter of them tells that a video moves, three quarters that it does not. Of published models' videos, 4 to 64 % move.
+        return max(1, keys.contains(.raftFlow8) ? thinned - 1 : thinned / 2)
     }
 }
 

@@ -32,6 +32,8 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     public struct NetworkCost: Sendable, Hashable, Codable {
         package var network: String
         package var seconds: Double
+        /// What it may take less, for videos that move or show few objects.
+        package var fewerSeconds: Double?
         /// What it may take beyond that, for videos that stand still or show many objects.
         package var furtherSeconds: Double?
         package var metrics: [String]

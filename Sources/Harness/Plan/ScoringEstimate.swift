@@ -86,25 +86,26 @@ struct ScoringEstimate {
         return try all.map(\.extractor).uniqued().map { network in
             let keys = all.filter { $0.extractor == network }
             let readers = Self.readers(of: network, among: metrics)
-            var further = 0.0
+            var (fewer, further) = (0.0, 0.0)
             var seconds = try workloads.reduce(0.0) { seconds, workload in
                 let videos = workload.videos[network, default: 0]
                 if workload.form == scored.form, let mean = measured["extract.\(network)"] {
                     return seconds + videos * mean
                 }
-                let (operations, isWide, most) = resolved.features.operations(of: keys, in: workload.form)
+                let (operations, isWide, spread) = resolved.features.operations(of: keys, in: workload.form)
                 var compute = Compute.current.scoring
                 if !isWide { compute.tier = min(compute.tier, .avx2) }
                 let usual = try machine.seconds(for: videos * operations, compute)
-                further += (most - 1) * usual
+                fewer += (1 - spread.lowerBound) * usual
+                further += (spread.upperBound - 1) * usual
                 return seconds + usual
             }
             if seconds > 0 {
                 seconds += Double(resolved.features.memory(of: keys)) / Self.loadedBytesPerSecond
             }
             return .init(
-                network: network, seconds: seconds, furtherSeconds: further > 0 ? further : nil,
-                metrics: readers.map(\.descriptor.id))
+                network: network, seconds: seconds, fewerSeconds: fewer > 0 ? fewer : nil,
+                furtherSeconds: further > 0 ? further : nil, metrics: readers.map(\.descriptor.id))
         }.sorted { ($0.seconds, $1.network) > ($1.seconds, $0.network) }
     }
 

@@ -45,19 +45,20 @@ struct PlanText {
         let names = estimate.untimed.joined(separator: ", ")
         if !names.isEmpty, parts.isEmpty { return "unknown until \(names) has generated a video" }
         let rest = names.isEmpty ? "" : ", without generating \(names)"
-        guard parts.isEmpty else { return "about " + parts.joined(separator: ", ") + atMost + rest }
+        guard parts.isEmpty else { return "about " + parts.joined(separator: ", ") + spread + rest }
         return plan.metrics.contains { $0.unavailable != nil }
             ? "none until the missing weights are downloaded"
             : estimate.missingVideos + estimate.missingScores == 0 ? "nothing left to do" : "under a second"
     }
 
-    /// The longest time for scoring, where it is far from the usual one.
-    private var atMost: String {
-        let (usual, further) = (
-            estimate.scoringSeconds ?? 0, estimate.networks.compactMap(\.furtherSeconds).reduce(0, +)
-        )
-        guard usual > Self.noticeableWork, further > usual / 4 else { return "" }
-        return " (up to \(ProgressReporter.duration(usual + further)), by what the videos show)"
+    /// The shortest and the longest time for scoring, where the usual one is a quarter off for either.
+    private var spread: String {
+        let usual = estimate.scoringSeconds ?? 0
+        let least = estimate.networks.compactMap(\.fewerSeconds).reduce(usual, -)
+        let most = estimate.networks.compactMap(\.furtherSeconds).reduce(usual, +)
+        guard usual > Self.noticeableWork, usual > 1.25 * least || most > 1.25 * usual else { return "" }
+        return " (\(ProgressReporter.duration(least)) to \(ProgressReporter.duration(most)), "
+            + "by what the videos show)"
     }
 
     /// Seconds of work from which on a person is told before it begins.
@@ -83,7 +84,7 @@ struct PlanText {
         let scoring = estimate.scoringSeconds ?? 0
         if scoring > Self.longWork {
             let share = slowest.map { "; slowest: \($0)" } ?? ""
-            lines.append("scoring takes about \(ProgressReporter.duration(scoring))\(atMost)\(share)")
+            lines.append("scoring takes about \(ProgressReporter.duration(scoring))\(spread)\(share)")
         }
         return lines
     }
