@@ -5,7 +5,7 @@ public struct FeatureOperations: Sendable {
 
     /// Of the published network.
     let published: Count
-    /// Of the demo's, most of which see frames of at most 64×64; nil where the demo does the same work.
+    /// Of the demo's, most of which see frames of at most 64×64; nil where the demo takes about as long.
     let demo: Count?
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
     let isWide: Bool

@@ -45,7 +45,7 @@ extension ExtractorRegistration {
         operations: FeatureOperations(
             spread: { _ in 0.5...2 },
             demo: { clip, _ in
-                Double(FeatureText.frames) * ((2.7e9 + 0.2e9 * clip.area) * clip.area + 0.3e9)
+                Double(FeatureText.frames) * ((3.2e9 + 0.25e9 * clip.area) * clip.area + 0.45e9)
             },
             { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 170e9) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing

@@ -45,7 +45,7 @@ extension ExtractorRegistration {
     static let tag2text = ExtractorRegistration(
         Tag2Text.name, frames: [.tag2textCaptions, .tag2textEarlyCaptions], work: 430,
         operations: FeatureOperations(
-            demo: { $1.contains(.tag2textCaptions) ? 27e9 : 11e9 },
+            demo: { $1.contains(.tag2textCaptions) ? 36e9 : 15e9 },
             { $1.contains(.tag2textCaptions) ? 4e12 : 1.8e12 }),
         published: Tag2TextConfig(), demo: .demo
     ) { config, weights, _, onForward in

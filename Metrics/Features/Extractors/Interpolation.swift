@@ -7,7 +7,9 @@ extension ExtractorRegistration {
     /// How far odd frames lie from what AMT-S interpolates between their neighbours.
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
-        operations: FeatureOperations(isWide: false, demo: { 0.7 * operations($0, $1) }, operations),
+        operations: FeatureOperations(isWide: false, demo: nil) { clip, _ in
+            max(1, ((clip.length - 1) / 2).rounded(.down)) * (0.5e9 + (9e9 + 0.4e9 * clip.area) * clip.area)
+        },
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try AMT.load(config, from: weights)
@@ -20,10 +22,6 @@ extension ExtractorRegistration {
         }) { _, _ in
             MidpointAccumulator(network, onForward)
         }
-    }
-
-    private static let operations: FeatureOperations.Count = { clip, _ in
-        max(1, ((clip.length - 1) / 2).rounded(.down)) * (9e9 * clip.area + 0.4e9 * clip.area * clip.area)
     }
 }
 

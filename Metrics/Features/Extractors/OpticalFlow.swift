@@ -9,7 +9,7 @@ extension ExtractorRegistration {
         RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic],
         operations: FeatureOperations(
             spread: { $0 == [.raftMotion8] ? 0.5...1.5 : 1...1 },
-            demo: { pairs($1, of: $0) * 3.3e9 * min(1, 16 * $0.area) }
+            demo: { pairs($1, of: $0) * 4.3e9 * min(1, 16 * $0.area) }
         ) {
             // Every place of one frame is compared with every place of the other.
             pairs($1, of: $0) * 65e9 * pow($0.area, 1.06)

@@ -127,7 +127,7 @@ package struct LookBackGenerator: BundledGenerator {
             of: settings.format, by: model.configuration.autoencoder, steps: settings.steps,
             forwards: settings.steps * copies + inversion, flopsPerForward: forward.total,
             necessary: forward.necessary)
-        cost.smallUtilization = forward.isSmall ? 0.36 : nil
+        cost.smallUtilization = forward.isSmall ? 0.39 : nil
         return cost
     }
 
