@@ -4,7 +4,7 @@ Markdown table of seconds and peak memory.
 
     pip install -r Benchmarks/Performance/requirements.txt
     swift build -c release --product i2vbench
-    python3 Benchmarks/Performance/compare_score.py FOLDER_OF_VIDEOS [--videos 2] [--rounds 2]
+    python3 Benchmarks/Performance/compare_score.py FOLDER_OF_VIDEOS [--videos 2] [--rounds 3]
 
 All are whole processes that load the same files: synthetic weights under the published names, written to `--weights`
 once (6 GB). PyTorch runs with an allocator that keeps freed memory, one dimension after the other, as VBench does. Where
@@ -106,19 +106,23 @@ def print_table(rounds: list, names: list):
     def median(row, way, part):
         return statistics.median(costs[row, way][part] for costs in rounds)
 
+    def beside_ours(row, way):
+        ratio = statistics.median(costs[row, way][0] / costs[row, "ours"][0] for costs in rounds)
+        return f"{median(row, way, 0):.1f} | {ratio:.2f}"
+
     print("| dimension | i2vbench | torch | ratio | torch as VBench runs it | ratio | peak GiB (i2vbench / torch) |")
     print("| :--- | ---: | ---: | ---: | ---: | ---: | ---: |")
     for row in [*names, "all"]:
-        ours, lean, released = (median(row, way, 0) for way in ["ours", "lean", "released"])
+        ours, lean, released = median(row, "ours", 0), beside_ours(row, "lean"), beside_ours(row, "released")
         memory = f"{median(row, 'ours', 1):.1f} / {median(row, 'lean', 1):.1f}"
-        print(f"| {row} | {ours:.1f} | {lean:.1f} | {lean / ours:.2f} | {released:.1f} | {released / ours:.2f} | {memory} |")
+        print(f"| {row} | {ours:.1f} | {lean} | {released} | {memory} |")
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("paths", nargs="+", type=Path, help="a folder of videos, or videos")
     parser.add_argument("--videos", type=int, default=2, help="how many of the folder's")
-    parser.add_argument("--rounds", type=int, default=2)
+    parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--dimensions", nargs="*", help="only these (default: all eight)")
     parser.add_argument("--weights", type=Path, default=Path(tempfile.gettempdir()) / "i2vbench-synthetic-weights")
     parser.add_argument("--ours", default=str(ROOT / ".build/release/i2vbench"))

@@ -137,6 +137,8 @@ class Worker:
 class Result:
     # On the clock, and of the processors, for every round.
     seconds: list = field(default_factory=list)
+    # The same of i2vbench in these rounds.
+    ours: list = field(default_factory=list)
     peak: int = 0
     # Seconds at the processor's peak, for every round; 0 for work that counts no operations.
     floors: list = field(default_factory=list)
@@ -151,8 +153,10 @@ class Result:
         return statistics.median(clock for clock, _ in self.seconds)
 
     @property
-    def busy(self):
-        return statistics.median(processors for _, processors in self.seconds)
+    def ratios(self):
+        """Medians of the rounds' ratios: on the clock, and of processor time."""
+        rounds = [(clock / own[0], busy / own[1]) for (clock, busy), own in zip(self.seconds, self.ours)]
+        return "{:.2f} ({:.2f})".format(*map(statistics.median, zip(*rounds)))
 
 
 def require_same_work(case, workers, precision: str):
@@ -181,6 +185,7 @@ def measure(case, candidates, rounds: int, precision: str):
                 for way in one.ways:
                     result = results.setdefault((one.candidate.label, way), Result())
                     result.seconds.append(one.run(way))
+                    result.ours += [results[c.label, ""].seconds[-1] for c in ours]
                     result.peak = max(result.peak, one.peak)
                     if one.candidate.has_floor:
                         result.floors.append(float(one.ask("floor")))
@@ -200,7 +205,7 @@ def rows(case, results, candidates):
     for way in ways:
         found = [results[label, way] for label in others]
         times = [ours] + found if ours else found
-        ratios = [f"{r.median / ours.median:.2f} ({r.busy / ours.busy:.2f})" for r in found] if ours else []
+        ratios = [r.ratios for r in found] if ours else []
         peaks = [f"{r.peak / 2**30:.2f}" for r in times]
         title = case.title + (f" ({way})" if way else "")
         shares = [ours.share for c in candidates if c.has_floor]
