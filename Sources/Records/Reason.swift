@@ -1,5 +1,5 @@
 /// What a metric may need besides the video.
-public enum MetricInput: String, Sendable, Codable {
+public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case prompt, firstFrame = "first_frame", referenceSet = "reference_set"
     case objectLabel = "object_label", sceneLabel = "scene_label", realClip = "real_clip"
     case cameraMovement = "camera_movement"

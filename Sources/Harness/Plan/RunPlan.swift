@@ -164,8 +164,7 @@ extension RunPlan {
         if suite.omits?[sample.category]?.contains(metric.id) == true {
             return "\(suite.title) has other samples for it"
         }
-        let inputs = metric.inputs ?? (try? MetricRegistry.metric(metric.id).descriptor.inputs) ?? []
-        let missing = inputs.first { input in
+        let missing = metric.neededInputs.first { input in
             switch input {
             case .prompt: (sample.prompt ?? "").isEmpty
             case .firstFrame: sample.imageHash == nil
@@ -177,6 +176,11 @@ extension RunPlan {
         if missing == .prompt, let issue = promptIssues?[sample.id] { return .other(issue) }
         return missing.map(Reason.lacks)
     }
+}
+
+extension MetricInfo {
+    /// What the metric reads beside the video. Plans of earlier versions do not say.
+    var neededInputs: [MetricInput] { inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? [] }
 }
 
 extension RunPlan {

@@ -124,7 +124,7 @@ public struct CellExplainer {
         guard isSet else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
         }
-        guard let row = origin.plan.systems.firstIndex(where: { $0.id == system }) else {
+        guard let row = run.counterpart(of: system, in: origin) else {
             preconditionFailure("an address names rows of its plan")
         }
         do {

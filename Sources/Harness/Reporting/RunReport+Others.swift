@@ -5,9 +5,9 @@ import Store
 struct OtherRows {
     /// The runs that rows come from, by metric.
     var origins: [String: Int64] = [:]
-    /// All runs with some of the same videos that have nothing else to show.
+    /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
     var runs: [Int64] = []
-    /// Rows that do not belong here because they were computed with other prompts, images or reference videos.
+    /// Rows that do not belong here because they were computed with other prompts, labels, images or reference videos.
     var unlike: [(run: Int64, metrics: [String])] = []
 }
 
@@ -33,13 +33,19 @@ extension RunReport {
         var rows: [Row] = []
         for run in runs.filter({ $0 < record.id }) + runs.filter({ $0 > record.id }) {
             let other = try RunReport(alone: run, in: store)
-            let videos = pairs(own, with: other)
+            let systems = counterparts(in: other)
+            let videos = pairs(own, with: other, systems)
+            let areSameSets =
+                units.count == other.units.count
+                && plan.systems.indices.allSatisfy {
+                    contents(of: $0) == systems[$0].map(other.contents) ?? []
+                }
             var (added, unlike): ([Row], [String]) = ([], [])
             for metric in other.plan.metrics where !hasResults(metric.id) {
-                let inputs = Self.inputs(of: metric)
+                let inputs = Set(metric.neededInputs)
                 let fitting = videos.filter { inputs.isSubset(of: $0.inputs) }
                 // The value of a set is that of all its videos.
-                let isWhole = fitting.count == own.count && units.count == other.units.count
+                let isWhole = areSameSets && fitting.count == own.count
                 let scores =
                     metric.describesSets != true || isWhole ? other.scores(of: metric, fitting) : [:]
                 if scores.isEmpty {
@@ -52,7 +58,10 @@ extension RunReport {
                 }
             }
             rows = added + rows
-            if !videos.isEmpty { others.runs.append(run) }
+            let sharesName = videos.contains {
+                plan.systems[$0.own.system].id == other.plan.systems[$0.other.system].id
+            }
+            if sharesName { others.runs.append(run) }
             if !unlike.isEmpty { others.unlike.append((run, unlike)) }
         }
         for row in rows.reversed() {
@@ -64,19 +73,39 @@ extension RunReport {
         }
     }
 
-    /// Where a video is looked for: under its name, then by what it holds, should the file have been renamed.
-    private func places(_ unit: RunUnit) -> [[String]] {
-        guard let content = unit.file?.sha256 else { return [] }
-        let system = plan.systems[unit.system].id
-        return [[system, content, unit.sample, "\(unit.seed)"], [system, content]]
+    /// SHA-256 of the videos of a system, sorted.
+    private func contents(of system: Int) -> [String] {
+        units.compactMap { $0.system == system ? $0.file?.sha256 : nil }.sorted()
     }
 
-    private func pairs(_ own: [RunUnit], with other: RunReport) -> [Pair] {
+    /// For each system, the one of another run that has most of its videos. Names only break ties.
+    private func counterparts(in other: RunReport) -> [Int?] {
+        let theirs = other.plan.systems.indices.map { Set(other.contents(of: $0)) }
+        return plan.systems.enumerated().map { place, system in
+            let own = contents(of: place)
+            let fits = zip(theirs, other.plan.systems).map {
+                (own.count(where: $0.contains), $1.id == system.id ? 1 : 0)
+            }
+            return fits.indices.filter { fits[$0] > (0, 0) }.max { fits[$0] < fits[$1] }
+        }
+    }
+
+    /// The place of a system among those of another run.
+    func counterpart(of system: String, in other: RunReport) -> Int? {
+        plan.systems.firstIndex { $0.id == system }.flatMap { counterparts(in: other)[$0] }
+    }
+
+    private func pairs(_ own: [RunUnit], with other: RunReport, _ systems: [Int?]) -> [Pair] {
+        /// Where a video is looked for: under its name, then by what it holds, should the file have been renamed.
+        func places(_ unit: RunUnit, in system: Int?) -> [[String]] {
+            guard let system, let content = unit.file?.sha256 else { return [] }
+            return [["\(system)", content, unit.sample, "\(unit.seed)"], ["\(system)", content]]
+        }
         let theirs = Dictionary(
-            other.units.flatMap { unit in other.places(unit).map { ($0, unit) } },
+            other.units.flatMap { unit in places(unit, in: unit.system).map { ($0, unit) } },
             uniquingKeysWith: { first, _ in first })
         return own.compactMap { unit in
-            places(unit).lazy.compactMap { theirs[$0] }.first.map {
+            places(unit, in: systems[unit.system]).lazy.compactMap { theirs[$0] }.first.map {
                 (unit, $0, sharedInputs(unit, with: other, $0))
             }
         }
@@ -96,15 +125,9 @@ extension RunReport {
         return Dictionary(found) { first, _ in first }
     }
 
-    /// What a metric reads beside the video.
-    private static func inputs(of metric: MetricInfo) -> Set<MetricInput> {
-        let needed = (try? MetricRegistry.metric(metric.id))?.descriptor.inputs ?? []
-        return Set(needed).intersection([.prompt, .firstFrame, .realClip, .referenceSet])
-    }
-
     /// What metrics read beside a video, as far as this run has what the other had.
     private func sharedInputs(_ unit: RunUnit, with other: RunReport, _ their: RunUnit) -> Set<MetricInput> {
-        var shared: Set<MetricInput> = [.prompt, .firstFrame, .realClip, .referenceSet]
+        var shared = Set(MetricInput.allCases)
         let hasReference = plan.reference == nil || plan.reference?.hash == other.plan.reference?.hash
         if !hasReference { shared.remove(.referenceSet) }
         guard let own = samplesByID[unit.sample], let theirs = other.samplesByID[their.sample] else {
@@ -116,7 +139,13 @@ extension RunReport {
             own.prompt.map { $0 == theirs.prompt || unit.file?.path.contains($0) == true }
             ?? (plan.promptIssues?[own.id] == nil)
         if !hasPrompt { shared.remove(.prompt) }
-        if own.imageHash != nil, own.imageHash != theirs.imageHash { shared.remove(.firstFrame) }
+        func compare<Value: Equatable>(_ input: MetricInput, _ value: (SampleRecord) -> Value?) {
+            if let given = value(own), given != value(theirs) { shared.remove(input) }
+        }
+        compare(.firstFrame) { $0.imageHash }
+        compare(.objectLabel) { $0.sample.objects.isEmpty ? nil : $0.sample.objects }
+        compare(.sceneLabel) { $0.sample.scene }
+        compare(.cameraMovement) { CameraMovement(requestedBy: $0.sample.request) }
         // Of a selection, the clips are others, but not those of its videos.
         let hasClip = plan.realClips.map { $0[own.id] == other.plan.realClips?[theirs.id] } ?? hasReference
         if !hasClip { shared.remove(.realClip) }
@@ -127,7 +156,7 @@ extension RunReport {
         let (id, other) = (row.metric.id, row.origin)
         others.origins[id] = other.record.id
         plan.metrics = [row.metric] + plan.metrics.filter { $0.id != id }
-        if plan.reference == nil, !Self.inputs(of: row.metric).isDisjoint(with: [.realClip, .referenceSet]) {
+        if plan.reference == nil, !Set(row.metric.neededInputs).isDisjoint(with: [.realClip, .referenceSet]) {
             plan.reference = other.plan.reference
         }
         plan.realClips = plan.realClips ?? other.plan.realClips
@@ -135,21 +164,18 @@ extension RunReport {
             scores[video] = (scores[video] ?? []).filter { $0.metric != id } + [score]
             if let engine = score.engine, !engines.contains(engine) { engines.append(engine) }
         }
-        // The other run may have its systems in another order.
-        func own(_ system: Int) -> Int? {
-            plan.systems.firstIndex { $0.id == other.plan.systems[system].id }
-        }
+        guard row.metric.describesSets == true else { return }
         sets.removeAll { $0.score.metric == id }
         setFailures.removeAll { $0.metric == id }
-        for var set in other.sets where set.score.metric == id {
-            guard let system = own(set.score.system) else { continue }
-            set.score.system = system
-            sets.append(set)
-        }
-        for var failure in other.setFailures where failure.metric == id {
-            guard let system = own(failure.system) else { continue }
-            failure.system = system
-            setFailures.append(failure)
+        for (system, theirs) in counterparts(in: other).enumerated() {
+            for var set in other.sets where set.score.metric == id && set.score.system == theirs {
+                set.score.system = system
+                sets.append(set)
+            }
+            for var failure in other.setFailures where failure.metric == id && failure.system == theirs {
+                failure.system = system
+                setFailures.append(failure)
+            }
         }
     }
 }

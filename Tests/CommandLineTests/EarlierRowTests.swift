@@ -1,0 +1,84 @@
+import Foundation
+import I2VBenchKit
+import Statistics
+import Store
+import TestSupport
+import Testing
+
+@Suite("Rows that earlier runs computed for the same videos")
+struct EarlierRowTests {
+    private let workspace: Workspace
+
+    init() throws {
+        workspace = try Workspace()
+        for (place, folder) in ["mine", "theirs", "real"].enumerated() {
+            try FileManager.default.createDirectory(
+                atPath: workspace.path(folder), withIntermediateDirectories: true)
+            for (number, name) in ["a", "b", "c"].enumerated() {
+                _ = try workspace.clip("\(folder)/\(name).mp4", start: 40 * place + 7 * number)
+            }
+        }
+    }
+
+    /// The values of the table, by metric and system.
+    private func score(_ videos: [String], _ metrics: String, weights: String = "demo") throws -> [String:
+        [String: Double]]
+    {
+        let result = try Tool.run(
+            ["score"] + videos + ["--metrics", metrics, "--weights", weights, "--out", workspace.path("out")])
+        try #require(result.status == 0, "\(result.output)\(result.errors)")
+        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+        let last = try #require(try store.runs().last)
+        let report = try RunReport(store: store, run: last.id).report()
+        return report.aggregates.all.filter { $0.category == nil }.reduce(into: [:]) {
+            $0[$1.metric, default: [:]][$1.system] = $1.summary.mean
+        }
+    }
+
+    private func named(_ mine: String, _ theirs: String) -> [String] {
+        [
+            "\(mine)=\(workspace.path("mine"))", "\(theirs)=\(workspace.path("theirs"))", "--reference",
+            workspace.path("real"),
+        ]
+    }
+
+    @Test(arguments: [("X", "Y"), ("B", "A")])
+    func valuesFollowTheVideosOfRenamedSystems(_ mine: String, _ theirs: String) throws {
+        let first = try score(named("A", "B"), "subject_consistency,fid@inception-2015")
+        let second = try score(named(mine, theirs), "temporal_flickering")
+        for metric in ["subject_consistency", "fid@inception-2015"] {
+            let (one, other) = (try #require(first[metric]?["A"]), try #require(first[metric]?["B"]))
+            #expect(one != other && second[metric] == [mine: one, theirs: other])
+        }
+        let explained = try Tool.run([
+            "explain", "\(workspace.path("out")):2:summary:\(theirs)/fid@inception-2015", "--json",
+        ])
+        let record = try JSONSerialization.jsonObject(with: Data(explained.output.utf8)) as? [String: Any]
+        #expect(record?["agreement"] as? String == "identical")
+    }
+
+    @Test func aSetWithACopyInPlaceOfAVideoIsAnotherSet() throws {
+        _ = try score(named("A", "B"), "subject_consistency,fid@inception-2015")
+        try FileManager.default.removeItem(atPath: workspace.path("mine/c.mp4"))
+        try FileManager.default.copyItem(
+            atPath: workspace.path("mine/a.mp4"), toPath: workspace.path("mine/c.mp4"))
+        let rows = try score(named("A", "B"), "temporal_flickering")
+        #expect(rows.keys.sorted() == ["subject_consistency", "temporal_flickering"])
+    }
+
+    @Test(arguments: [
+        ("object_consistency", "objects", "ball", "boat"),
+        ("scene_consistency@vbench", "scene", "sky", "sea"),
+        ("camera_motion", "prompt", "camera pans left", "camera zooms in"),
+    ])
+    func rowsOfOtherLabelsAreLeftOut(_ metric: String, _ column: String, _ old: String, _ new: String) throws
+    {
+        func row(_ label: String, scoring metrics: String) throws -> [String: Double]? {
+            try workspace.write("video,\(column)\nmine/a.mp4,\(label)\n", to: "list.csv")
+            return try score([workspace.path("list.csv")], metrics)[metric]
+        }
+        let first = try #require(try row(old, scoring: metric))
+        #expect(try row(old, scoring: "temporal_flickering") == first)
+        #expect(try row(new, scoring: "temporal_flickering") == nil)
+    }
+}
