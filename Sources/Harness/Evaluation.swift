@@ -73,7 +73,7 @@ public struct Evaluation: Sendable {
             ("--images", images), ("--weights", weights),
         ] { words += value.map { [option, $0] } ?? [] }
         if !reference.isEmpty { words += ["--reference"] + reference }
-        configuration.command = words.map(ShellText.quoted).joined(separator: " ")
+        configuration.record(words)
         try self.init(configuration, folder: folder.map { ResultFolder($0) } ?? ResultFolder(scoring: videos))
     }
 

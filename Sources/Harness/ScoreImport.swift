@@ -19,7 +19,7 @@ package struct ScoreImport {
     /// A video's value is the mean over its judges. Values of a video that cannot be read are kept.
     /// - Returns: the run's report, the rows without a sample, and why videos could not be read.
     /// - Throws: `SuiteError` for a table that cannot be read, `RunnerError.unknown` for a name in `lower` that is no metric.
-    package func run(_ file: String, folder: ResultFolder, command: String) throws -> (
+    package func run(_ file: String, folder: ResultFolder, command: [String]) throws -> (
         report: EvaluationReport, strays: [VideoMatch.Stray], unreadable: [String]
     ) {
         let table = try ScoreTable(file: file, samples: suite.samples)
@@ -52,7 +52,7 @@ package struct ScoreImport {
         )
     }
 
-    private func plan(_ table: ScoreTable, _ metrics: [String], file: String, command: String) throws
+    private func plan(_ table: ScoreTable, _ metrics: [String], file: String, command: [String]) throws
         -> ResolvedPlan
     {
         let hash = try SHA256.hex(ofFile: file)
@@ -80,10 +80,11 @@ package struct ScoreImport {
         }
         let scored = Set(table.entries.map(\.sample))
         let places = suite.samples.enumerated().filter { scored.contains($1.id) }
-        let plan = RunPlan(
+        var plan = RunPlan(
             suite: try RunPlan.SuiteReference(suite), selection: places.map(\.element.id), systems: systems,
             seeds: [0], metrics: columns, weights: "none", encoding: "as found", arithmetic: "none",
-            command: command, directory: FileManager.default.currentDirectoryPath)
+            command: ShellWords(command).text, directory: FileManager.default.currentDirectoryPath)
+        plan.words = command
         return ResolvedPlan(
             plan: plan, suite: suite,
             members: try places.map {

@@ -57,6 +57,19 @@ struct EarlierRowTests {
         #expect(record?["agreement"] as? String == "identical")
     }
 
+    @Test func aNumberIsReproducedByTheRunThatComputedIt() throws {
+        _ = try score(named("A", "B"), "subject_consistency")
+        _ = try score(named("X", "Y"), "temporal_flickering", weights: "synthetic")
+        for (metrics, count) in [("subject_consistency", 3), ("vbench", 6)] {
+            let again = try Tool.run([
+                "reproduce", "\(workspace.path("out")):2:summary:Y/\(metrics)", "--execute",
+            ])
+            #expect(
+                again.status == 0 && again.output.contains("\(count) of \(count) numbers"),
+                "\(again.output)\(again.errors)")
+        }
+    }
+
     @Test func aSetWithACopyInPlaceOfAVideoIsAnotherSet() throws {
         _ = try score(named("A", "B"), "subject_consistency,fid@inception-2015")
         try FileManager.default.removeItem(atPath: workspace.path("mine/c.mp4"))

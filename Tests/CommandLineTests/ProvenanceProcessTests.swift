@@ -92,6 +92,34 @@ struct ProvenanceProcessTests {
         #expect(wrong.output.contains("temporal_flickering"))
     }
 
+    @Test("Runs are reproduced however their files were named")
+    func spellings() throws {
+        let workspace = try Workspace()
+        let (path, metrics) = (workspace.path, ["--metrics", "temporal_flickering"])
+        try FileManager.default.createDirectory(atPath: path("M"), withIntermediateDirectories: true)
+        let clip = try workspace.clip("M/a.mp4")
+        try workspace.write("id,prompt,video\na,a ball,M/a.mp4\n", to: "list.csv")
+        try workspace.write("video,metric,value\nM/a.mp4,Looks,4\n", to: "scores.csv")
+        let suite = ["--suite", "folder", "--data", path("list.csv")]
+        try #require(try Tool.run(["import", "M", path("M"), "--out", path("named")] + suite).status == 0)
+        let run = ["run", "folder", path("list.csv"), "--generator", "none"] + metrics
+        for (target, command) in [
+            ("plain", ["score", "--out", path("plain")] + metrics + ["--", clip]),
+            ("named", run + ["--systems", "all", "--out", path("named")]),
+            ("file", run + ["--systems", path("named/systems/M.json"), "--out", path("file")]),
+            (
+                "table:1:summary:M/looks",
+                ["import-scores", path("scores.csv"), "--out", path("table")] + suite
+            ),
+        ] {
+            let first = try Tool.run(command)
+            let again = try Tool.run(["reproduce", path(target), "--execute"])
+            #expect(
+                again.status == 0 && again.output.contains("1 of 1 number"),
+                "\(target): \(first.errors)\(again.errors)")
+        }
+    }
+
     @Test("Scores are made again without the features of the run itself")
     func recomputation() throws {
         let workspace = try Workspace()

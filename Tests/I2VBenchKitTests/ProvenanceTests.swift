@@ -137,12 +137,17 @@ struct ProvenanceTests {
     func command() throws {
         let bench = try Bench(samples: 2)
         try bench.run()
-        let reproduction = try Reproduction(store: try bench.open(), run: 1)
+        var reproduction = try Reproduction(store: try bench.open(), run: 1)
         #expect(reproduction.notices.isEmpty)
-        #expect(try reproduction.arguments(out: "new place") == ["run", "pattern", "--out", "new place"])
         #expect(
-            try reproduction.arguments(out: "x", metrics: ["a", "b"], systems: ["s.json"])
-                == ["run", "pattern", "--out", "x", "--metrics", "a,b", "--systems", "s.json"])
+            try reproduction.arguments(out: "new place", home: "old") == [
+                "run", "pattern", "--out", "new place",
+            ])
+        reproduction.metrics = ["a", "b"]
+        #expect(
+            try reproduction.arguments(out: "x", home: "old") == [
+                "run", "pattern", "--out", "x", "--metrics", "a,b",
+            ])
         let other = try Reproduction(store: try bench.open(), run: 1, codeVersion: "9.9")
         #expect(other.notices.count == 1)
     }

@@ -29,10 +29,17 @@ public struct Sweep: Sendable {
         file: String, suites: SuiteRegistry, resolver: PlanResolver, only part: PlanFilter = .init(),
         threads: Int, device: Device? = nil, command: String, directory: String? = nil
     ) throws {
-        var plan = try part.narrowed(try SweepPlan(file: file, suites: suites))
+        var plan = try SweepPlan(file: file, suites: suites)
+        (plan.run.command, plan.run.directory) = (command, directory)
+        try self.init(plan, resolver: resolver, only: part, threads: threads, device: device)
+    }
+
+    package init(
+        _ whole: SweepPlan, resolver: PlanResolver, only part: PlanFilter, threads: Int, device: Device?
+    ) throws {
+        var plan = try part.narrowed(whole)
         if let device { plan.run.compute.device = device }
         plan.run.compute = plan.compute(threads: threads)
-        (plan.run.command, plan.run.directory) = (command, directory)
         self.plan = plan
         runs = try Compute.$current.withValue(plan.run.compute) { [plan] in
             try zip(plan.suites, plan.configurations(part)).map { suite, configuration in
@@ -122,13 +129,11 @@ public struct PlanFilter: Sendable, Hashable {
         return plan
     }
 
-    /// The words of a command line that ask for this of one suite; begins with a space where there are any.
+    /// The words of a command line that ask for this of one suite.
     ///
     /// - Parameter suite: nil for the only one.
-    func text(suite: String?) -> String {
-        let words =
-            (suite.map { ["--suite", $0] } ?? []) + systems.flatMap { ["--row", $0] }
+    func words(suite: String?) -> [String] {
+        (suite.map { ["--suite", $0] } ?? []) + systems.flatMap { ["--row", $0] }
             + (metrics.map { ["--metrics", $0.joined(separator: ",")] } ?? [])
-        return words.map { " " + ShellText.quoted($0) }.joined()
     }
 }

@@ -65,7 +65,7 @@ extension SweepPlan {
             run.reportFolder = suite.name
             // A run is one suite's, and its command makes that one.
             let isPlain = isOfOneSuite && suite.name == suite.id
-            run.command += part.text(suite: isPlain ? nil : suite.name)
+            run.record(part.words(suite: isPlain ? nil : suite.name))
             return run
         }
     }

@@ -65,13 +65,22 @@ public struct RunConfiguration: Sendable {
     /// Seconds that such a program may take for one video.
     public var timeLimit = ExternalGenerator.defaultTimeLimit
     /// The command line that repeats the run.
-    public var command = ""
+    public var command = "" { didSet { words = nil } }
+    /// The same as words; nil where a program gave only text.
+    package private(set) var words: [String]?
     /// The working directory of the command, to which its paths are relative.
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
 
     public init(_ task: Task) { self.task = task }
+
+    /// Adds words to the command line.
+    package mutating func record(_ more: [String]) {
+        let known = command.isEmpty ? [] : words
+        command = [command, ShellWords(more).text].filter { !$0.isEmpty }.joined(separator: " ")
+        words = known.map { $0 + more }
+    }
 }
 
 /// A generator chosen for a run, with its own options.

@@ -51,6 +51,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package var promptIssues: [String: String]?
     /// The command line that repeats this run.
     public var command: String
+    /// The same as words, which `reproduce` starts from.
+    package var words: [String]?
     /// The working directory of the command; nil if unknown.
     public var directory: String?
     /// The folder of its report below that of its store, where a sweep has one for each suite.
@@ -64,9 +66,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
-            arithmetic, metricArithmetic, promptSource, promptIssues, command, directory, reportFolder,
-            reference,
-            files, realClips
+            arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
+            reportFolder, reference, files, realClips
     }
 
     public init(
@@ -98,7 +99,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic: areMade ? configuration.compute.arithmeticLabel : scoring, scoringArithmetic: scoring,
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
-        reportFolder = configuration.reportFolder
+        (words, reportFolder) = (configuration.words, configuration.reportFolder)
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
     }
@@ -225,6 +226,8 @@ extension RunPlan {
     public init(stored text: String) throws {
         self = try JSONDecoder().decode(RunPlan.self, from: Self.renewed(Data(text.utf8)))
         metricArithmetic = metricArithmetic ?? Self.implied[arithmetic]
+        // Earlier versions, and programs that set `command`, kept only the text.
+        words = words ?? ShellWords(parsing: command)?.words
         complete()
     }
 

@@ -86,7 +86,7 @@ public struct CellExplainer {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
         }.compactMap(\.value)
         let value = single ? values.first : group?.summary.mean
-        let origin = try origin(of: metric)
+        let origin = try run.origin(of: metric)
         let again =
             single ? nil : try self.again(system, metric, in: origin, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
@@ -212,11 +212,6 @@ extension CellExplainer {
         return CellExplanation.SuiteFacts(
             suite: suite.id, suiteVersion: suite.version, suiteHash: suite.hash,
             settings: report.content.suite.protocolSettings.map { "\($0.name) \($0.value)" })
-    }
-
-    /// The run that has computed a metric for the videos of this one.
-    private func origin(of metric: String) throws -> RunReport {
-        try run.others.origins[metric].map { try RunReport(alone: $0, in: run.store) } ?? run
     }
 
     private func code(_ system: String, _ metric: String, in origin: RunReport) -> CellExplanation.Code {

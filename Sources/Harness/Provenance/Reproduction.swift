@@ -1,3 +1,4 @@
+import Foundation
 import Reports
 import Statistics
 import Store
@@ -9,6 +10,9 @@ package struct Reproduction: Sendable {
     package let planHash: String
     /// Reasons why numbers may differ, such as another program version or machine.
     package let notices: [String]
+    /// The only metrics and the only system to repeat; nil for all.
+    package var metrics: [String]?
+    package var row: String?
 
     package init(
         store: Store, run: Int64, codeVersion: String = I2VBenchVersion.text,
@@ -31,44 +35,67 @@ package struct Reproduction: Sendable {
         self.notices = notices
     }
 
+    /// What repeats some numbers of a run's report: one for each run that computed any of them.
+    package static func all(of metrics: [String], system: String, store: Store, run: Int64) throws
+        -> [Reproduction]
+    {
+        let report = try RunReport(store: store, run: run)
+        return try metrics.grouped { report.others.origins[$0] }.map { metrics in
+            let origin = try report.origin(of: metrics[0])
+            guard let place = report.counterpart(of: system, in: origin) else {
+                throw RunnerError.option(
+                    "cell", expected: "a system that run \(origin.record.id) scored with \(metrics[0])",
+                    found: system,
+                    advice: "Score it with --metrics \(metrics[0]) first.")
+            }
+            var reproduction = try Reproduction(store: store, run: origin.record.id)
+            (reproduction.metrics, reproduction.row) = (metrics, origin.plan.systems[place].id)
+            return reproduction
+        }
+    }
+
     /// The arguments of the command.
     ///
     /// - Parameters:
     ///   - folder: where the new run writes; the old one's store is left alone.
-    ///   - metrics: the only columns to compute; nil for all.
-    ///   - row: the only row to make; nil for all.
-    ///   - systems: the files of imported systems, which lie in the old run's folder.
+    ///   - home: the old run's folder, which holds the systems that were imported by name.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
-    package func arguments(
-        out folder: String, metrics: [String]? = nil, row: String? = nil, systems: [String] = []
-    ) throws -> [String] {
-        guard var command = ShellWords(parsing: plan.command), command.words.count > 1 else {
+    package func arguments(out folder: String, home: String) throws -> [String] {
+        guard let words = plan.words?.dropFirst(), let name = words.first else {
             throw RunnerError.option(
                 "run", expected: "a run started from the command line", found: plan.command,
                 advice: "Runs started by other programs record no command.")
         }
-        command.words.removeFirst()
-        command.words.removeAll { ["--dry-run", "--json", "--per-video"].contains($0) }
+        // What follows `--` is no option, whatever it looks like.
+        let operands = words.drop { $0 != "--" }
+        var command = ShellWords(
+            words.dropLast(operands.count).filter { !["--dry-run", "--json", "--per-video"].contains($0) })
         command.remove("--store")
         command.set("--out", to: folder)
-        if let metrics { command.set("--metrics", to: metrics.joined(separator: ",")) }
-        if let row, hasRows(command) { command.set("--row", to: row) }
-        if !systems.isEmpty { command.set("--systems", to: systems.joined(separator: ",")) }
+        // A table is imported whole.
+        if name == "import-scores" { return command.words + operands }
+        if let metrics {
+            let names = metrics.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
+            command.set("--metrics", to: names.joined(separator: ","))
+        }
         // Features of scored videos would be taken from the run itself.
-        if command.words.first == "score" { command.words.append("--recompute") }
-        return command.words
+        if name == "score" { return command.words + ["--recompute"] + operands }
+        if let row, plan.systems.count(where: { $0.kind != .reference }) > 1 { command.set("--row", to: row) }
+        if let given = command.value(of: "--systems") {
+            command.set("--systems", to: files(of: given, in: home).joined(separator: ","))
+        }
+        return command.words + operands
     }
 
-    /// Whether the command makes several rows, so that one can be asked for.
-    private func hasRows(_ command: ShellWords) -> Bool {
-        command.words.first != "score" && plan.systems.count { $0.kind != .reference } > 1
-    }
-
-    /// Names of imported systems, whose videos are read from files.
-    package var systems: [String] {
-        guard ShellWords(parsing: plan.command)?.value(of: "--systems") != nil else { return [] }
-        return plan.systems.filter { $0.kind == .imported }.map(\.id)
+    /// The files of the systems that `--systems` named. Those that were imported after the run are not among `all`.
+    private func files(of list: String, in home: String) -> [String] {
+        func file(_ name: String) -> String { "\(home)/systems/\(name).json" }
+        let all = plan.systems.filter { $0.kind == .imported }.map { file($0.id) }.filter(
+            FileManager.default.fileExists)
+        return list.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.flatMap { name in
+            name == "all" ? all : name.contains("/") || name.hasSuffix(".json") ? [name] : [file(name)]
+        }
     }
 }
 
@@ -141,6 +168,16 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         videos = expected.count
         identicalVideos = expected.count { files[$0.key] == $0.value }
         isSamePlan = metrics == nil && row == nil ? (try? before.plan.hash) == (try? after.plan.hash) : nil
+    }
+
+    /// With the numbers of further metrics of the same system.
+    package func adding(_ other: Self) -> Self {
+        var both = self
+        both.values += other.values
+        both.differences += other.differences
+        both.videos += other.videos
+        both.identicalVideos += other.identicalVideos
+        return both
     }
 
     private static func files(_ builder: RunReport) -> [ReportContent.VideoKey: String] {

@@ -73,6 +73,11 @@ extension RunReport {
         }
     }
 
+    /// The run that has computed a metric for the videos of this one.
+    func origin(of metric: String) throws -> RunReport {
+        try others.origins[metric].map { try RunReport(alone: $0, in: store) } ?? self
+    }
+
     /// SHA-256 of the videos of a system, sorted.
     private func contents(of system: Int) -> [String] {
         units.compactMap { $0.system == system ? $0.file?.sha256 : nil }.sorted()

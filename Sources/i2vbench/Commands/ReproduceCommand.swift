@@ -8,9 +8,9 @@ struct ReproduceCommand: ExampleCommand {
         commandName: "reproduce",
         abstract: "Reproduce a run or a single number.",
         discussion: """
-            Prints the command that repeats the run in a new folder. For a single number, the command is \
-            restricted to its system and metric. With --execute, the command is run, and all numbers and \
-            videos are compared with the old ones.
+            Prints the command that repeats the run in a new folder. For a single number, it is the command \
+            that computed it, restricted to its system and metric. With --execute, the command is run, and \
+            all numbers and videos are compared with the old ones.
 
             Exit codes: 0 all numbers are identical, 1 some differ, 64 usage, 65 bad data, or the exit code \
             of the repeated run.
@@ -45,34 +45,52 @@ struct ReproduceCommand: ExampleCommand {
             throw ValidationError("expected a run or RUN:TABLE:CELL, found “\(target)”.")
         }
         let found = try reference.open(store: store)
-        let reproduction = try Reproduction(store: found.store, run: found.run)
-        let place = try cell.map { try Self.place($0, found) }
-        let folder = URL(fileURLWithPath: out ?? Self.folder(beside: found))
-        let arguments = try reproduction.arguments(
-            out: folder.path, metrics: place?.metrics, row: place?.row,
-            systems: systems(reproduction, found))
-        let change = reproduction.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
+        let parts =
+            try cell.map { try Self.parts(of: $0, found) } ?? [
+                Reproduction(store: found.store, run: found.run)
+            ]
+        let checks = try parts.compactMap { part in
+            let given = out.map { parts.count > 1 ? "\($0)/\(part.run)" : $0 }
+            return try reproduce(
+                part, of: found, in: URL(fileURLWithPath: given ?? Self.folder(of: part.run, beside: found)))
+        }
+        guard let first = checks.first else { return }
+        let check = checks.dropFirst().reduce(first) { $0.adding($1) }
+        print(json ? try jsonText(check) : Self.text(check))
+        if !check.isIdentical { throw ExitStatus.failure.exit }
+    }
+
+    /// Runs the command and compares the results; nil where it is only printed.
+    private func reproduce(_ part: Reproduction, of found: RunReference.Found, in folder: URL) throws
+        -> ReproductionCheck?
+    {
+        let arguments = try part.arguments(out: folder.path, home: found.folder.standardizedFileURL.path)
+        let change = part.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
         let command = change + ShellWords(["i2vbench"] + arguments).text
-        for notice in reproduction.notices { printToStandardError("note: \(notice)") }
-        guard execute else { return print(command) }
+        for notice in part.notices { printToStandardError("note: \(notice)") }
+        guard execute else {
+            print(command)
+            return nil
+        }
         printToStandardError(command)
-        let status = try Self.launch(arguments, in: reproduction.plan.directory)
+        let status = try Self.launch(arguments, in: part.plan.directory)
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
-        try compare(found, with: folder, place)
+        let again = try RunReference(folder: folder.path).open(store: nil)
+        return try ReproductionCheck(
+            of: part.run, in: found.store, against: again.run, in: again.store, metrics: part.metrics,
+            row: part.row)
     }
 
     /// Beside the store, or here where that folder cannot be written.
-    private static func folder(beside found: RunReference.Found) -> String {
+    private static func folder(of run: Int64, beside found: RunReference.Found) -> String {
         let isWritable = FileManager.default.isWritableFile(atPath: found.folder.path)
         return isWritable
-            ? found.folder.appendingPathComponent("reproduced-\(found.run)").path
-            : "reproduced-\(found.folder.lastPathComponent)-\(found.run)"
+            ? found.folder.appendingPathComponent("reproduced-\(run)").path
+            : "reproduced-\(found.folder.lastPathComponent)-\(run)"
     }
 
-    /// Row and metrics of a cell of ours, or of a group such as `vbench`. A paper's number cannot be made again.
-    private static func place(_ cell: CellReference, _ found: RunReference.Found) throws -> (
-        row: String, metrics: [String]
-    ) {
+    /// What repeats a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
+    private static func parts(of cell: CellReference, _ found: RunReference.Found) throws -> [Reproduction] {
         var place = (row: "", metrics: [String]())
         for answer in try CellExplainer(store: found.store, run: found.run).explainAll(cell.address) {
             switch answer {
@@ -86,14 +104,7 @@ struct ReproduceCommand: ExampleCommand {
                     advice: "`i2vbench explain` shows its source.")
             }
         }
-        return place
-    }
-
-    /// Imported systems lie in the old run's folder.
-    private func systems(_ reproduction: Reproduction, _ found: RunReference.Found) -> [String] {
-        reproduction.systems.map {
-            found.folder.appendingPathComponent("systems/\($0).json").standardizedFileURL.path
-        }
+        return try Reproduction.all(of: place.metrics, system: place.row, store: found.store, run: found.run)
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.
@@ -106,17 +117,6 @@ struct ReproduceCommand: ExampleCommand {
         try process.run()
         process.waitUntilExit()
         return process.terminationStatus
-    }
-
-    private func compare(
-        _ found: RunReference.Found, with folder: URL, _ place: (row: String, metrics: [String])?
-    ) throws {
-        let again = try RunReference(folder: folder.path).open(store: nil)
-        let check = try ReproductionCheck(
-            of: found.run, in: found.store, against: again.run, in: again.store,
-            metrics: place?.metrics, row: place?.row)
-        print(json ? try jsonText(check) : Self.text(check))
-        if !check.isIdentical { throw ExitStatus.failure.exit }
     }
 
     private static func text(_ check: ReproductionCheck) -> String {

@@ -152,10 +152,8 @@ struct HarnessOptions: ParsableArguments {
         configuration.timeLimit = timeLimit
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
-        configuration.command =
-            ShellWords(
-                [name ?? "i2vbench"] + CommandLine.arguments.dropFirst() + SuiteOptions.environmentOptions
-            ).text
+        configuration.record(
+            [name ?? "i2vbench"] + CommandLine.arguments.dropFirst() + SuiteOptions.environmentOptions)
         configuration.directory = FileManager.default.currentDirectoryPath
         return configuration
     }

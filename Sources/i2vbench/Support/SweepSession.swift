@@ -28,15 +28,14 @@ struct SweepOptions: ParsableArguments {
     ///   - store: path of the results; nil where nothing may be written.
     func sweep(only part: PlanFilter = .init(), store: String? = nil) throws -> Sweep {
         let suites = try own.registry()
+        var whole = try SweepPlan(file: plan, suites: suites)
+        whole.run.record(
+            ["i2vbench", "sweep", plan] + own.suites.flatMap { ["--suites", $0] }
+                + (device.map { ["--device", $0.name] } ?? []))
+        whole.run.directory = FileManager.default.currentDirectoryPath
         return try Sweep(
-            file: plan, suites: suites,
-            resolver: PlanResolver(suites: suites, locator: WeightLocator.standard, store: store), only: part,
-            threads: workers.count, device: device,
-            command: ShellWords(
-                ["i2vbench", "sweep", plan] + own.suites.flatMap { ["--suites", $0] }
-                    + (device.map { ["--device", $0.name] } ?? [])
-            ).text,
-            directory: FileManager.default.currentDirectoryPath)
+            whole, resolver: PlanResolver(suites: suites, locator: WeightLocator.standard, store: store),
+            only: part, threads: workers.count, device: device)
     }
 
     func unresolved() throws -> SweepPlan { try SweepPlan(file: plan, suites: own.registry()) }
