@@ -58,9 +58,12 @@ struct EarlierRowTests {
     }
 
     @Test func aNumberIsReproducedByTheRunThatComputedIt() throws {
-        _ = try score(named("A", "B"), "subject_consistency")
+        _ = try score(named("A", "B"), "subject_consistency,background_consistency")
         _ = try score(named("X", "Y"), "temporal_flickering", weights: "synthetic")
-        for (metrics, count) in [("subject_consistency", 3), ("vbench", 6)] {
+        for (metrics, count) in [
+            ("subject_consistency", 3), ("vbench", 9), ("background_consistency", 3),
+            ("subject_consistency", 3),
+        ] {
             let again = try Tool.run([
                 "reproduce", "\(workspace.path("out")):2:summary:Y/\(metrics)", "--execute",
             ])

@@ -108,7 +108,7 @@ struct ProvenanceProcessTests {
             ("named", run + ["--systems", "all", "--out", path("named")]),
             ("file", run + ["--systems", path("named/systems/M.json"), "--out", path("file")]),
             (
-                "table:1:summary:M/looks",
+                "table:1:summary:M/looks@external",
                 ["import-scores", path("scores.csv"), "--out", path("table")] + suite
             ),
         ] {

@@ -86,9 +86,9 @@ public struct CellExplainer {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
         }.compactMap(\.value)
         let value = single ? values.first : group?.summary.mean
-        let origin = try run.origin(of: metric)
+        let (origin, row) = try run.origin(of: metric, system: system)
         let again =
-            single ? nil : try self.again(system, metric, in: origin, isSet: isSet && category == nil, values)
+            single ? nil : try self.again(row, metric, in: origin, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
             NumberFormat.fixed(value, decimals: column.decimals, scale: column.scale)
         }
@@ -119,13 +119,10 @@ public struct CellExplainer {
 
     /// A number computed once more, with what it is made from; or why there is none.
     private func again(
-        _ system: String, _ metric: String, in origin: RunReport, isSet: Bool, _ values: [Double]
+        _ row: Int, _ metric: String, in origin: RunReport, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
         guard isSet else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
-        }
-        guard let row = run.counterpart(of: system, in: origin) else {
-            preconditionFailure("an address names rows of its plan")
         }
         do {
             let (value, source) = try SetRecomputation(origin, metrics: sets).value(of: metric, system: row)

@@ -40,14 +40,8 @@ package struct Reproduction: Sendable {
         -> [Reproduction]
     {
         let report = try RunReport(store: store, run: run)
-        return try metrics.grouped { report.others.origins[$0] }.map { metrics in
-            let origin = try report.origin(of: metrics[0])
-            guard let place = report.counterpart(of: system, in: origin) else {
-                throw RunnerError.option(
-                    "cell", expected: "a system that run \(origin.record.id) scored with \(metrics[0])",
-                    found: system,
-                    advice: "Score it with --metrics \(metrics[0]) first.")
-            }
+        return try metrics.grouped { report.others.origins[$0]?[system] }.map { metrics in
+            let (origin, place) = try report.origin(of: metrics[0], system: system)
             var reproduction = try Reproduction(store: store, run: origin.record.id)
             (reproduction.metrics, reproduction.row) = (metrics, origin.plan.systems[place].id)
             return reproduction
@@ -86,6 +80,18 @@ package struct Reproduction: Sendable {
             command.set("--systems", to: files(of: given, in: home).joined(separator: ","))
         }
         return command.words + operands
+    }
+
+    /// The newest run of a store with all that is repeated: other numbers may have been repeated there since.
+    package func repetition(in store: Store) throws -> Int64? {
+        let (metrics, systems) = (
+            Set(metrics ?? plan.metrics.map(\.id)), Set(row.map { [$0] } ?? plan.systems.map(\.id))
+        )
+        return try store.runs().last { record in
+            let other = try record.decodedPlan()
+            return metrics.isSubset(of: other.metrics.map(\.id))
+                && systems.isSubset(of: other.systems.map(\.id))
+        }?.id
     }
 
     /// The files of the systems that `--systems` named. Those that were imported after the run are not among `all`.
@@ -175,8 +181,9 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         var both = self
         both.values += other.values
         both.differences += other.differences
-        both.videos += other.videos
-        both.identicalVideos += other.identicalVideos
+        both.videos = max(videos, other.videos)
+        both.identicalVideos =
+            both.videos - max(videos - identicalVideos, other.videos - other.identicalVideos)
         return both
     }
 

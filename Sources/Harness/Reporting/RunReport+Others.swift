@@ -3,8 +3,8 @@ import Store
 
 /// What other runs have computed for the videos of a report.
 struct OtherRows {
-    /// The runs that rows come from, by metric.
-    var origins: [String: Int64] = [:]
+    /// The runs that rows come from, by metric and system.
+    var origins: [String: [String: Int64]] = [:]
     /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
     var runs: [Int64] = []
     /// Rows that do not belong here because they were computed with other prompts, labels, images or reference videos.
@@ -22,6 +22,8 @@ extension RunReport {
         var origin: RunReport
         /// By the id of this run's video.
         var scores: [Int64: ScoreRecord]
+        /// The first run that has it for each system.
+        var runs: [String: Int64]
     }
 
     /// Adds the metrics that other runs have computed for most of the same videos.
@@ -48,13 +50,16 @@ extension RunReport {
                 let isWhole = areSameSets && fitting.count == own.count
                 let scores =
                     metric.describesSets != true || isWhole ? other.scores(of: metric, fitting) : [:]
+                let scored = Set(own.filter { scores[$0.video] != nil }.map(\.system))
+                let origins = Dictionary(uniqueKeysWithValues: scored.map { (plan.systems[$0].id, run) })
                 if scores.isEmpty {
                     if !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
                 } else if let known = rows.firstIndex(where: { $0.metric.id == metric.id }) {
                     guard rows[known].metric.column == metric.column else { continue }
                     rows[known].scores.merge(scores) { first, _ in first }
+                    rows[known].runs.merge(origins) { first, _ in first }
                 } else {
-                    added.append(Row(metric: metric, origin: other, scores: scores))
+                    added.append(Row(metric: metric, origin: other, scores: scores, runs: origins))
                 }
             }
             rows = added + rows
@@ -73,9 +78,16 @@ extension RunReport {
         }
     }
 
-    /// The run that has computed a metric for the videos of this one.
-    func origin(of metric: String) throws -> RunReport {
-        try others.origins[metric].map { try RunReport(alone: $0, in: store) } ?? self
+    /// The run that has computed a metric for the videos of a system, and the system's place there.
+    func origin(of metric: String, system: String) throws -> (run: RunReport, system: Int) {
+        guard let own = plan.systems.firstIndex(where: { $0.id == system }) else {
+            preconditionFailure("an address names rows of its plan")
+        }
+        guard let run = others.origins[metric]?[system],
+            case let other = try RunReport(alone: run, in: store),
+            let place = counterparts(in: other)[own]
+        else { return (self, own) }
+        return (other, place)
     }
 
     /// SHA-256 of the videos of a system, sorted.
@@ -93,11 +105,6 @@ extension RunReport {
             }
             return fits.indices.filter { fits[$0] > (0, 0) }.max { fits[$0] < fits[$1] }
         }
-    }
-
-    /// The place of a system among those of another run.
-    func counterpart(of system: String, in other: RunReport) -> Int? {
-        plan.systems.firstIndex { $0.id == system }.flatMap { counterparts(in: other)[$0] }
     }
 
     private func pairs(_ own: [RunUnit], with other: RunReport, _ systems: [Int?]) -> [Pair] {
@@ -159,7 +166,7 @@ extension RunReport {
 
     private mutating func add(_ row: Row) {
         let (id, other) = (row.metric.id, row.origin)
-        others.origins[id] = other.record.id
+        others.origins[id] = row.runs
         plan.metrics = [row.metric] + plan.metrics.filter { $0.id != id }
         if plan.reference == nil, !Set(row.metric.neededInputs).isDisjoint(with: [.realClip, .referenceSet]) {
             plan.reference = other.plan.reference
