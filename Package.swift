@@ -154,12 +154,13 @@ let package = Package(
                 .copy("Published/published-results.json"), .copy("Gallery/gallery.js"),
                 .copy("Gallery/page.css"), .copy("Gallery/explain.js"),
             ]),
+        module("Studies", ["Records", "Reports", "Statistics", "Store"]),
         module(
             "Harness",
             [
                 "Records", "Accelerator", "Benchmarks", "DemoClips", "Generators", "Metrics", "Networks",
                 "Checkpoints", "Downloads", "Media", "Tensor", "Hashing", "Store", "SourceCommit", "Files",
-                "Workers", "Reports", "Statistics", .product(name: "Yams", package: "Yams"),
+                "Workers", "Reports", "Statistics", "Studies", .product(name: "Yams", package: "Yams"),
             ]),
         module(
             "Experiments",
@@ -167,13 +168,13 @@ let package = Package(
                 "Harness", "Records", "Accelerator", "Benchmarks", "DemoClips", "Generators", "KernelCases",
                 "Metrics", "Networks", "Checkpoints", "Downloads", "Media", "Tensor", "Hashing", "Store",
                 "SourceCommit", "Files", "CKernels", "CLibAV", "COpenSSL", "CZlib", "Workers", "Reports",
-                "Statistics", .product(name: "Yams", package: "Yams"),
+                "Statistics", "Studies", .product(name: "Yams", package: "Yams"),
             ], resources: [.copy("Study/Questions")]),
         module("I2VBenchKit", ["Harness", "Experiments"]),
         module(
             "Server",
             [
-                "I2VBenchKit", "Reports", "Store", "Files", "Tensor",
+                "I2VBenchKit", "Reports", "Store", "Studies", "Files", "Tensor",
                 .product(name: "FlyingFox", package: "FlyingFox"),
                 .product(name: "FlyingSocks", package: "FlyingFox"),
             ], resources: [.copy("Pages")]),
@@ -183,8 +184,7 @@ let package = Package(
                 "I2VBenchKit", "Server", "Reports", "Store", "Accelerator", "Benchmarks", "DemoClips",
                 "Metrics",
                 "Generators", "Networks", "Checkpoints", "Downloads", "Statistics", "Files", "Hashing",
-                "Workers",
-                "CProcess",
+                "Workers", "Studies", "CProcess",
                 "Media", "Tensor", .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Sources/i2vbench", exclude: ["README.md"], swiftSettings: halved),
         .executableTarget(
@@ -231,7 +231,7 @@ let package = Package(
             "I2VBenchKitTests",
             [
                 "I2VBenchKit", "Reports", "Statistics", "Store", "Benchmarks", "DemoClips", "Generators",
-                "Metrics", "Media", "Checkpoints", "Downloads",
+                "Metrics", "Media", "Checkpoints", "Downloads", "Studies",
             ], resources: [.copy("Fixtures")]),
         tests(
             "CommandLineTests",

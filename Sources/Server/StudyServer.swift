@@ -2,6 +2,7 @@ import Files
 import Foundation
 import I2VBenchKit
 import Store
+import Studies
 
 /// Shows a study to its raters, as a server or as files for any static host.
 public struct StudyServer: Sendable {

@@ -2,6 +2,7 @@ import Foundation
 import I2VBenchKit
 import Reports
 import Store
+import Studies
 import Testing
 
 @Testing.Suite("Blind studies")

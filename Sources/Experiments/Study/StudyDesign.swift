@@ -1,5 +1,6 @@
 import Harness
 import Statistics
+import Studies
 
 /// Who judges what, and in which order.
 ///

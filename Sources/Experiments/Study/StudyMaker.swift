@@ -6,6 +6,7 @@ import Harness
 import Media
 import Statistics
 import Store
+import Studies
 
 package struct StudyMaker {
     package var form = BlindStudy.Form.best

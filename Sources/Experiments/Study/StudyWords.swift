@@ -2,6 +2,7 @@ import Benchmarks
 import Files
 import Foundation
 import Harness
+import Studies
 import Yams
 
 extension StudyWords {

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Reports
 import Store
+import Studies
 
 extension RunReport {
     /// What VBench's scripts read, with the videos under their names.
@@ -57,5 +58,46 @@ extension RunReport {
             })
         else { return nil }
         return try report(withPublished: withPublished, pictures: written.pictures)
+    }
+}
+
+extension RunReport {
+    /// Where the study of a run lies, or a link to it.
+    package static func studyFolder(store: Store, run: Int64) -> URL {
+        URL(fileURLWithPath: store.path).deletingLastPathComponent()
+            .appendingPathComponent("study-\(run)", isDirectory: true)
+    }
+
+    /// The studies of a run in their usual places: its own, then those of other runs over the same videos.
+    package static func studies(store: Store, run: Int64) throws -> [URL] {
+        let own = studyFolder(store: store, run: run)
+        // Most results have no study, and looking through thousands of videos takes a while.
+        let names = try? FileManager.default.contentsOfDirectory(atPath: own.deletingLastPathComponent().path)
+        guard names?.contains(where: { $0.hasPrefix("study-") }) == true else { return [] }
+        return ([own] + (try store.runs(sharingFilesWith: run)).map { studyFolder(store: store, run: $0) })
+            .filter {
+                FileManager.default.fileExists(atPath: $0.appendingPathComponent(BlindStudy.fileName).path)
+            }
+    }
+
+    /// What people said of just these runs' videos, which may have been scored again since; nil where nobody was asked.
+    static func people(_ runs: [RunReport], in content: ReportContent) throws -> ReportContent.People? {
+        func files(_ runs: [RunReport]) -> Set<String> {
+            Set(runs.flatMap { $0.units.compactMap(\.file?.sha256) })
+        }
+        for folder in try runs.flatMap({ try studies(store: $0.store, run: $0.record.id) }) {
+            let folder = folder.resolvingSymlinksInPath()
+            let results = try StudyResults(
+                StudyStore(path: folder.appendingPathComponent(BlindStudy.fileName).path))
+            let judged = results.sources.compactMap { source -> RunReport? in
+                let store = URL(fileURLWithPath: source.store, relativeTo: folder).standardizedFileURL.path
+                // A run that is gone is none of these.
+                return try? RunReport(alone: source.run, in: Store(path: store, access: .readOnly))
+            }
+            if judged.count == results.sources.count, files(judged) == files(runs) {
+                return results.people(in: content)
+            }
+        }
+        return nil
     }
 }

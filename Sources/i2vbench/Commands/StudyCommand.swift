@@ -3,6 +3,7 @@ import Foundation
 import I2VBenchKit
 import Server
 import Store
+import Studies
 
 struct StudyCommand: ExampleCommand {
     static let configuration = CommandConfiguration(

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import I2VBenchKit
 import Store
+import Studies
 
 extension StudyCommand {
     struct Results: ExampleCommand {
