@@ -107,7 +107,7 @@ let package = Package(
         module("Accelerator", ["Tensor", "CONNXRuntime"]),
         module("Hashing", ["COpenSSL"]),
         module(
-            "Workers", path: "Sources/Generators/External", ["Hashing", "Tensor"],
+            "Workers", path: "Sources/Generators/External", ["Files", "Hashing", "Tensor"],
             resources: [.copy("adapters")]),
         module("Files", ["CZlib"]),
         module("Records", ["Hashing"]),

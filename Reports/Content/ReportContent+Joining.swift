@@ -17,7 +17,7 @@ extension ReportContent {
             Set(places(name).compactMap { rows[$0].system.contents }).count > 1
         }
         // The default name of a single system of imported videos says nothing beside others.
-        let unnamed = "videos"
+        let unnamed = System.unnamed
         if Set(names).count > 1 || areDifferent(unnamed) {
             for place in places(unnamed) { names[place] = folders[place].last ?? unnamed }
         }

@@ -32,7 +32,8 @@ package struct LaTeXRenderer: DocumentRenderer {
             let number = (names[section] ?? 0) + 1
             names[section] = number
             let name = number == 1 ? section : "\(section)-\(number)"
-            let text = LaTeXTable.mark + "\n" + LaTeXTable(table, label: name).text + "\n"
+            let text =
+                "\(LaTeXTable.mark) needs \\usepackage{booktabs}.\n\(LaTeXTable(table, label: name).text)\n"
             return .init(path: "tables/\(name).tex", text: LaTeXText.withoutPackages(text))
         }
     }

@@ -5,8 +5,8 @@ struct LaTeXTable {
     private let table: Table
     private let columns: [Column]
 
-    /// First line of a table to `\input`, by which an earlier report's files are known.
-    static let mark = "% Made by i2vbench; needs \\usepackage{booktabs}."
+    /// Begins a table to `\input`. It is a signature that never changes: an earlier report's files are known by it.
+    static let mark = "% Made by i2vbench;"
 
     private static let pageRows = 40
     /// Width of the text of LaTeX's `article`, in points.

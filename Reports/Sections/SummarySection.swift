@@ -6,7 +6,7 @@ extension ReportSections {
     /// The report's own title, or the suite's with the names of the systems.
     private var title: String {
         let systems = content.systems.filter { $0.isReal != true }
-        let isNamed = content.title != content.suite.title || systems.map(\.title) == ["videos"]
+        let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
         guard !isNamed, let first = systems.first else { return content.title }
         if isAblation(systems) {
             return "\(content.title): ablation of \(first.title)"

@@ -88,7 +88,7 @@ package struct NeededWeights: Sendable {
             sizes.isEmpty
             ? "" : ", \(ByteText.text(sizes.reduce(0, +)))\(sizes.count < needs.count ? " or more" : "")"
         let licences = Set(needs.map(\.file.licence)).sorted().joined(separator: " | ")
-        return "\(needs.count) file\(needs.count == 1 ? "" : "s")\(size), licences: \(licences)"
+        return "\(CountText.text(needs.count, "file"))\(size), licences: \(licences)"
     }
 
     /// Downloads what is missing. A file that cannot be had costs its metrics, not the run.

@@ -45,11 +45,10 @@ public struct ResultFolder: Sendable {
         }
         let last = common.last.map(String.init) ?? "videos"
         let isSole = inputs.count == 1 && parts[0].count == inputs[0].split(separator: "/").count
-        var isFolder: ObjCBool = false
-        let exists = FileManager.default.fileExists(atPath: inputs.first ?? "", isDirectory: &isFolder)
+        let kind = PathKind(at: inputs.first ?? "")
         // A single NAME=FOLDER is called by its name.
-        let title = isSole && !exists ? String(last.prefix { $0 != "=" }) : last
-        name = isSole && !isFolder.boolValue ? (title as NSString).deletingPathExtension : title
+        let title = isSole && kind == nil ? String(last.prefix { $0 != "=" }) : last
+        name = isSole && kind != .folder ? (title as NSString).deletingPathExtension : title
     }
 
     /// Most letters of a name that is made of several.
@@ -57,11 +56,11 @@ public struct ResultFolder: Sendable {
 
     /// The name of a folder, or of `NAME=FOLDER`; nil for other videos.
     private static func system(_ path: String) -> String? {
-        var isFolder: ObjCBool = false
-        if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) {
-            return isFolder.boolValue ? URL(fileURLWithPath: path).standardizedFileURL.lastPathComponent : nil
+        switch PathKind(at: path) {
+        case .folder: URL(fileURLWithPath: path).standardizedFileURL.lastPathComponent
+        case .file: nil
+        case nil: path.firstIndex(of: "=").map { String(path[..<$0]) }
         }
-        return path.firstIndex(of: "=").map { String(path[..<$0]) }
     }
 
     /// The folder that these inputs have or would get.

@@ -105,6 +105,9 @@ public struct SampleRecord: Sendable, Hashable {
 
 /// One system in the tables: a generator with its settings, another model's videos, or a suite's real videos.
 public struct System: Sendable, Codable, Hashable {
+    /// The id of a single folder of videos that nobody has named.
+    package static let unnamed = "videos"
+
     /// The origin of the videos.
     public enum Kind: String, Sendable, Codable {
         /// Generated from first frame, prompt and seed.

@@ -99,6 +99,25 @@ import Testing
         #expect(TablesCSV().render(table) == "A,B\r\na,\"1.0 [0, 2]\"\r\nb,–\r\n")
     }
 
+    /// Papers `\input` these files, so a reworded heading or caption must not rename them.
+    @Test func tablesKeepTheNamesOfTheirFiles() throws {
+        let document = try Report(SampleContent.demo).document
+        let files = LaTeXRenderer().tableFiles(document) + TablesCSV().files(document)
+        let names = """
+            summary.tex ablation.tex comparison-with-published-results.tex not-computed.tex
+            differences-between-systems.tex confidence-intervals.tex subject-consistency.tex
+            temporal-flickering.tex clipsim.tex isim-first.tex isim-decay.tex correlation-of-metrics.tex
+            runtime.tex runtime-2.tex provenance.tex provenance-2.tex 01-means-over-videos.csv
+            02-parts-of-the-generator-disabled-one-by-one.csv 03-similarity-to-the-input-image-isim.csv
+            04-missing-values-and-how-to-get-them.csv 05-paired-differences.csv
+            06-means-with-95-confidence-intervals.csv 07-subject-consistency-100.csv
+            08-temporal-flickering-100.csv 09-clipsim-100.csv 10-isim-first-100.csv 11-isim-decay-100.csv
+            12-correlations-over-videos.csv 13-generation-time.csv 14-scoring-time.csv 15-weights.csv
+            16-metrics.csv
+            """
+        #expect(files.map(\.path) == names.split(whereSeparator: \.isWhitespace).map { "tables/\($0)" })
+    }
+
     @Test func chosenFormatsAreWrittenAndOldTablesGo() throws {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }

@@ -37,7 +37,7 @@ package struct NetworkOutline: Sendable {
         if !titles.isEmpty { return titles.joined(separator: " and ") }
         let names = checkpoint.weights.map(\.name)
         guard let first = names.min() else { return "a file without tensors" }
-        return "unknown weights: \(names.count) tensor\(names.count == 1 ? "" : "s") such as \(first)"
+        return "unknown weights: \(CountText.text(names.count, "tensor")) such as \(first)"
     }
 
     static let all: [NetworkOutline] = [

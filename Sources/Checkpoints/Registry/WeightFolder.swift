@@ -71,7 +71,7 @@ package struct WeightFolder: CustomStringConvertible {
                 guard let placeholder = Placeholder(path: file) else { continue }
                 return "\((file as NSString).lastPathComponent): \(placeholder)".trimmingCharacters(in: ["."])
             }
-            return "none in \(files.count) file\(files.count == 1 ? "" : "s")"
+            return "none in \(CountText.text(files.count, "file"))"
         }
         return found.prefix(4).joined(separator: ", ") + (found.count > 4 ? ", …" : "")
     }

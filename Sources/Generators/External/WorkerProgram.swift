@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hashing
 
@@ -39,10 +40,7 @@ package struct WorkerProgram: Sendable, Hashable {
         let base = folder.map { URL(fileURLWithPath: $0.isEmpty ? "." : $0, isDirectory: true) }
         let own = URL(fileURLWithPath: name, relativeTo: base).standardizedFileURL.path
         let adapter = "\(adapters)/\(name).py"
-        var isFolder: ObjCBool = false
-        return [own, adapter].first {
-            FileManager.default.fileExists(atPath: $0, isDirectory: &isFolder) && !isFolder.boolValue
-        }
+        return [own, adapter].first { PathKind(at: $0) == .file }
     }
 
     package static var adapterNames: [String] {

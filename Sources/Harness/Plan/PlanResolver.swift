@@ -84,7 +84,7 @@ public struct PlanResolver: Sendable {
         let systems =
             suite.systems.isEmpty
             // One folder of videos: its samples name them.
-            ? [PlannedSystem(.imported("videos"), .files(SystemVideos(samples)))]
+            ? [PlannedSystem(.imported(System.unnamed), .files(SystemVideos(samples)))]
             : suite.systems.map { PlannedSystem(.imported($0), .files(SystemVideos($0))) }
         return Answers(
             systems: try Self.narrowed(systems, to: configuration.onlySystems),

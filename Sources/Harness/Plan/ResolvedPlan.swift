@@ -74,7 +74,7 @@ package struct SystemVideos: Sendable {
 
     /// The videos that samples name themselves.
     package init(_ samples: [Sample]) {
-        name = "videos"
+        name = System.unnamed
         let found = samples.compactMap { sample in
             sample.video.map {
                 ImportedSystem.Video(

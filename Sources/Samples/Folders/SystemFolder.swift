@@ -99,7 +99,7 @@ extension SystemFolder {
                     "\(words.joined(separator: ", ")): scored as one model; to compare several, name each, as in "
                         + "A=\(words[0])")
             }
-            return [SystemFolder(name: "videos", given: videos)]
+            return [SystemFolder(name: System.unnamed, given: videos)]
         }
         let groups = Dictionary(grouping: videos.samples) { $0.system ?? "unnamed" }
         return names.enumerated().map { place, name in
