@@ -24,7 +24,9 @@ enum GraphDevice {
     func smallCasesMatchTheirDefinition(_ item: KernelCase) throws {
         try GraphDevice.use {
             let (work, runner) = (item.prepare(), try #require(Compute.current.device.runner))
-            guard let recorded = try work.recorded(0..<work.batch, isFused: false) else { return }
+            guard let recorded = try work.recorded(0..<work.batch, isFused: false) else {
+                try Test.cancel("this operation always stays on the processor")
+            }
             let result = try runner.prepare(recorded.graph, precision: .float32)(recorded.inputs)[0]
             #expect(result.shape == work.run(0..<work.batch).shape, "\(item.description)")
             let error = work.error(of: result, samples: 400)

@@ -27,11 +27,14 @@ import Testing
             "image-guidance": .number(2), "guidance-rescale": .number(0.5), "alpha": .number(0.5),
             "ds": .number(0.5), "dt": .number(0.5), "fps": .number(4), "no-frameinit": .flag(true),
             "no-temporal-conditioning": .flag(true), "no-spatial-conditioning": .flag(true),
+            "camera": .text("zoom_in"), "chunks": .integer(2),
         ]
+        // These need a file or another option.
+        let dependent = ["points", "layout-video", "layout-first-frame", "no-chunk-frameinit"]
         for generator in GeneratorRegistry.all {
             let plain = try make(generator.id, GeneratorOptionValues()).identity
-            for option in generator.options {
-                guard let value = values[option.name] else { continue }
+            for option in generator.options where !dependent.contains(option.name) {
+                let value = try #require(values[option.name], "--\(option.name) needs a value here")
                 var given = GeneratorOptionValues([option.name: value])
                 if option.name == "filter-order" { given["frameinit-filter"] = .text("butterworth") }
                 #expect(try make(generator.id, given).identity != plain, "\(generator.id) --\(option.name)")

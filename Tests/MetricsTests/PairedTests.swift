@@ -72,9 +72,8 @@ import Testing
     func singleImagesMatchTheReference() throws {
         for (name, image) in try Self.goldens.images {
             let (width, height) = (image.width, image.height)
-            guard let one = Self.picture(image.generated, width, height),
-                let other = Self.picture(image.real, width, height)
-            else { continue }
+            let one = try #require(Self.picture(image.generated, width, height), "\(name)")
+            let other = try #require(Self.picture(image.real, width, height), "\(name)")
             let clip = try clip([(one, other)], [.pairedPSNR, .pairedSSIM])
             let psnr = try PairedMetric(.psnr, countsFirst: true).score(clip).value
             let ssim = try PairedMetric(.ssim, countsFirst: true).score(clip).value
@@ -189,12 +188,17 @@ import Testing
         return images
     }
 
-    /// `pattern x`, `255 - pattern x` and `constant 7`; nil for other descriptions.
+    /// `pattern x`, `255 - pattern x`, `constant 7` and `constant 7, first two bytes 8`; nil for other descriptions.
     private static func picture(_ text: String, _ width: Int, _ height: Int) -> RGBImage? {
         let words = text.split(separator: " ").map(String.init)
-        if words.count == 2, words[0] == "constant", let byte = UInt8(words[1]) {
-            return RGBImage(
-                width: width, height: height, pixels: [UInt8](repeating: byte, count: width * height * 3))
+        if let found = text.wholeMatch(of: #/constant (\d+)(?:, first (byte|two bytes) (\d+))?/#),
+            let byte = UInt8(found.1)
+        {
+            var pixels = [UInt8](repeating: byte, count: width * height * 3)
+            if let odd = found.3.flatMap({ UInt8($0) }) {
+                for place in 0..<(found.2 == "byte" ? 1 : 2) { pixels[place] = odd }
+            }
+            return RGBImage(width: width, height: height, pixels: pixels)
         }
         guard words.contains("pattern"), let name = words.last, text.hasSuffix("pattern \(name)") else {
             return nil

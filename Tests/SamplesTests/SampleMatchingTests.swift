@@ -38,16 +38,16 @@ struct SampleMatchingTests {
     }
 
     /// The order of files means nothing, but for lines that have no names.
-    @Test(arguments: Case.own + Case.table) func orderMeansNothing(_ row: Case) {
-        guard !row.lists.joined().contains(where: { $0.path == nil }) else { return }
+    @Test(arguments: (Case.own + Case.table).filter { $0.lists.joined().allSatisfy { $0.path != nil } })
+    func orderMeansNothing(_ row: Case) {
         var (random, shuffled) = (SplitMix(state: 7), row)
         shuffled.lists = row.lists.map { $0.shuffled(using: &random) }
         #expect(pairs(shuffled) == pairs(row))
     }
 
     /// A file that belongs to nothing changes no pair. It may make the rest unclear, which is an error.
-    @Test(arguments: Case.own + Case.table) func strangersChangeNoPair(_ row: Case) {
-        guard row.choice != .order else { return }
+    @Test(arguments: (Case.own + Case.table).filter { $0.choice != .order })
+    func strangersChangeNoPair(_ row: Case) {
         let known = pairs(row)
         for list in row.lists.indices {
             for stranger in [

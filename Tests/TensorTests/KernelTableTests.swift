@@ -22,9 +22,8 @@ import TestSupport
         }
     }
 
-    @Test(arguments: small)
+    @Test(arguments: small.filter { $0.name.hasPrefix("conv") })
     func exactConvolutionsAreAsCloseAsPlainSums(_ item: KernelCase) {
-        guard item.name.hasPrefix("conv") else { return }
         Compute.$current.withValue(Compute(threads: 2, allowsWinograd: false)) {
             compare(item, samples: 400, tolerance: 1e-6)
         }
