@@ -44,10 +44,9 @@ demo: program
 test: setup
 	@scripts/test.sh $(CONFIGURATION)
 
-# Leaves out the modules that run full-size networks, generators and whole commands, and tests that are marked `.slow`.
+# Leaves out the tests and suites that are marked `.slow`.
 test-quick: setup
-	@I2VBENCH_TESTS=quick scripts/test.sh $(CONFIGURATION) \
-	    --skip '^(NetworksTests|GeneratorsTests|CommandLineTests)[.]'
+	@I2VBENCH_TESTS=quick scripts/test.sh $(CONFIGURATION)
 
 gpu-placement: setup
 	scripts/gpu-placement.sh $(CONFIGURATION)

@@ -4,7 +4,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite("inspect and convert")
+@Suite("inspect and convert", .slow)
 struct CheckpointCommandTests {
     private struct Inspection: Decodable {
         struct Entry: Decodable, Equatable {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What users are told when a GPU cannot be used, each made to happen with stand-ins for the libraries.
-@Suite struct DeviceErrorTests {
+@Suite(.slow) struct DeviceErrorTests {
     /// A folder of libraries that do as little as can be noticed.
     private struct Libraries {
         let workspace = try! Workspace()

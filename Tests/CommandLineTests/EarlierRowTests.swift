@@ -5,7 +5,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("Rows that earlier runs computed for the same videos")
+@Suite("Rows that earlier runs computed for the same videos", .slow)
 struct EarlierRowTests {
     private let workspace: Workspace
 

@@ -5,7 +5,7 @@ import Networks
 import Tensor
 import Testing
 
-@Suite struct ExtractTests {
+@Suite(.slow) struct ExtractTests {
     static let configuration = """
         {"img_size": 64, "patch_size": 16, "embed_dim": 64, "depth": 1, "num_heads": 2}
         """

@@ -4,7 +4,7 @@ import Media
 import Testing
 
 /// `i2vbench generate` as a process, with the demo-size model.
-@Suite struct GenerateTests {
+@Suite(.slow) struct GenerateTests {
     private let folder: ScratchFolder
     private let image: String
 

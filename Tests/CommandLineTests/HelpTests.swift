@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// What a person sees who asks for help.
-@Suite(.serialized) struct HelpTests {
+@Suite(.serialized, .slow) struct HelpTests {
     private static let commands: [[String]] = [
         ["score"], ["compare"], ["stats"], ["stats", "build"], ["stats", "show"], ["generate"], ["run"],
         ["ablate"],

@@ -6,7 +6,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("Results stay where and as they were")
+@Suite("Results stay where and as they were", .slow)
 struct KeepingTests {
     let workspace: Workspace
 

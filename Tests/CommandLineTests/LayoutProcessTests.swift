@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Cameras, layouts and generated first frames of `i2vbench generate`, as processes with the demo-size model.
-@Suite struct LayoutProcessTests {
+@Suite(.slow) struct LayoutProcessTests {
     private let folder: ScratchFolder
     private let wide: String
     private let square: String

@@ -3,7 +3,7 @@ import Networks
 import TestSupport
 import Testing
 
-@Suite struct ListTests {
+@Suite(.slow) struct ListTests {
     @Test func networksAreListedWithSourceLicenceAndFile() throws {
         let run = try Tool.run(["list", "networks", "--json"])
         #expect(run.status == 0 && run.errors.isEmpty)

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `i2vbench generate --chunks` as a process that is interrupted, killed and started again.
-@Suite struct LongVideoProcessTests {
+@Suite(.slow) struct LongVideoProcessTests {
     private let folder: ScratchFolder
     private let image: String
 

@@ -4,7 +4,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("All metrics as processes", .serialized)
+@Suite("All metrics as processes", .serialized, .slow)
 struct MetricProcessTests {
     let workspace: Workspace
 

@@ -3,7 +3,7 @@ import Media
 import TestSupport
 import Testing
 
-@Suite("What `score` says about files")
+@Suite("What `score` says about files", .slow)
 struct NoteProcessTests {
     let workspace: Workspace
 

@@ -8,7 +8,7 @@ import Testing
 /// `Fixtures/stores.tar.gz` holds stores of demo clips with the tables that their own version wrote: of 0.1.0 (commit 6d212d4,
 /// format `4-shards`), of commits 39c53d8 (`6-notes`), 9309c01 (`7-omissions`), ea57b39 (`8-reasons`) and 86022f7
 /// (`9-answers`).
-@Suite("Stores of earlier versions")
+@Suite("Stores of earlier versions", .slow)
 struct OldStoreTests {
     let workspace: Workspace
 

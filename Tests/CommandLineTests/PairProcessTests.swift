@@ -5,7 +5,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("Videos beside their real clips")
+@Suite("Videos beside their real clips", .slow)
 struct PairProcessTests {
     let workspace: Workspace
 

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("Plans and checks as processes")
+@Suite("Plans and checks as processes", .slow)
 struct PlanProcessTests {
     @Test("--dry-run prints the plan and makes nothing")
     func dryRun() throws {

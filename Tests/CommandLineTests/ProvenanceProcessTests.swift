@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// What can be done with a finished run: its report again, a comparison, its numbers explained and made again.
-@Suite("A finished run as a process", .serialized)
+@Suite("A finished run as a process", .serialized, .slow)
 struct ProvenanceProcessTests {
     /// Two samples of two seeds with one step, and their real clips, for a metric of pixels alone.
     private static let finished = Swift.Result { () throws -> Workspace in

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Real processes on real stores: what remains after whatever ends them.
-@Suite("A run as a process", .serialized)
+@Suite("A run as a process", .serialized, .slow)
 struct RunProcessTests {
     /// Four samples, two systems of the small model with one step each, real clips, and the metric of pixels.
     static func arguments(_ out: String) -> [String] {

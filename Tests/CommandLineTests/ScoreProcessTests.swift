@@ -4,7 +4,7 @@ import GRDB
 import Store
 import Testing
 
-@Suite("Scoring as a process")
+@Suite("Scoring as a process", .slow)
 struct ScoreProcessTests {
     let workspace: Workspace
 

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Sweeps on a real cluster of one node, started here on the loopback interface.
-@Suite("Slurm", .serialized)
+@Suite("Slurm", .serialized, .slow)
 struct SlurmTests {
     @Test("--dry-run prints the scripts of the array and of the report, and hands in nothing")
     func dryRun() throws {

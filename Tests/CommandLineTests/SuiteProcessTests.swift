@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("Suites of public data sets as processes")
+@Suite("Suites of public data sets as processes", .slow)
 struct SuiteProcessTests {
     let workspace: Workspace
 

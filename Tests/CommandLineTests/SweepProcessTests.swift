@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Plans as processes: in one piece, by several processes at once, and in shards.
-@Suite("A sweep as a process", .serialized)
+@Suite("A sweep as a process", .serialized, .slow)
 struct SweepProcessTests {
     /// One undisturbed sweep that the others are compared with.
     static let undisturbed = Swift.Result { () throws -> (SweepFixture, [String], [String: Data]) in

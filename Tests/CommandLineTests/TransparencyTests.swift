@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Networks see the colours that are stored behind transparent pixels, which people do not.
-@Suite("Transparent input images") struct TransparencyTests {
+@Suite("Transparent input images", .slow) struct TransparencyTests {
     /// 16×16 pixels, the left half transparent.
     private static let picture = """
         iVBORw0KGgoAAAANSUhEUgAAABAAAAAQCAYAAAAf8/9hAAABOElEQVR42hXM0bQEIBRA0UEYhBBCCCGEEEK4CIMQQgghhBBCBu/t1ln793w+n/h8\

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `ablate` and `grid` as processes on two samples of the demo suite.
-@Suite("Rows of one generator as processes", .serialized)
+@Suite("Rows of one generator as processes", .serialized, .slow)
 struct VariantProcessTests {
     private static let common = ["--limit", "2", "--steps", "1", "--threads", "1", "--quiet"]
 

@@ -6,7 +6,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite("weights")
+@Suite("weights", .slow)
 struct WeightsTests {
     private static let commit = "0123456789abcdef0123456789abcdef01234567"
 

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Programs of the user's as generators and judges. These are shell scripts, which need nothing else.
-@Suite("Workers", .serialized) struct WorkerTests {
+@Suite("Workers", .serialized, .slow) struct WorkerTests {
     private let workspace: Workspace
 
     /// A worker that copies a clip, or does something else for samples with a ball.

@@ -1,10 +1,11 @@
 import Checkpoints
 import Foundation
 import Generators
+import TestSupport
 import Testing
 
 /// Options as generators declare them, and what becomes of them.
-@Suite struct GeneratorOptionTests {
+@Suite(.slow) struct GeneratorOptionTests {
     private func make(_ id: String, _ options: GeneratorOptionValues) throws -> any BundledGenerator {
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: "/nowhere"))
         return try GeneratorRegistry.make(

@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct AMTTests {
+@Suite(.slow) struct AMTTests {
     /// A small model for 64×64 video.
     static let reduced: AMTConfig = {
         var config = AMTConfig()

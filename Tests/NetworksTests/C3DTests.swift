@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct C3DTests {
+@Suite(.slow) struct C3DTests {
     private func check(_ name: String, _ actual: Tensor, _ expected: Tensor, tolerance: Float) {
         let closeness = Closeness(name, actual, expected, tolerance: tolerance)
         print(closeness)

@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct CLIPTests {
+@Suite(.slow) struct CLIPTests {
     static let reduced = """
         {"embed_dim": 64, "image_resolution": 96, "vision_layers": 2, "vision_width": 128, "vision_patch_size": 32,
          "context_length": 77, "vocab_size": 49408, "transformer_width": 128, "transformer_heads": 2,

@@ -35,7 +35,7 @@ private struct CoTrackerWeights: WeightSource {
     }
 }
 
-@Suite struct CoTrackerTests {
+@Suite(.slow) struct CoTrackerTests {
     /// The complete feature network with a small transformer.
     private static let reduced: CoTrackerConfig = {
         var config = CoTrackerConfig()
@@ -181,7 +181,7 @@ private struct CoTrackerWeights: WeightSource {
     }
 }
 
-@Suite struct CameraMotionTests {
+@Suite(.slow) struct CameraMotionTests {
     /// The official decisions, as the shared folder has them.
     private struct Decisions: Decodable {
         struct Case: Decodable {

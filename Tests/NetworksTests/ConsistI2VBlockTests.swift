@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Single modules of the tiny U-Net against `blocks.safetensors`.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
 struct ConsistI2VBlockTests {
     let goldens: ConsistI2VGoldens
     let config: ConsistI2VConfig

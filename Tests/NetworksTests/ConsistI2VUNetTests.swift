@@ -5,7 +5,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
 struct ConsistI2VUNetTests {
     static func tiny(_ change: (inout ConsistI2VConfig) -> Void = { _ in }) throws -> ConsistI2VUNet {
         var config = try JSONDecoder().decode(

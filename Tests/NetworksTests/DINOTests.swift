@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct DINOTests {
+@Suite(.slow) struct DINOTests {
     static let reduced = #"{"img_size": 64, "patch_size": 16, "embed_dim": 128, "depth": 2, "num_heads": 2}"#
 
     @Test func reducedNetworkMatchesItsGolden() throws {

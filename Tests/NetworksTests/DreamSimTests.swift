@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct DreamSimTests {
+@Suite(.slow) struct DreamSimTests {
     static let reduced = """
         {"img_size": 32, "patch_size": 16, "embed_dim": 32, "depth": 2, "num_heads": 2, "proj_dim": 16}
         """

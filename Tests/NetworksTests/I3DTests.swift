@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct I3DTests {
+@Suite(.slow) struct I3DTests {
     /// A slice of item 0 of a stage: channels, frames, rows, columns.
     typealias Slice = (stage: String, channels: Int, channelStep: Int, frames: Int, step: Int)
 

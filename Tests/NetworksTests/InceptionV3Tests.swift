@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct InceptionV3Tests {
+@Suite(.slow) struct InceptionV3Tests {
     static let variants: [(name: String, preprocessing: Preprocessing, resizeTolerance: Float)] = [
         ("torch_fidelity", .inceptionTorchFidelity, 1e-5), ("pytorch_fid", .inceptionPyTorchFID, 5e-5),
         ("clean_fid", .inceptionCleanFID, 1e-5),

@@ -6,7 +6,7 @@ import Tensor
 import Testing
 
 /// LPIPS and the image towers of CLIP ViT-L/14.
-@Suite struct LPIPSTests {
+@Suite(.slow) struct LPIPSTests {
     @Test(
         .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
         arguments: ["alex", "vgg"], ["pair", "odd", "smallest"])
@@ -28,7 +28,7 @@ import Testing
     }
 }
 
-@Suite struct CLIPLargeTests {
+@Suite(.slow) struct CLIPLargeTests {
     @Test(
         .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
         arguments: [("clip_vit_l14", 2, 224, 5e-5 as Float), ("clip_vit_l14_336", 1, 336, 4e-5)])

@@ -6,7 +6,7 @@ import Testing
 
 /// The look-back U-Net against a PyTorch implementation written apart from it
 /// (`Benchmarks/Performance/torch_reference/lookback.py`) and against diffusers' image model.
-@Suite struct LookBackTests {
+@Suite(.slow) struct LookBackTests {
     /// Goldens with a tolerance beside each.
     private struct Goldens {
         let file: GoldenFile

@@ -6,7 +6,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct MUSIQTests {
+@Suite(.slow) struct MUSIQTests {
     static let reduced = #"{"hidden_size": 128, "mlp_dim": 384, "num_heads": 2, "num_layers": 2}"#
 
     /// A case of the list: the file with its image, and the tolerance of every stage.

@@ -1,8 +1,9 @@
 import Checkpoints
 import Networks
+import TestSupport
 import Testing
 
-@Suite("Networks are recognised by tensors that they have")
+@Suite("Networks are recognised by tensors that they have", .slow)
 struct NetworkOutlineTests {
     private func expect<Net: Network>(_ network: Net.Type, _ config: Net.Config) throws {
         let outline = try #require(NetworkOutline.outline(of: Net.name))

@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct NetworkRegistryTests {
+@Suite(.slow) struct NetworkRegistryTests {
     @Test func idsAreUniqueAndSnakeCase() {
         let ids = NetworkRegistry.all.map(\.id)
         #expect(Set(ids).count == ids.count)

@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct RAFTTests {
+@Suite(.slow) struct RAFTTests {
     /// A small model for 64×64 video.
     static let reduced: RAFTConfig = {
         var config = RAFTConfig()

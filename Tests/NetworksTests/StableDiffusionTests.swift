@@ -5,7 +5,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
 struct AutoencoderTests {
     let goldens: ConsistI2VGoldens
     let config: AutoencoderConfig
@@ -84,7 +84,7 @@ struct AutoencoderTests {
     }
 }
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
 struct StableDiffusionTextEncoderTests {
     @Test func lastHiddenState() throws {
         let goldens = try ConsistI2VGoldens("text_encoder.safetensors")

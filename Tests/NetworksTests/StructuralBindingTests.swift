@@ -6,7 +6,7 @@ import Tensor
 import Testing
 
 /// Archives whose names are nobody's, bound by shape and order.
-@Suite struct StructuralBindingTests {
+@Suite(.slow) struct StructuralBindingTests {
     /// Tensors of a network in its own names and order.
     private struct Entry {
         let name: String

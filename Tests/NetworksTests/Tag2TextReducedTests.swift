@@ -7,7 +7,7 @@ import Tensor
 import Testing
 
 /// A small Tag2Text with words and tags of its own: shifted windows, shared layers, search.
-@Suite struct Tag2TextReducedTests {
+@Suite(.slow) struct Tag2TextReducedTests {
     static let json = """
         {"image_size": 64, "patch_size": 4, "embed_dim": 16, "depths": [2, 2, 2], "num_heads": [2, 2, 4],
          "window_size": 4, "num_class": 30, "num_tagging_heads": 2, "threshold": 0.5, "delete_tag_index": [3],

@@ -16,7 +16,7 @@ extension Tensor {
     }
 }
 
-@Suite(.serialized) struct Tag2TextTests {
+@Suite(.serialized, .slow) struct Tag2TextTests {
     /// An image of bytes 0…255 from the case's name, channels first.
     private static func picture(_ name: String, side: Int) -> RGBImage {
         let planes = SyntheticWeights.unit("input:" + name, shape: [3, side, side])

@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct ViCLIPTests {
+@Suite(.slow) struct ViCLIPTests {
     static let reduced = """
         {"embed_dim": 64, "image_resolution": 56, "vision_layers": 2, "vision_width": 128, "vision_patch_size": 14,
          "num_frames": 8, "context_length": 32, "transformer_width": 128, "transformer_heads": 2,

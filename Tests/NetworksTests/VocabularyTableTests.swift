@@ -1,10 +1,11 @@
 import Checkpoints
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// Compact token tables: rows of listed tokens, and one row for all others.
-@Suite("Compact token tables")
+@Suite("Compact token tables", .slow)
 struct VocabularyTableTests {
     private static let config = {
         var config = TextEncoderConfig()

@@ -2,10 +2,11 @@ import Generators
 import Media
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// Videos that share forwards have the bytes they have alone.
-@Suite struct BatchTests {
+@Suite(.slow) struct BatchTests {
     private static let requests = (0..<3).map { index in
         let image = RGBImage(
             width: 40, height: 32,

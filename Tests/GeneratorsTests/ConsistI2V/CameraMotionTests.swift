@@ -4,7 +4,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite struct CameraMotionTests {
+@Suite(.slow) struct CameraMotionTests {
     @Test(
         .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
         arguments: [

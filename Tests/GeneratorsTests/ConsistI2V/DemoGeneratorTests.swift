@@ -5,10 +5,11 @@ import Generators
 import Media
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// What the weights that come with the package were made to do, on clips that no training saw.
-@Suite struct DemoGeneratorTests {
+@Suite(.slow) struct DemoGeneratorTests {
     private static let frameCount = 16
 
     /// One clip of every category and kind of motion that the demo suite shows first.

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// The trained weights that come with the package, against what PyTorch makes of the same files.
-@Suite struct DemoWeightsTests {
+@Suite(.slow) struct DemoWeightsTests {
     private static let model = Result { try ConsistI2VModel.demo() }
     private let model: ConsistI2VModel
     private let goldens: GoldenFile

@@ -4,10 +4,11 @@ import Generators
 import Media
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// The demo-size model from first frame to bytes.
-@Suite struct GeneratorTests {
+@Suite(.slow) struct GeneratorTests {
     /// A gradient with a bright square.
     static let firstFrame: RGBImage = {
         var pixels: [UInt8] = []

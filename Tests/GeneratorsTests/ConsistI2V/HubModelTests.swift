@@ -1,10 +1,11 @@
 import Checkpoints
 import Foundation
 import Generators
+import TestSupport
 import Testing
 
 /// The published model in the cache that Python shares.
-@Suite struct HubModelTests {
+@Suite(.slow) struct HubModelTests {
     @Test func theModelOpensFromTheHubsCache() throws {
         let home = FileManager.default.temporaryDirectory.appendingPathComponent("hub \(UUID())")
         defer { try? FileManager.default.removeItem(at: home) }

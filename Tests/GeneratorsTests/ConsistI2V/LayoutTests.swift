@@ -3,10 +3,11 @@ import Generators
 import Media
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// Layouts in settings and in the generator.
-@Suite struct LayoutTests {
+@Suite(.slow) struct LayoutTests {
     private let folder: URL
 
     init() throws {

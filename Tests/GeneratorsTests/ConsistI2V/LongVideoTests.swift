@@ -2,10 +2,11 @@ import Foundation
 import Generators
 import Media
 import Networks
+import TestSupport
 import Testing
 
 /// Videos of several chunks: their frames, and what is left of them after an interruption.
-@Suite struct LongVideoTests {
+@Suite(.slow) struct LongVideoTests {
     private let folder: URL
 
     init() throws {

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// Models opened from a folder in the published layout.
-@Suite struct ModelFolderTests {
+@Suite(.slow) struct ModelFolderTests {
     static let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: "/nowhere"))
 
     private func newPath() -> String {

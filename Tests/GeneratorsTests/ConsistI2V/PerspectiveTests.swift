@@ -1,9 +1,10 @@
 import Foundation
 import Generators
 import Tensor
+import TestSupport
 import Testing
 
-@Suite struct PerspectiveTests {
+@Suite(.slow) struct PerspectiveTests {
     private static let corners = [(0.0, 0.0), (64, 0), (64, 48), (0, 48)].map(FramePoint.init)
 
     /// Colours that grow linearly over the frame: bilinear values between pixels are exact.

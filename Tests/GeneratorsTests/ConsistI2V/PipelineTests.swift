@@ -40,7 +40,7 @@ struct PipelineCase: Sendable, CustomStringConvertible {
 }
 
 /// The whole sampler with tiny networks against the released pipeline.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
 struct PipelineTests {
     static let individual = [1, 4, 6, 8, 16]
 

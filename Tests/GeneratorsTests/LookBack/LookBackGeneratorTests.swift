@@ -4,10 +4,11 @@ import Generators
 import Media
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// The demo-size look-back model from first frame to bytes.
-@Suite struct LookBackGeneratorTests {
+@Suite(.slow) struct LookBackGeneratorTests {
     private static let model = Result { try LookBackModel.synthetic(.demo) }
 
     private func generator(_ change: (inout LookBackSettings) -> Void = { _ in }) throws -> LookBackGenerator

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// The sampling loop against one written with diffusers' schedulers, and its rules for frame 0.
-@Suite struct LookBackSamplerTests {
+@Suite(.slow) struct LookBackSamplerTests {
     private static let config: LookBackConfig = {
         var config = LookBackConfig()
         (config.blockOutChannels, config.attentionHeadDim) = ([16, 24, 32], [2, 3, 4])

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 /// Stable Diffusion at a tiny size against the diffusers package (versions in `text_to_image.json`).
-@Suite struct TextToImageTests {
+@Suite(.slow) struct TextToImageTests {
     /// Configurations and tolerances of the goldens.
     private struct Case: Decodable {
         var unet: StableDiffusionUNetConfig

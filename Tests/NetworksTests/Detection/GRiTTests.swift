@@ -5,7 +5,7 @@ import TestSupport
 import Tensor
 import Testing
 
-@Suite struct GRiTTests {
+@Suite(.slow) struct GRiTTests {
     private static let configuration = Data(#"{"test_topk_per_image": 3, "max_steps": 12}"#.utf8)
 
     private static func image(_ name: String, height: Int, width: Int) -> NamedTensors.Value {

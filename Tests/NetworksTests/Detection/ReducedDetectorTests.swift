@@ -7,7 +7,7 @@ import Tensor
 import Testing
 
 /// A detector of the same architecture in other sizes, on frames of odd sizes.
-@Suite struct ReducedDetectorTests {
+@Suite(.slow) struct ReducedDetectorTests {
     private static let json = """
         {"patch_size": 8, "embed_dim": 64, "depth": 3, "num_heads": 2, "pretrain_img_size": 32, "img_size": 64,
          "window_size": 3, "global_attn_indexes": [1], "fpn_channels": 32, "num_box_convs": 2, "num_groups": 4,

@@ -2,10 +2,11 @@ import Checkpoints
 import Foundation
 import Networks
 import Tensor
+import TestSupport
 import Testing
 
 /// The search against the reference's on language models that are tables of numbers.
-@Suite struct RegionTextSearchTests {
+@Suite(.slow) struct RegionTextSearchTests {
     struct Case: Decodable, Sendable, CustomTestStringConvertible {
         let name: String
         let vocabulary: Int
