@@ -59,13 +59,15 @@ struct EarlierRowTests {
 
     @Test func aNumberIsReproducedByTheRunThatComputedIt() throws {
         _ = try score(named("A", "B"), "subject_consistency,background_consistency")
+        // A later run has only some of the videos.
+        _ = try score(named("A", "B") + ["--limit", "2"], "subject_consistency")
         _ = try score(named("X", "Y"), "temporal_flickering", weights: "synthetic")
         for (metrics, count) in [
             ("subject_consistency", 3), ("vbench", 9), ("background_consistency", 3),
             ("subject_consistency", 3),
         ] {
             let again = try Tool.run([
-                "reproduce", "\(workspace.path("out")):2:summary:Y/\(metrics)", "--execute",
+                "reproduce", "\(workspace.path("out")):3:summary:Y/\(metrics)", "--execute",
             ])
             #expect(
                 again.status == 0 && again.output.contains("\(count) of \(count) numbers"),

@@ -82,25 +82,25 @@ package struct Reproduction: Sendable {
         return command.words + operands
     }
 
-    /// The newest run of a store with all that is repeated: other numbers may have been repeated there since.
-    package func repetition(in store: Store) throws -> Int64? {
-        let (metrics, systems) = (
-            Set(metrics ?? plan.metrics.map(\.id)), Set(row.map { [$0] } ?? plan.systems.map(\.id))
-        )
-        return try store.runs().last { record in
-            let other = try record.decodedPlan()
-            return metrics.isSubset(of: other.metrics.map(\.id))
-                && systems.isSubset(of: other.systems.map(\.id))
-        }?.id
+    /// The run of a store that repeats this one: others may have been repeated there since.
+    ///
+    /// - Parameter arguments: what it was started with. A sweep records other words, and is known by what it computes.
+    package func repetition(in store: Store, by arguments: [String]) throws -> Int64? {
+        let metrics = Set(metrics ?? plan.metrics.map(\.id))
+        let systems = Set(row.map { [$0] } ?? plan.systems.map(\.id))
+        let runs = try store.runs().map { (id: $0.id, plan: try $0.decodedPlan()) }.filter {
+            metrics.isSubset(of: $0.plan.metrics.map(\.id)) && systems.isSubset(of: $0.plan.systems.map(\.id))
+        }
+        return (runs.last { $0.plan.words?.dropFirst() == arguments[...] } ?? runs.last)?.id
     }
 
     /// The files of the systems that `--systems` named. Those that were imported after the run are not among `all`.
     private func files(of list: String, in home: String) -> [String] {
-        func file(_ name: String) -> String { "\(home)/systems/\(name).json" }
-        let all = plan.systems.filter { $0.kind == .imported }.map { file($0.id) }.filter(
-            FileManager.default.fileExists)
-        return list.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }.flatMap { name in
-            name == "all" ? all : name.contains("/") || name.hasSuffix(".json") ? [name] : [file(name)]
+        let names = list.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
+        let given = Set(names.map { ($0 as NSString).lastPathComponent })
+        let all = plan.systems.filter { $0.kind == .imported && !given.contains("\($0.id).json") }.map(\.id)
+        return names.flatMap { $0 == "all" ? all : [$0] }.map {
+            $0.contains("/") || $0.hasSuffix(".json") ? $0 : "\(home)/systems/\($0).json"
         }
     }
 }

@@ -22,8 +22,8 @@ extension RunReport {
         var origin: RunReport
         /// By the id of this run's video.
         var scores: [Int64: ScoreRecord]
-        /// The first run that has it for each system.
-        var runs: [String: Int64]
+        /// For each system, the first run that has it for most of the videos.
+        var runs: [String: (id: Int64, videos: Int)]
     }
 
     /// Adds the metrics that other runs have computed for most of the same videos.
@@ -50,14 +50,16 @@ extension RunReport {
                 let isWhole = areSameSets && fitting.count == own.count
                 let scores =
                     metric.describesSets != true || isWhole ? other.scores(of: metric, fitting) : [:]
-                let scored = Set(own.filter { scores[$0.video] != nil }.map(\.system))
-                let origins = Dictionary(uniqueKeysWithValues: scored.map { (plan.systems[$0].id, run) })
+                let origins = Dictionary(grouping: own.filter { scores[$0.video] != nil }) {
+                    plan.systems[$0.system].id
+                }
+                .mapValues { (id: run, videos: $0.count) }
                 if scores.isEmpty {
                     if !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
                 } else if let known = rows.firstIndex(where: { $0.metric.id == metric.id }) {
                     guard rows[known].metric.column == metric.column else { continue }
                     rows[known].scores.merge(scores) { first, _ in first }
-                    rows[known].runs.merge(origins) { first, _ in first }
+                    rows[known].runs.merge(origins) { $1.videos > $0.videos ? $1 : $0 }
                 } else {
                     added.append(Row(metric: metric, origin: other, scores: scores, runs: origins))
                 }
@@ -166,7 +168,7 @@ extension RunReport {
 
     private mutating func add(_ row: Row) {
         let (id, other) = (row.metric.id, row.origin)
-        others.origins[id] = row.runs
+        others.origins[id] = row.runs.mapValues(\.id)
         plan.metrics = [row.metric] + plan.metrics.filter { $0.id != id }
         if plan.reference == nil, !Set(row.metric.neededInputs).isDisjoint(with: [.realClip, .referenceSet]) {
             plan.reference = other.plan.reference

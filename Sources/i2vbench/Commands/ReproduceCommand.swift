@@ -77,7 +77,8 @@ struct ReproduceCommand: ExampleCommand {
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
         let again = try RunReference(folder: folder.path).open(store: nil)
         return try ReproductionCheck(
-            of: part.run, in: found.store, against: part.repetition(in: again.store) ?? again.run,
+            of: part.run, in: found.store,
+            against: part.repetition(in: again.store, by: arguments) ?? again.run,
             in: again.store, metrics: part.metrics,
             row: part.row)
     }

@@ -152,8 +152,10 @@ struct HarnessOptions: ParsableArguments {
         configuration.timeLimit = timeLimit
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
-        configuration.record(
-            [name ?? "i2vbench"] + CommandLine.arguments.dropFirst() + SuiteOptions.environmentOptions)
+        var words = [name ?? "i2vbench"] + CommandLine.arguments.dropFirst()
+        words.insert(
+            contentsOf: SuiteOptions.environmentOptions, at: words.firstIndex(of: "--") ?? words.count)
+        configuration.record(words)
         configuration.directory = FileManager.default.currentDirectoryPath
         return configuration
     }
