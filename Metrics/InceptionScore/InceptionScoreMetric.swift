@@ -63,7 +63,7 @@ package struct InceptionScoreMetric: SetMetric {
 extension ExtractorRegistration {
     /// Class scores of C3D for the first 16 frames of a video, prepared as TGANv2 does.
     static let c3d = ExtractorRegistration(
-        C3D.name, frames: [.c3dLogits], companion: C3DMean.fileID, work: 440, operations: .video(0.031e12),
+        C3D.name, frames: [.c3dLogits], companion: C3DMean.fileID, work: 440, operations: .video(0.025e12),
         published: C3DConfig(), demo: .demo
     ) { config, weights, mean, onForward in
         let (network, mean) = (try C3D.load(config, from: weights), try C3DMean(from: mean, config: config))

@@ -147,14 +147,14 @@ extension ExtractorRegistration {
     static let pairedPixels = ExtractorRegistration(
         "paired_pixels", frames: [.pairedPSNR, .pairedSSIM],
         operations: .pixels { clip, keys in
-            keys.contains(.pairedSSIM) ? clip.length * 0.27e9 * clip.area : 0
+            keys.contains(.pairedSSIM) ? clip.length * 0.24e9 * clip.area : 0
         }
     ) {
         NetworkFeatures { keys, _ in
             PairAccumulator(keys) { pair, key in key == .pairedPSNR ? pair.psnr : try pair.ssim() }
         }
     }
-    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (3e9, 0.55e9)) { $0.distance }
+    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (2.5e9, 0.45e9)) { $0.distance }
     static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (32e9, 3.5e9)) { $0.distance }
 
     /// - Parameter operations: for a pair of 256×256 pixels, and for going through the weights at any size.

@@ -46,7 +46,7 @@ extension ExtractorRegistration {
         Tag2Text.name, frames: [.tag2textCaptions, .tag2textEarlyCaptions], work: 430,
         operations: FeatureOperations(
             demo: { $1.contains(.tag2textCaptions) ? 36e9 : 15e9 },
-            { $1.contains(.tag2textCaptions) ? 4e12 : 1.8e12 }),
+            { $1.contains(.tag2textCaptions) ? 3.6e12 : 1.6e12 }),
         published: Tag2TextConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let captioner = try ImageCaptioner(network: Tag2Text.load(config, from: weights))

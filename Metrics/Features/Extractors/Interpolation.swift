@@ -8,7 +8,7 @@ extension ExtractorRegistration {
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
         operations: FeatureOperations(isWide: false, demo: nil) { clip, _ in
-            max(1, ((clip.length - 1) / 2).rounded(.down)) * (0.5e9 + (9e9 + 0.4e9 * clip.area) * clip.area)
+            max(1, ((clip.length - 1) / 2).rounded(.down)) * (0.5e9 + (7.7e9 + 0.4e9 * clip.area) * clip.area)
         },
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
