@@ -51,7 +51,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package var promptIssues: [String: String]?
     /// The command line that repeats this run.
     public var command: String
-    /// The same as words, which `reproduce` starts from.
+    /// The same as words, which `reproduce` starts from; nil in plans of earlier versions.
     package var words: [String]?
     /// The working directory of the command; nil if unknown.
     public var directory: String?
@@ -226,8 +226,6 @@ extension RunPlan {
     public init(stored text: String) throws {
         self = try JSONDecoder().decode(RunPlan.self, from: Self.renewed(Data(text.utf8)))
         metricArithmetic = metricArithmetic ?? Self.implied[arithmetic]
-        // Earlier versions, and programs that set `command`, kept only the text.
-        words = words ?? ShellWords(parsing: command)?.words
         complete()
     }
 

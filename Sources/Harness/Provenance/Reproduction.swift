@@ -56,7 +56,9 @@ package struct Reproduction: Sendable {
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
     package func arguments(out folder: String, home: String) throws -> [String] {
-        guard let words = plan.words?.dropFirst(), let name = words.first else {
+        // Earlier versions, and programs that set `command`, kept only the text.
+        let recorded = plan.words ?? ShellWords(parsing: plan.command)?.words
+        guard let words = recorded?.dropFirst(), let name = words.first else {
             throw RunnerError.option(
                 "run", expected: "a run started from the command line", found: plan.command,
                 advice: "Runs started by other programs record no command.")
