@@ -6,14 +6,12 @@ import Tensor
 /// What is done to frames around the networks.
 extension ComparedWork {
     static let frames: [ComparedWork] = [
-        pairs("psnr", "PSNR") { pair in
-            10 * log10(65025 * Double(pair.width * pair.height * 3) / Double(pair.squares))
-        },
-        pairs("ssim", "SSIM") { $0.structuralSimilarity },
+        pairs("psnr", "PSNR") { FrameDifferences.psnr(of: $0) },
+        pairs("ssim", "SSIM") { $0.map(\.structuralSimilarity) },
         ComparedWork("flickering", "differences of frames", "9×480×832×3", 0) {
             let frames = images("flickering", 9)
             return {
-                let means = zip(frames.dropFirst(), frames).map { Float($0.meanAbsoluteDifference(to: $1)) }
+                let means = frames.neighbourDifferences.map { Float($0) }
                 return Tensor([means.count], means)
             }
         },
@@ -33,14 +31,14 @@ extension ComparedWork {
     ]
 
     private static func pairs(
-        _ id: String, _ title: String, _ value: @escaping @Sendable (FrameDifferences) -> Double
+        _ id: String, _ title: String, _ values: @escaping @Sendable ([FrameDifferences]) -> [Double]
     ) -> ComparedWork {
         ComparedWork(id, title, "2×4×480×832×3", 0) {
             let pairs = zip(images(id + "_first", 4), images(id + "_second", 4)).map {
                 FrameDifferences(
                     halvesOf: RGBImage(width: $0.width, height: 2 * $0.height, pixels: $0.pixels + $1.pixels))
             }
-            return { Tensor([pairs.count], pairs.map { Float(value($0)) }) }
+            return { Tensor([pairs.count], values(pairs).map { Float($0) }) }
         }
     }
 

@@ -343,11 +343,12 @@ package final class VideoFeatureAccumulator {
             }
         }
         for index in parts.indices where !parts[index].isPaired { append(.success(frames), to: index) }
-        // One at a time: pairs are twice as large, and no network gains from several.
-        for frame in frames {
+        // Pairs are twice as large, and a few are enough for threads to share.
+        let together = 4
+        for start in stride(from: 0, to: frames.count, by: together) {
             let open = parts.indices.filter { parts[$0].isPaired && (try? parts[$0].work.get()) != nil }
             if open.isEmpty { break }
-            let pairs = Swift.Result { try pair(frame).map { [$0] } ?? [] }
+            let pairs = Swift.Result { try frames[start...].prefix(together).compactMap(pair) }
             for index in open { append(pairs, to: index) }
         }
     }

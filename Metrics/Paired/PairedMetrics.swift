@@ -105,12 +105,6 @@ package struct PairedFrame: Sendable {
 
     init(_ joined: RGBImage) { differences = FrameDifferences(halvesOf: joined) }
 
-    /// `min(100, 10 · log10(255² · 3HW / Σ (a - b)²))` over the bytes of all channels.
-    var psnr: Double {
-        let (sum, count) = (differences.squares, 3 * differences.width * differences.height)
-        return sum == 0 ? 100 : min(100, 10 * log10(65025 * Double(count) / Double(sum)))
-    }
-
     /// The structural similarity of the frames (see `FrameDifferences`).
     /// - Throws: `MetricError.unsuitableFrames` for a side below 11 pixels.
     func ssim() throws -> Double {
@@ -126,18 +120,17 @@ package struct PairedFrame: Sendable {
 }
 
 private final class PairAccumulator: FeatureAccumulator {
-    private let measure: (PairedFrame, FeatureKey) throws -> Double
+    private let measure: ([PairedFrame], FeatureKey) throws -> [Double]
     private var values: [FeatureKey: [Double]]
 
-    init(_ keys: [FeatureKey], measure: @escaping (PairedFrame, FeatureKey) throws -> Double) {
+    init(_ keys: [FeatureKey], measure: @escaping ([PairedFrame], FeatureKey) throws -> [Double]) {
         self.measure = measure
         values = Dictionary(uniqueKeysWithValues: keys.map { ($0, []) })
     }
 
     func append(_ frames: [RGBImage]) throws {
-        for pair in frames.map(PairedFrame.init) {
-            for key in values.keys { values[key, default: []].append(try measure(pair, key)) }
-        }
+        let pairs = frames.map(PairedFrame.init)
+        for key in values.keys { values[key, default: []] += try measure(pairs, key) }
     }
 
     func finish() -> [FeatureKey: Tensor] { values.mapValues(PairedValues.tensor) }
@@ -151,7 +144,10 @@ extension ExtractorRegistration {
         }
     ) {
         NetworkFeatures { keys, _ in
-            PairAccumulator(keys) { pair, key in key == .pairedPSNR ? pair.psnr : try pair.ssim() }
+            PairAccumulator(keys) { pairs, key in
+                key == .pairedPSNR
+                    ? FrameDifferences.psnr(of: pairs.map(\.differences)) : try pairs.map { try $0.ssim() }
+            }
         }
     }
     static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (2.5e9, 0.45e9)) { $0.distance }
@@ -172,10 +168,12 @@ extension ExtractorRegistration {
         ) { config, weights, _, onForward in
             let measure = distance(try Net.load(config, from: weights))
             return NetworkFeatures { keys, _ in
-                PairAccumulator(keys) { pair, _ in
-                    onForward(2)
-                    let (frame, real) = pair.differences.tensors
-                    return try measure(frame, real).distance
+                PairAccumulator(keys) { pairs, _ in
+                    try pairs.map { pair in
+                        onForward(2)
+                        let (frame, real) = pair.differences.tensors
+                        return try measure(frame, real).distance
+                    }
                 }
             }
         }

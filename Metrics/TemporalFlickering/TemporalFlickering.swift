@@ -34,11 +34,10 @@ private final class PixelDifferences: FeatureAccumulator {
     private var errors: [Float] = []
 
     func append(_ frames: [RGBImage]) throws {
-        for frame in frames {
-            try size.check(frame)
-            if let last { errors.append(Float(frame.meanAbsoluteDifference(to: last))) }
-            last = frame
-        }
+        for frame in frames { try size.check(frame) }
+        let chain = (last.map { [$0] } ?? []) + frames
+        errors += chain.neighbourDifferences.map { Float($0) }
+        last = chain.last
     }
 
     func finish() -> [FeatureKey: Tensor] { [.pairMAE: Tensor([errors.count, 1], errors)] }

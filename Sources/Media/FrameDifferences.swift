@@ -26,8 +26,12 @@ package struct FrameDifferences: Sendable {
         return (tensor(first), tensor(second))
     }
 
-    /// `Σ (a - b)²` over the bytes of all channels.
-    package var squares: Int { sum(ck_byte_squares, first, second) }
+    /// `min(100, 10 · log10(255² · 3HW / Σ (a - b)²))` of every pair, over the bytes of all channels.
+    package static func psnr(of pairs: [FrameDifferences]) -> [Double] {
+        zip(pairs, sums(ck_byte_squares, pairs.map { ($0.first, $0.second) })).map { pair, sum in
+            sum == 0 ? 100 : min(100, 10 * log10(65025 * Double(pair.first.count) / Double(sum)))
+        }
+    }
 
     /// Side of the smallest frame that has a structural similarity.
     package static let similarityWindow = 11
@@ -80,29 +84,48 @@ package struct FrameDifferences: Sendable {
     }()
 }
 
-/// What a kernel adds up over the bytes of two frames. One core gets them from memory more slowly than it computes.
-private func sum(
+/// What a kernel adds up over the bytes of each pair of frames.
+///
+/// One core gets them from memory more slowly than it computes, but waking another takes as long as a pair. So a thread takes one
+/// stripe of all pairs, where a frame that stands in two pairs is still in its cache the second time.
+private func sums(
     _ kernel: @Sendable (Int32, UnsafePointer<UInt8>?, UnsafePointer<UInt8>?, Int) -> Int,
-    _ first: ArraySlice<UInt8>, _ second: ArraySlice<UInt8>
-) -> Int {
-    let total = Atomic(0)
+    _ pairs: [(first: ArraySlice<UInt8>, second: ArraySlice<UInt8>)]
+) -> [Int] {
+    let sums = Mutex([Int](repeating: 0, count: pairs.count))
     let tier = Compute.current.tier.rawValue
-    Parallel.ranges(first.count, grain: 1 << 17) { range in
-        first.withUnsafeBufferPointer { first in
-            second.withUnsafeBufferPointer { second in
-                let (a, b) = (first.baseAddress! + range.lowerBound, second.baseAddress! + range.lowerBound)
-                _ = total.add(kernel(tier, a, b, range.count), ordering: .relaxed)
+    let (stripe, longest) = (1 << 16, pairs.map(\.first.count).max() ?? 0)
+    Parallel.forEach((longest + stripe - 1) / stripe) { index in
+        let parts = pairs.map { first, second in
+            first.dropFirst(index * stripe).prefix(stripe).withUnsafeBufferPointer { a in
+                second.dropFirst(index * stripe).withUnsafeBufferPointer {
+                    kernel(tier, a.baseAddress, $0.baseAddress, a.count)
+                }
             }
         }
+        sums.withLock { for place in parts.indices { $0[place] += parts[place] } }
     }
-    return total.load(ordering: .relaxed)
+    return sums.withLock { $0 }
+}
+
+extension [RGBImage] {
+    /// The mean absolute byte difference of every frame to the next.
+    package var neighbourDifferences: [Double] {
+        let pairs = zip(self, dropFirst()).map { one, next in
+            precondition((one.width, one.height) == (next.width, next.height), "images of different size")
+            return (one.pixels[...], next.pixels[...])
+        }
+        return zip(self, sums(ck_byte_differences, pairs)).map {
+            Double($1) / Double(Swift.max($0.pixels.count, 1))
+        }
+    }
 }
 
 extension RGBImage {
     /// Sum of the absolute byte differences to an image of the same size.
     public func absoluteDifference(to other: RGBImage) -> Int {
         precondition((width, height) == (other.width, other.height), "images of different size")
-        return sum(ck_byte_differences, pixels[...], other.pixels[...])
+        return sums(ck_byte_differences, [(pixels[...], other.pixels[...])])[0]
     }
 
     /// Sum of the absolute byte differences to values 0…1 of the same shape, which are truncated to bytes; nil where one

@@ -115,6 +115,32 @@ import Testing
         #expect(black.absoluteDifference(to: white) == 255 * 6_750_000)
     }
 
+    /// Black beside white gives the largest sums that a kernel has to hold.
+    @Test func batchesOfPairsAreExact() {
+        let (width, height, count) = (701, 601, 701 * 601 * 3)
+        let plain = [UInt8(0), 255].map {
+            RGBImage(width: width, height: height, pixels: [UInt8](repeating: $0, count: count))
+        }
+        let frames =
+            plain + [
+                patterned(width: width, height: height, seed: 1),
+                patterned(width: width, height: height, seed: 2),
+            ]
+        var (pairs, means, ratios): ([FrameDifferences], [Double], [Double]) = ([], [], [])
+        for (one, next) in zip(frames, frames.dropFirst()) {
+            let differences: [Int] = zip(one.pixels, next.pixels).map { abs(Int($0) - Int($1)) }
+            let squares: Int = differences.reduce(0) { $0 + $1 * $1 }
+            means.append(Double(differences.reduce(0, +)) / Double(count))
+            ratios.append(10 * log10(65025 * Double(count) / Double(squares)))
+            pairs.append(
+                FrameDifferences(
+                    halvesOf: RGBImage(width: width, height: 2 * height, pixels: one.pixels + next.pixels)))
+        }
+        #expect(onEveryProcessor { frames.neighbourDifferences }.allSatisfy { $0 == means })
+        #expect(onEveryProcessor { FrameDifferences.psnr(of: pairs) }.allSatisfy { $0 == ratios })
+        #expect([frames[0]].neighbourDifferences.isEmpty)
+    }
+
     @Test func framesArePreparedTogetherAsAlone() {
         let frames = (0..<2).map { patterned(width: 40, height: 30, seed: $0) }
         let inputs = Preprocessing.openAIPIL(frames)

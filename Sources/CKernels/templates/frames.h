@@ -17,11 +17,13 @@ static size_t byte_differences(const uint8_t *a, const uint8_t *b, size_t count)
 }
 
 static size_t byte_squares(const uint8_t *a, const uint8_t *b, size_t count) {
+    /* Differences of 16 bits that fill a register; a line of the cache in every step. */
+    enum { WIDTH = 2 * TILE_LANES };
     size_t sum = 0;
     for (size_t start = 0; start < count; start += 1 << 16) {
         const size_t end = start + (1 << 16) < count ? start + (1 << 16) : count;
         uint32_t part = 0;
-#pragma clang loop vectorize_width(16)
+#pragma clang loop vectorize_width(WIDTH) interleave_count(64 / WIDTH)
         for (size_t i = start; i < end; i++) {
             const int difference = (int)a[i] - (int)b[i];
             part += (uint32_t)(difference * difference);
