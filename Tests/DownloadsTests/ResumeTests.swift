@@ -34,7 +34,7 @@ struct ResumeTests {
     }
 
     @Test func resetsAndStallsAreTakenUpToo() throws {
-        let machine = try Machine()
+        let machine = try Machine(["HF_HUB_DOWNLOAD_TIMEOUT": "2"])
         let script = Script([
             { request in
                 var answer = LoopbackServer.Response.file(Self.bytes, for: request, etag: "v1")
@@ -164,7 +164,7 @@ struct ResumeTests {
             if case .retrying(_, let seconds) = $0 { pauses.append(seconds) }
         }
         try expectComplete(machine, fetched)
-        #expect(pauses.count == 2 && pauses[0] == 0 && pauses[1] > 0)
+        #expect(pauses.count == 2 && pauses[0] == 0 && pauses[1] > 0, "\(pauses)")
     }
 
     @Test func aChunkedBodyThatEndsEarlyIsNotTakenForTheWhole() throws {

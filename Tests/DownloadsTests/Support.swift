@@ -26,12 +26,11 @@ final class Machine {
 
     var locator: WeightLocator { WeightLocator(environment: environment, home: folder) }
 
-    /// Settings that wait as good as nothing.
+    /// Settings that hardly pause between attempts.
     func settings() throws -> DownloadSettings {
         var settings = try DownloadSettings(environment: environment, hub: locator.hub)
         settings.retry.firstDelay = 0.01
         settings.retry.longestDelay = 0.05
-        settings.stallSeconds = 2
         return settings
     }
 
