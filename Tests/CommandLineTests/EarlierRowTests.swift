@@ -27,12 +27,22 @@ struct EarlierRowTests {
         let result = try Tool.run(
             ["score"] + videos + ["--metrics", metrics, "--weights", weights, "--out", workspace.path("out")])
         try #require(result.status == 0, "\(result.output)\(result.errors)")
-        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
-        let last = try #require(try store.runs().last)
-        let report = try RunReport(store: store, run: last.id).report()
-        return report.aggregates.all.filter { $0.category == nil }.reduce(into: [:]) {
+        return try status().report.aggregates.all.filter { $0.category == nil }.reduce(into: [:]) {
             $0[$1.metric, default: [:]][$1.system] = $1.summary.mean
         }
+    }
+
+    /// The last run as `view` shows it.
+    private func status() throws -> RunStatus {
+        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+        return try RunStatus(store: store, run: try #require(try store.runs().last).id)
+    }
+
+    private var mine: [String] { [workspace.path("mine")] }
+
+    private func prompts(_ lines: String) throws -> [String] {
+        try workspace.write("video,prompt\n\(lines)\n", to: "prompts.csv")
+        return ["--prompts", workspace.path("prompts.csv")]
     }
 
     private func named(_ mine: String, _ theirs: String) -> [String] {
@@ -73,6 +83,62 @@ struct EarlierRowTests {
                 again.status == 0 && again.output.contains("\(count) of \(count) numbers"),
                 "\(again.output)\(again.errors)")
         }
+    }
+
+    @Test func aRowOfFewPromptsStaysAndBringsThem() throws {
+        let first = try #require(try score(mine + prompts("b.mp4,a ball"), "clipsim")["clipsim"])
+        #expect(try score(mine, "temporal_flickering,overall_consistency")["clipsim"] == first)
+        #expect(try status().gallery.items.map(\.prompt) == [nil, "a ball", nil])
+        let skipped = try status().report.content.scores.filter { $0.metric == "overall_consistency" }
+        #expect(skipped.map(\.cause) == Array(repeating: .lacks(.prompt), count: 3))
+    }
+
+    @Test func aReportHasOneReferenceAndOnePromptForEachSample() throws {
+        for (real, word, metrics) in [
+            ("theirs", "boat", "fid@clean,clipsim"),
+            ("real", "ball", "fid@inception-2015,overall_consistency"),
+        ] {
+            let given = try prompts("a.mp4,\(word)\nb.mp4,\(word)\nc.mp4,\(word)")
+            _ = try score(mine + given + ["--reference", workspace.path(real)], metrics)
+        }
+        #expect(
+            try score(mine, "temporal_flickering").keys.sorted()
+                == ["fid@inception-2015", "overall_consistency", "temporal_flickering"])
+    }
+
+    @Test func rowsOfTheRunsOwnWeightsGoFirst() throws {
+        let demo = try score(mine, "background_consistency")
+        #expect(try score(mine, "background_consistency", weights: "synthetic") != demo)
+        #expect(
+            try score(mine, "temporal_flickering")["background_consistency"] == demo["background_consistency"]
+        )
+    }
+
+    @Test func aRowThatStandsInForMissingWeightsSaysSo() throws {
+        _ = try score(mine, "motion_smoothness")
+        let result = try Tool.run(
+            ["score"] + mine + [
+                "--metrics", "motion_smoothness", "--offline", "--out", workspace.path("out"),
+            ])
+        #expect(result.status == 69 && result.output.contains("weights fetch"), "\(result)")
+        #expect(try status().report.content.metrics.map(\.weights) == [.demo])
+    }
+
+    @Test func aTrialWithOtherWeightsChangesNeitherStatisticsNorJoinedReports() throws {
+        let real = ["--reference", workspace.path("real")]
+        _ = try score(mine + real, "fid@clean", weights: "synthetic")
+        _ = try score(mine + real, "fid@inception-2015")
+        let (out, other) = (workspace.path("out"), workspace.path("other"))
+        #expect(try Tool.run(["report", out, "--formats", "npz"]).status == 0)
+        let dimensions = try ["clean", "inception-2015"].map {
+            try ReferenceStatistics.read(path: "\(out)/statistics/1-videos-fid-\($0).npz")[0].dimension
+        }
+        #expect(dimensions[0] == 2048 && dimensions[1] < 2048)
+        _ = try Tool.run(
+            ["score", workspace.path("theirs")] + real
+                + ["--metrics", "fid@clean,fid@inception-2015", "--weights", "demo", "--out", other])
+        let joined = try Tool.run(["report", out, other, "--out", workspace.path("both")])
+        #expect(joined.status == 0, "\(joined)")
     }
 
     @Test func aSetWithACopyInPlaceOfAVideoIsAnotherSet() throws {

@@ -160,6 +160,11 @@ extension RunPlan {
     /// Total number of videos.
     public var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
 
+    /// Whether the networks of another plan's metrics have the same weights and arithmetic.
+    func scoresAlike(_ other: RunPlan) -> Bool {
+        weights == other.weights && scoringArithmetic == other.scoringArithmetic
+    }
+
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
     func lack(of metric: MetricInfo, on sample: SampleRecord) -> Reason? {
         if suite.omits?[sample.category]?.contains(metric.id) == true {

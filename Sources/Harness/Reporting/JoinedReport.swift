@@ -27,6 +27,7 @@ package struct JoinedReport {
             return
         }
         var reports = runs.map(\.report)
+        let trials = try Self.leaveOutTrials(&reports)
         let matching = try Self.nameSamples(of: &reports)
         let systems = reports.indices.flatMap { run in
             reports[run].plan.systems.indices.map { (run: run, place: $0) }
@@ -43,6 +44,7 @@ package struct JoinedReport {
         }
         let contents = try reports.map { try $0.content(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents) else { return nil }
+        content.notes += trials
         if let matching { content.notes.append("Samples of the runs were matched \(matching)") }
         // Commands take the names that a run has given itself.
         for (source, (run, place)) in systems.enumerated() {
@@ -113,6 +115,23 @@ package struct JoinedReport {
 }
 
 extension JoinedReport {
+    /// A row that a run shows from an earlier trial with other weights must not keep it from being joined.
+    ///
+    /// - Returns: what was left out, in words.
+    private static func leaveOutTrials(_ runs: inout [RunReport]) throws -> [String] {
+        let metrics = runs.flatMap(\.plan.metrics).filter { $0.unavailable == nil }.grouped(by: \.id)
+        let mixed = Set(metrics.filter { Set($0.map(\.identity)).count > 1 }.map { $0[0].id })
+        var notes: [String] = []
+        for (place, run) in runs.enumerated() {
+            let trials = run.others.plans.filter { !run.plan.scoresAlike($1) }.keys
+            let omitted = mixed.intersection(trials.flatMap(run.others.metrics))
+            guard !omitted.isEmpty else { continue }
+            runs[place] = try RunReport(store: run.store, run: run.record.id, without: omitted)
+            notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }
+        }
+        return notes
+    }
+
     /// Lists the samples of all runs in each of them, under the names of the first run that has them.
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.

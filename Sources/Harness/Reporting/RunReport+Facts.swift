@@ -160,7 +160,10 @@ extension RunReport {
             weights: weights, deviations: deviations,
             codeVersion: "i2vbench \(engines.codes(orElse: record.codeVersion))",
             machine: machine.description + kernels, seeds: isGenerating ? plan.seeds : [],
-            date: record.finished ?? record.started, command: plan.command, run: String(record.id),
+            date: record.finished ?? record.started,
+            command: (earlierRuns.compactMap { others.plans[$0]?.command } + [plan.command]).joined(
+                separator: "\n"),
+            run: String(record.id),
             reference: reference)
     }
 

@@ -19,7 +19,7 @@ extension RunReport {
             found.contains(.unitRange) && found.contains(.signedRange)
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
-        return traits + mixture + ofSets
+        return traits + mixture + ofSets + others.notes
     }
 
     /// Whether a metric of the run reads frames at a rate of its own.

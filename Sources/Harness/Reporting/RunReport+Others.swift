@@ -5,64 +5,65 @@ import Store
 struct OtherRows {
     /// The runs that rows come from, by metric and system.
     var origins: [String: [String: Int64]] = [:]
+    /// The plans of those runs.
+    var plans: [Int64: RunPlan] = [:]
+    /// Which rows stand in for metrics whose weights are missing.
+    var notes: [String] = []
     /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
     var runs: [Int64] = []
     /// Rows that do not belong here because they were computed with other prompts, labels, images or reference videos.
     var unlike: [(run: Int64, metrics: [String])] = []
+
+    /// The metrics that come from a run, in its order.
+    func metrics(of run: Int64) -> [String] {
+        (plans[run]?.metrics ?? []).map(\.id).filter { origins[$0]?.values.contains(run) == true }
+    }
 }
 
 extension RunReport {
     /// A video in two runs, and what metrics read beside it as far as both runs have the same.
     private typealias Pair = (own: RunUnit, other: RunUnit, inputs: Set<MetricInput>)
 
-    /// A metric that this run lacks.
-    private struct Row {
-        var metric: MetricInfo
-        /// The first run that has it.
-        var origin: RunReport
+    /// What one other run has of a metric that this run lacks.
+    private struct Part {
+        let metric: MetricInfo
+        let origin: RunReport
+        /// The place of each system there.
+        let systems: [Int?]
+        /// The videos that have a score there, or whose samples cannot have one.
+        let videos: [Pair]
         /// By the id of this run's video.
-        var scores: [Int64: ScoreRecord]
-        /// For each system, the first run that has it for most of the videos.
-        var runs: [String: (id: Int64, videos: Int)]
+        let scores: [Int64: ScoreRecord]
     }
 
-    /// Adds the metrics that other runs have computed for most of the same videos.
+    /// Adds the metrics that other runs have computed for most of the same videos. The first run to complete a row decides its
+    /// weights and inputs; further ones add the videos that it lacks.
     ///
-    /// Where several have one, the newest before this run goes first, then those after it: what this run once showed stays. Others
-    /// add what that one lacks.
-    mutating func addRows(of runs: [Int64]) throws {
+    /// - Parameter omitted: metrics that are not added.
+    mutating func addRows(without omitted: Set<String>) throws {
+        let runs = try store.runs(sharingFilesWith: record.id)
+        guard !runs.isEmpty else { return }
         let own = units.filter { $0.file != nil }
-        var rows: [Row] = []
-        for run in runs.filter({ $0 < record.id }) + runs.filter({ $0 > record.id }) {
+        // A failure is never hidden behind an older value.
+        let closed = omitted.union(scores.values.joined().lazy.filter { $0.status != .skipped }.map(\.metric))
+        var (parts, rows): ([String: [Part]], [MetricInfo]) = ([:], [])
+        for run in try byPrecedence(runs) {
             let other = try RunReport(alone: run, in: store)
             let systems = counterparts(in: other)
             let videos = pairs(own, with: other, systems)
-            let areSameSets =
-                units.count == other.units.count
-                && plan.systems.indices.allSatisfy {
-                    contents(of: $0) == systems[$0].map(other.contents) ?? []
+            var (added, unlike): ([MetricInfo], [String]) = ([], [])
+            for metric in other.plan.metrics where !closed.contains(metric.id) {
+                let row = rows.first { $0.id == metric.id }
+                guard let part = part(metric, of: other, systems, videos) else {
+                    if row == nil, !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
+                    continue
                 }
-            var (added, unlike): ([Row], [String]) = ([], [])
-            for metric in other.plan.metrics where !hasResults(metric.id) {
-                let inputs = Set(metric.neededInputs)
-                let fitting = videos.filter { inputs.isSubset(of: $0.inputs) }
-                // The value of a set is that of all its videos.
-                let isWhole = areSameSets && fitting.count == own.count
-                let scores =
-                    metric.describesSets != true || isWhole ? other.scores(of: metric, fitting) : [:]
-                let origins = Dictionary(grouping: own.filter { scores[$0.video] != nil }) {
-                    plan.systems[$0.system].id
-                }
-                .mapValues { (id: run, videos: $0.count) }
-                if scores.isEmpty {
-                    if !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
-                } else if let known = rows.firstIndex(where: { $0.metric.id == metric.id }) {
-                    guard rows[known].metric.column == metric.column else { continue }
-                    rows[known].scores.merge(scores) { first, _ in first }
-                    rows[known].runs.merge(origins) { $1.videos > $0.videos ? $1 : $0 }
-                } else {
-                    added.append(Row(metric: metric, origin: other, scores: scores, runs: origins))
-                }
+                guard (row ?? metric).column == metric.column else { continue }
+                let all = parts[metric.column, default: []] + [part]
+                parts[metric.column] = all
+                guard 2 * Set(all.flatMap { $0.videos.map(\.own.video) }).count > own.count else { continue }
+                if row == nil { added.append(metric) }
+                for part in row == nil ? all : [part] { takeInputs(of: part) }
             }
             rows = added + rows
             let sharesName = videos.contains {
@@ -71,16 +72,46 @@ extension RunReport {
             if sharesName { others.runs.append(run) }
             if !unlike.isEmpty { others.unlike.append((run, unlike)) }
         }
-        for row in rows.reversed() {
-            if 2 * row.scores.count > own.count {
-                add(row)
-            } else {
-                others.runs.removeAll { $0 == row.origin.record.id }
-            }
-        }
+        for row in rows.reversed() { add(parts.removeValue(forKey: row.column) ?? []) }
+        let unshown = Set(parts.values.map { $0[0].origin.record.id })
+        others.runs.removeAll(where: unshown.contains)
     }
 
-    /// The run that has computed a metric for the videos of a system, and the system's place there.
+    /// Runs before this one go first, so that what it once showed stays; then those of its weights; then the newest.
+    private func byPrecedence(_ runs: [Int64]) throws -> [Int64] {
+        try runs.map { run in
+            (run < record.id ? 1 : 0, try plan.scoresAlike(store.run(run).decodedPlan()) ? 1 : 0, run)
+        }.sorted(by: >).map(\.2)
+    }
+
+    /// nil where the other run has no value that was computed from this one's inputs.
+    private func part(_ metric: MetricInfo, of other: RunReport, _ systems: [Int?], _ videos: [Pair]) -> Part?
+    {
+        let inputs = Set(metric.neededInputs)
+        let fitting = videos.filter { inputs.isSubset(of: $0.inputs) }
+        // The value of a set is that of all its videos.
+        if metric.describesSets == true {
+            guard units.count == other.units.count, fitting.count == units.count(where: { $0.file != nil }),
+                plan.systems.indices.allSatisfy({
+                    contents(of: $0).sorted() == systems[$0].map(other.contents)?.sorted() ?? []
+                })
+            else { return nil }
+        }
+        let scores = other.scores(of: metric, fitting)
+        let settled = fitting.filter {
+            scores[$0.own.video] != nil || other.lack(of: metric, on: $0.other) != nil
+        }
+        return scores.isEmpty
+            ? nil : Part(metric: metric, origin: other, systems: systems, videos: settled, scores: scores)
+    }
+
+    /// The runs that have to be repeated before this one to get its rows again, oldest first. Larger ones are left out: a trial
+    /// must not cost a whole sweep.
+    var earlierRuns: [Int64] {
+        others.plans.filter { $0 < record.id && $1.videoCount <= plan.videoCount }.keys.sorted()
+    }
+
+    /// The run that has computed a metric for the videos of a system, with its own rows alone, and the system's place there.
     func origin(of metric: String, system: String) throws -> (run: RunReport, system: Int) {
         guard let own = plan.systems.firstIndex(where: { $0.id == system }) else {
             preconditionFailure("an address names rows of its plan")
@@ -88,13 +119,13 @@ extension RunReport {
         guard let run = others.origins[metric]?[system],
             case let other = try RunReport(alone: run, in: store),
             let place = counterparts(in: other)[own]
-        else { return (self, own) }
+        else { return (others.origins.isEmpty ? self : try RunReport(alone: record.id, in: store), own) }
         return (other, place)
     }
 
-    /// SHA-256 of the videos of a system, sorted.
+    /// SHA-256 of the videos of a system.
     private func contents(of system: Int) -> [String] {
-        units.compactMap { $0.system == system ? $0.file?.sha256 : nil }.sorted()
+        units.compactMap { $0.system == system ? $0.file?.sha256 : nil }
     }
 
     /// For each system, the one of another run that has most of its videos. Names only break ties.
@@ -118,16 +149,12 @@ extension RunReport {
         let theirs = Dictionary(
             other.units.flatMap { unit in places(unit, in: unit.system).map { ($0, unit) } },
             uniquingKeysWith: { first, _ in first })
+        let shown = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         return own.compactMap { unit in
             places(unit, in: systems[unit.system]).lazy.compactMap { theirs[$0] }.first.map {
-                (unit, $0, sharedInputs(unit, with: other, $0))
+                (unit, $0, sharedInputs(unit, shown[unit.sample], with: other, $0))
             }
         }
-    }
-
-    /// Whether a metric was computed for a video, even if it failed: a failure is never hidden behind an older value.
-    private func hasResults(_ metric: String) -> Bool {
-        scores.values.contains { $0.contains { $0.metric == metric && $0.status != .skipped } }
     }
 
     /// What a metric has for this run's side of some videos, by the other run's; empty where it has no value.
@@ -140,11 +167,13 @@ extension RunReport {
     }
 
     /// What metrics read beside a video, as far as this run has what the other had.
-    private func sharedInputs(_ unit: RunUnit, with other: RunReport, _ their: RunUnit) -> Set<MetricInput> {
+    private func sharedInputs(_ unit: RunUnit, _ own: SampleRecord?, with other: RunReport, _ their: RunUnit)
+        -> Set<MetricInput>
+    {
         var shared = Set(MetricInput.allCases)
         let hasReference = plan.reference == nil || plan.reference?.hash == other.plan.reference?.hash
         if !hasReference { shared.remove(.referenceSet) }
-        guard let own = samplesByID[unit.sample], let theirs = other.samplesByID[their.sample] else {
+        guard let own, let theirs = other.samplesByID[their.sample] else {
             return shared
         }
         // Without prompts of its own, or with those that the files' names are, the run takes the other's. Prompts that
@@ -166,22 +195,57 @@ extension RunReport {
         return shared
     }
 
-    private mutating func add(_ row: Row) {
-        let (id, other) = (row.metric.id, row.origin)
-        others.origins[id] = row.runs.mapValues(\.id)
-        plan.metrics = [row.metric] + plan.metrics.filter { $0.id != id }
-        if plan.reference == nil, !Set(row.metric.neededInputs).isDisjoint(with: [.realClip, .referenceSet]) {
-            plan.reference = other.plan.reference
+    /// What a row was computed from becomes the report's, where that has none: it is shown, and further rows must agree with it.
+    private mutating func takeInputs(of part: Part) {
+        let (inputs, other) = (part.metric.neededInputs, part.origin)
+        if inputs.contains(.realClip) || inputs.contains(.referenceSet) {
+            plan.reference = plan.reference ?? other.plan.reference
         }
-        plan.realClips = plan.realClips ?? other.plan.realClips
-        for (video, score) in row.scores {
+        let names = Dictionary(part.videos.map { ($0.own.sample, $0.other.sample) }) { first, _ in first }
+        if inputs.contains(.realClip), let clips = other.plan.realClips {
+            plan.realClips = names.compactMapValues { clips[$0] }.merging(plan.realClips ?? [:]) { $1 }
+        }
+        for place in samples.indices {
+            guard let theirs = names[samples[place].id].flatMap({ other.samplesByID[$0] }) else { continue }
+            var own = samples[place]
+            for input in inputs {
+                switch input {
+                case .prompt, .cameraMovement: own.sample.prompt = own.prompt ?? theirs.prompt
+                case .firstFrame: own.imageHash = own.imageHash ?? theirs.imageHash
+                case .objectLabel: if own.objects.isEmpty { own.sample.objects = theirs.objects }
+                case .sceneLabel: own.sample.scene = own.scene ?? theirs.scene
+                case .realClip, .referenceSet: break
+                }
+            }
+            samples[place] = own
+        }
+    }
+
+    /// Adds one row. The origin of a system's mean is the first run that has most of its videos.
+    private mutating func add(_ parts: [Part]) {
+        let (metric, id, other) = (parts[0].metric, parts[0].metric.id, parts[0].origin)
+        for (place, system) in plan.systems.enumerated() {
+            let counts = parts.map { ($0.origin, $0.videos.count { $0.own.system == place }) }
+            guard let (origin, count) = counts.max(by: { $0.1 < $1.1 }), count > 0 else { continue }
+            others.origins[id, default: [:]][system.id] = origin.record.id
+            others.plans[origin.record.id] = origin.plan
+        }
+        if let gap = plan.metrics.first(where: { $0.id == id })?.unavailable {
+            others.notes.append(
+                "\(id) is that of run \(other.record.id) with the weights “\(other.plan.weights)” (\(gap.reason) \(gap.remedy))"
+            )
+        }
+        plan.metrics = [metric] + plan.metrics.filter { $0.id != id }
+        var found: [Int64: ScoreRecord] = [:]
+        for part in parts { found.merge(part.scores) { first, _ in first } }
+        for (video, score) in found {
             scores[video] = (scores[video] ?? []).filter { $0.metric != id } + [score]
             if let engine = score.engine, !engines.contains(engine) { engines.append(engine) }
         }
-        guard row.metric.describesSets == true else { return }
+        guard metric.describesSets == true else { return }
         sets.removeAll { $0.score.metric == id }
         setFailures.removeAll { $0.metric == id }
-        for (system, theirs) in counterparts(in: other).enumerated() {
+        for (system, theirs) in parts[0].systems.enumerated() {
             for var set in other.sets where set.score.metric == id && set.score.system == theirs {
                 set.score.system = system
                 sets.append(set)

@@ -12,7 +12,8 @@ package struct RunReport {
     package let record: RunRecord
     var plan: RunPlan
     let machine: MachineDescription
-    private(set) var samples: [SampleRecord]
+    /// With the prompts, images and labels of the rows that other runs have computed.
+    var samples: [SampleRecord]
     private(set) var units: [RunUnit]
     var scores: [Int64: [ScoreRecord]]
     /// What all of that was computed with.
@@ -21,17 +22,18 @@ package struct RunReport {
     var setFailures: [SetFailure]
     /// What other runs have computed for the same videos.
     var others = OtherRows()
+    /// As the run itself was given them, which tells what they lack.
     var samplesByID: [String: SampleRecord]
     /// The run's own names of samples that have another one in a report of several runs, by the names there.
     private(set) var ownNames: [String: String] = [:]
 
     /// With the rows that other runs have computed for the same videos.
     ///
+    /// - Parameter omitted: metrics that are not taken from others.
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    package init(store: Store, run: Int64) throws {
+    package init(store: Store, run: Int64, without omitted: Set<String> = []) throws {
         try self.init(alone: run, in: store)
-        let others = try store.runs(sharingFilesWith: run)
-        if !others.isEmpty { try addRows(of: others) }
+        try addRows(without: omitted)
     }
 
     /// With the run's own rows. Throws: as the other.
@@ -79,9 +81,8 @@ package struct RunReport {
             }
         }
         samples = all
-        // What a sample lacks is what the run itself was given.
         let known = all.map { shared in
-            var sample = own[shared.id] ?? shared
+            var sample = own[shared.id].flatMap { samplesByID[$0.id] } ?? shared
             sample.sample.category = shared.category
             return (shared.id, sample)
         }

@@ -25,7 +25,6 @@ package struct StatisticsFiles {
     }
 
     private let report: RunReport
-    private let sets: VideoSets
     private let metrics: [any FrechetMetric]
     /// Beside the report.
     package static let folder = "statistics"
@@ -35,7 +34,7 @@ package struct StatisticsFiles {
         _ report: RunReport,
         metrics: [any FrechetMetric] = MetricRegistry.sets.compactMap { $0 as? any FrechetMetric }
     ) {
-        (self.report, self.metrics, sets) = (report, metrics, report.videoSets)
+        (self.report, self.metrics) = (report, metrics)
     }
 
     /// Writes `statistics/ROW-TITLE-METRIC.npz` below a folder, in place of those of an earlier report.
@@ -46,39 +45,43 @@ package struct StatisticsFiles {
         let place = folder.appendingPathComponent(Self.folder)
         Report.removeFiles(in: place) { $0.first?.isNumber == true && $0.hasSuffix(".npz") }
         var (paths, gaps): ([String], [Gap]) = ([], [])
-        for metric in metrics where sets.planned(metric) != nil {
-            for system in report.plan.systems.indices {
-                let set = sets.set(of: system, metric)
+        for metric in metrics where report.videoSets.planned(metric) != nil {
+            for (system, row) in report.plan.systems.enumerated() {
+                // Rows of one report may have other weights of the same network.
+                let (origin, own) = try report.origin(of: metric.descriptor.id, system: row.id)
+                let set = origin.videoSets.set(of: own, metric)
                 guard set.count > 1 else { continue }
                 let lacking = try set.lacking(metric.descriptor.features).count
                 guard lacking == 0 else {
                     gaps.append(
                         Gap(
-                            system: set.name, metric: metric.descriptor.id, lacking: lacking,
+                            system: row.id, metric: metric.descriptor.id, lacking: lacking,
                             videos: set.count))
                     continue
                 }
                 try RunnerError.makeFolder(place.path)
                 let path = "\(Self.folder)/\(name(system, metric))"
                 try ReferenceStatistics.write(
-                    [try statistics(set, metric, system)], to: folder.appendingPathComponent(path).path)
+                    [try statistics(set, metric, row, in: origin)],
+                    to: folder.appendingPathComponent(path).path)
                 paths.append(path)
             }
         }
         return (paths, gaps)
     }
 
-    private func statistics(_ set: StoredFeatureSet, _ metric: any FrechetMetric, _ system: Int) throws
+    private func statistics(
+        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System, in origin: RunReport
+    ) throws
         -> ReferenceStatistics
     {
         var statistics = try metric.statistics(of: set)
-        let row = report.plan.systems[system]
         let weights = row.weightsLabel.map { " (\($0))" } ?? ""
         let suite = report.plan.suite
-        statistics.origin.weightClass = sets.planned(metric)?.weights?.rawValue
-        statistics.origin.arithmetic = report.plan.scoringArithmetic
+        statistics.origin.weightClass = origin.videoSets.planned(metric)?.weights?.rawValue
+        statistics.origin.arithmetic = origin.plan.scoringArithmetic
         statistics.origin.source =
-            "“\(row.id)”\(weights) on \(suite.id) version \(suite.version), run \(report.record.id)"
+            "“\(row.id)”\(weights) on \(suite.id) version \(suite.version), run \(origin.record.id)"
         return statistics
     }
 

@@ -43,7 +43,11 @@ package struct RunStatus: Sendable {
         let builder = try RunReport(alone: run, in: store)
         let units = builder.units
         record = builder.record
-        report = try Report(try builder.content(withPeople: withPeople))
+        // While it goes on, older values must not stand in for those that it is about to compute.
+        let awaited = record.state == .running ? Set(builder.plan.metrics.map(\.id)) : []
+        var whole = builder
+        try whole.addRows(without: awaited)
+        report = try Report(try whole.content(withPeople: withPeople))
         let generated = Set(
             builder.plan.systems.indices.filter { builder.plan.systems[$0].kind == .generated })
         func stage(_ name: String, _ timing: String, _ all: [RunUnit], done: Int) throws -> Stage {
@@ -87,7 +91,7 @@ package struct RunStatus: Sendable {
             }
             return Video(id: unit.video, key: key, path: path(unit), scores: scores)
         }
-        gallery = builder.gallery { _ in
+        gallery = whole.gallery { _ in
             nil
         } path: { unit, _ in
             address(unit.video, path(unit))
