@@ -85,6 +85,26 @@ struct EarlierRowTests {
         }
     }
 
+    @Test func aRunIsReproducedWithItsEarlierRows() throws {
+        // Only an option that is not repeated ends the list of real videos.
+        _ = try score(["--reference", workspace.path("real"), "--json"] + mine, "psnr")
+        _ = try score(mine, "subject_consistency")
+        try FileManager.default.moveItem(
+            atPath: workspace.path("mine/c.mp4"), toPath: workspace.path("mine/d.mp4"))
+        try FileManager.default.moveItem(
+            atPath: workspace.path("real/c.mp4"), toPath: workspace.path("real/d.mp4"))
+        _ = try score(mine, "temporal_flickering")
+        #expect(try status().report.content.provenance.command.split(separator: "\n").count == 3)
+        let again = try Tool.run(
+            [
+                "reproduce", workspace.path("out"), "--execute", "--json", "--out",
+                workspace.path("at 12:30 h"),
+            ])
+        let check = try JSONSerialization.jsonObject(with: Data(again.output.utf8)) as? [String: Any]
+        #expect(again.status == 0 && check?["values"] as? Int == 9, "\(again)")
+        #expect(try Tool.run(["explain", workspace.path("at 12:30 h") + ":summary:videos/psnr"]).status == 0)
+    }
+
     @Test func aRowOfFewPromptsStaysAndBringsThem() throws {
         let first = try #require(try score(mine + prompts("b.mp4,a ball"), "clipsim")["clipsim"])
         #expect(try score(mine, "temporal_flickering,overall_consistency")["clipsim"] == first)

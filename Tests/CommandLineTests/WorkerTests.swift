@@ -205,6 +205,8 @@ import Testing
         let second = try Tool.run(score + ["temporal_flickering"])
         #expect(
             second.output.contains("frame_count@external") && second.output.contains("temporal_flickering"))
+        let again = try Tool.run(["reproduce", workspace.path("out"), "--execute"])
+        #expect(again.status == 0 && again.output.contains("5 of 5 numbers"), "\(again)")
     }
 
     @Test func judgesOfOneNameAreRefused() throws {

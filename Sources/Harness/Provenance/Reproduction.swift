@@ -9,7 +9,7 @@ package struct Reproduction: Sendable {
     package let plan: RunPlan
     package let planHash: String
     /// Reasons why numbers may differ, such as another program version or machine.
-    package let notices: [String]
+    package private(set) var notices: [String]
     /// The only metrics and the only system to repeat; nil for all.
     package var metrics: [String]?
     package var row: String?
@@ -35,6 +35,21 @@ package struct Reproduction: Sendable {
         self.notices = notices
     }
 
+    /// What repeats a run's report when all of it goes into one store: the earlier runs that rows come from, then the run itself.
+    package static func all(store: Store, run: Int64) throws -> [Reproduction] {
+        let report = try RunReport(store: store, run: run)
+        var own = try Reproduction(store: store, run: run)
+        for other in report.unrepeatedRuns {
+            let rows = report.others.metrics(of: other).joined(separator: ", ")
+            own.notices.append("rows of run \(other) are not repeated: \(rows)")
+        }
+        return try report.earlierRuns.map {
+            var earlier = try Reproduction(store: store, run: $0)
+            earlier.metrics = report.others.metrics(of: $0)
+            return earlier
+        } + [own]
+    }
+
     /// What repeats some numbers of a run's report: one for each run that computed any of them.
     package static func all(of metrics: [String], system: String, store: Store, run: Int64) throws
         -> [Reproduction]
@@ -52,7 +67,7 @@ package struct Reproduction: Sendable {
     ///
     /// - Parameters:
     ///   - folder: where the new run writes; the old one's store is left alone.
-    ///   - home: the old run's folder, which holds the systems that were imported by name.
+    ///   - home: the old run's folder, which may have been moved with the systems that were imported by name.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
     package func arguments(out folder: String, home: String) throws -> [String] {
@@ -65,8 +80,12 @@ package struct Reproduction: Sendable {
         }
         // What follows `--` is no option, whatever it looks like.
         let operands = words.drop { $0 != "--" }
-        var command = ShellWords(
-            words.dropLast(operands.count).filter { !["--dry-run", "--json", "--per-video"].contains($0) })
+        var command = ShellWords(Array(words.dropLast(operands.count)))
+        command.moveToEnd(list: "--reference")
+        command.words.removeAll(where: ["--dry-run", "--json", "--per-video"].contains)
+        let imports =
+            FileManager.default.fileExists(atPath: "\(home)/systems")
+            ? home : command.value(of: "--out") ?? "runs/\(plan.suite.id)"
         command.remove("--store")
         command.set("--out", to: folder)
         // A table is imported whole.
@@ -79,7 +98,7 @@ package struct Reproduction: Sendable {
         if name == "score" { return command.words + ["--recompute"] + operands }
         if let row, plan.systems.count(where: { $0.kind != .reference }) > 1 { command.set("--row", to: row) }
         if let given = command.value(of: "--systems") {
-            command.set("--systems", to: files(of: given, in: home).joined(separator: ","))
+            command.set("--systems", to: files(of: given, in: imports).joined(separator: ","))
         }
         return command.words + operands
     }
@@ -146,11 +165,12 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         of run: Int64, in store: Store, against newRun: Int64, in newStore: Store, metrics: [String]? = nil,
         row: String? = nil
     ) throws {
-        let before = try RunReport(alone: run, in: store)
-        let after = try RunReport(alone: newRun, in: newStore)
+        let before = try RunReport(store: store, run: run)
+        let after = try RunReport(store: newStore, run: newRun)
+        let unrepeated = Set(before.unrepeatedRuns.flatMap(before.others.metrics))
         let (old, new) = (try before.content(), try after.content())
         func takesPart(_ metric: String, _ system: String) -> Bool {
-            (metrics?.contains(metric) ?? true) && (row ?? system) == system
+            (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
         }
         let found = Dictionary(grouping: new.scores, by: \.video)
         let scores = old.scores.filter { takesPart($0.metric, $0.video.system) && $0.value != nil }
@@ -175,7 +195,8 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         let expected = Self.files(before).filter { (row ?? $0.key.system) == $0.key.system }
         videos = expected.count
         identicalVideos = expected.count { files[$0.key] == $0.value }
-        isSamePlan = metrics == nil && row == nil ? (try? before.plan.hash) == (try? after.plan.hash) : nil
+        let hashes = try [before, after].map { try $0.record.decodedPlan().hash }
+        isSamePlan = metrics == nil && row == nil ? hashes[0] == hashes[1] : nil
     }
 
     /// With the numbers of further metrics of the same system.
@@ -194,6 +215,11 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
             builder.units.compactMap { unit in unit.file.map { (builder.key(unit), $0.sha256) } },
             uniquingKeysWith: { first, _ in first })
     }
+}
+
+extension RunReport {
+    /// Later and larger runs that rows come from.
+    fileprivate var unrepeatedRuns: [Int64] { Set(others.plans.keys).subtracting(earlierRuns).sorted() }
 }
 
 extension RunRecord {

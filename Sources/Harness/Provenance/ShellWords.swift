@@ -67,6 +67,16 @@ package struct ShellWords: Sendable, Equatable {
         words = kept
     }
 
+    /// Moves an option that takes all words up to the next option: without that one, it would take further words.
+    mutating func moveToEnd(list option: String) {
+        var isInList = false
+        let parts = Dictionary(grouping: words) { word in
+            if word.hasPrefix("-") { isInList = word == option || word.hasPrefix(option + "=") }
+            return isInList
+        }
+        words = parts[false, default: []] + parts[true, default: []]
+    }
+
     /// Sets an option to one value, at the end.
     package mutating func set(_ option: String, to value: String) {
         remove(option)

@@ -102,7 +102,8 @@ struct CellReference: ExpressibleByArgument {
     init?(argument: String) {
         // The folder of a run may hold colons, so the table is looked for from the left by its name.
         let parts = argument.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-        for place in parts.indices.dropFirst() where place + 1 < parts.count {
+        let places = Array(parts.indices.dropFirst().dropLast())
+        for place in places.filter({ CellAddress.TableName(rawValue: parts[$0]) != nil }) + places {
             let rest = parts[place...].joined(separator: ":")
             guard let address = CellAddress(rest), Int64(address.table) == nil,
                 let run = RunReference(argument: parts[..<place].joined(separator: ":"))

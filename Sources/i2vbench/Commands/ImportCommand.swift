@@ -111,7 +111,7 @@ struct ImportScoresCommand: ExampleCommand {
         let name = ((file as NSString).lastPathComponent as NSString).deletingPathExtension
         let (found, strays, unreadable) = try scores.run(
             file, folder: out.map { ResultFolder($0) } ?? ResultFolder(name: name, for: file),
-            command: ["i2vbench"] + CommandLine.arguments.dropFirst())
+            command: SuiteOptions.completing(["i2vbench"] + CommandLine.arguments.dropFirst()))
         try messages.show(
             found.report.summary(folder: found.folder), messages.text(of: found.report, in: found.folder))
         for reason in unreadable { printToStandardError("scores kept, but no video: \(reason)") }

@@ -8,7 +8,8 @@ struct ReproduceCommand: ExampleCommand {
         commandName: "reproduce",
         abstract: "Reproduce a run or a single number.",
         discussion: """
-            Prints the command that repeats the run in a new folder. For a single number, it is the command \
+            Prints the command that repeats the run in a new folder, after those of earlier runs whose rows it shows. \
+            For a single number, it is the command \
             that computed it, restricted to its system and metric. With --execute, the command is run, and \
             all numbers and videos are compared with the old ones.
 
@@ -45,35 +46,39 @@ struct ReproduceCommand: ExampleCommand {
             throw ValidationError("expected a run or RUN:TABLE:CELL, found “\(target)”.")
         }
         let found = try reference.open(store: store)
-        let parts =
-            try cell.map { try Self.parts(of: $0, found) } ?? [
-                Reproduction(store: found.store, run: found.run)
-            ]
-        let checks = try parts.compactMap { part in
-            let given = out.map { parts.count > 1 ? "\($0)/\(part.run)" : $0 }
-            return try reproduce(
-                part, of: found, in: URL(fileURLWithPath: given ?? Self.folder(of: part.run, beside: found)))
-        }
+        let groups =
+            try cell.map { try Self.parts(of: $0, found).map { [$0] } }
+            ?? [Reproduction.all(store: found.store, run: found.run)]
+        let checks = try groups.compactMap { try reproduce($0, of: found, isAlone: groups.count == 1) }
         guard let first = checks.first else { return }
         let check = checks.dropFirst().reduce(first) { $0.adding($1) }
         print(json ? try jsonText(check) : Self.text(check))
         if !check.isIdentical { throw ExitStatus.failure.exit }
     }
 
-    /// Runs the command and compares the results; nil where it is only printed.
-    private func reproduce(_ part: Reproduction, of found: RunReference.Found, in folder: URL) throws
+    /// Runs some commands into one folder and compares the results of the last; nil where they are only printed.
+    private func reproduce(_ parts: [Reproduction], of found: RunReference.Found, isAlone: Bool) throws
         -> ReproductionCheck?
     {
-        let arguments = try part.arguments(out: folder.path, home: found.folder.standardizedFileURL.path)
-        let change = part.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
-        let command = change + ShellWords(["i2vbench"] + arguments).text
-        for notice in part.notices { printToStandardError("note: \(notice)") }
-        guard execute else {
-            print(command)
-            return nil
+        guard let part = parts.last else { return nil }
+        let given = out.map { isAlone ? $0 : "\($0)/\(part.run)" }
+        let folder = URL(fileURLWithPath: given ?? Self.folder(of: part.run, beside: found))
+        for notice in parts.flatMap(\.notices).uniqued() { printToStandardError("note: \(notice)") }
+        var (arguments, status): ([String], Int32) = ([], 0)
+        for part in parts {
+            arguments = try part.arguments(out: folder.path, home: found.folder.standardizedFileURL.path)
+            let change = part.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
+            let command = change + ShellWords(["i2vbench"] + arguments).text
+            guard execute else {
+                print(command)
+                continue
+            }
+            printToStandardError(command)
+            // Where an earlier command fails, the comparison tells which numbers are missing.
+            status = try Self.launch(arguments, in: part.plan.directory)
+            if status == ExitStatus.interrupted.rawValue { break }
         }
-        printToStandardError(command)
-        let status = try Self.launch(arguments, in: part.plan.directory)
+        guard execute else { return nil }
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
         let again = try RunReference(folder: folder.path).open(store: nil)
         return try ReproductionCheck(

@@ -26,8 +26,11 @@ struct SuiteOptions: ParsableArguments {
         Self.fullPaths(Self.always + suites).uniqued()
     }
 
-    /// Options that name the folders of the environment, for a command that is repeated without it.
-    static var environmentOptions: [String] { fullPaths(always).flatMap { ["--suites", $0] } }
+    /// A command with options that name the folders of the environment, so that it can be repeated without it.
+    static func completing(_ command: [String]) -> [String] {
+        let end = command.firstIndex(of: "--") ?? command.count
+        return Array(command[..<end]) + fullPaths(always).flatMap { ["--suites", $0] } + command[end...]
+    }
 
     private static var always: [String] {
         (ProcessInfo.processInfo.environment["I2VBENCH_SUITES"] ?? "").split(separator: ":").map(String.init)
@@ -152,10 +155,8 @@ struct HarnessOptions: ParsableArguments {
         configuration.timeLimit = timeLimit
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
-        var words = [name ?? "i2vbench"] + CommandLine.arguments.dropFirst()
-        words.insert(
-            contentsOf: SuiteOptions.environmentOptions, at: words.firstIndex(of: "--") ?? words.count)
-        configuration.record(words)
+        configuration.record(
+            SuiteOptions.completing([name ?? "i2vbench"] + CommandLine.arguments.dropFirst()))
         configuration.directory = FileManager.default.currentDirectoryPath
         return configuration
     }

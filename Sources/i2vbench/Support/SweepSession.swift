@@ -30,7 +30,7 @@ struct SweepOptions: ParsableArguments {
         let suites = try own.registry()
         var whole = try SweepPlan(file: plan, suites: suites)
         whole.run.record(
-            ["i2vbench", "sweep", plan] + own.suites.flatMap { ["--suites", $0] }
+            SuiteOptions.completing(["i2vbench", "sweep", plan]) + own.suites.flatMap { ["--suites", $0] }
                 + (device.map { ["--device", $0.name] } ?? []))
         whole.run.directory = FileManager.default.currentDirectoryPath
         return try Sweep(
