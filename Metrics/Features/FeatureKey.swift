@@ -41,6 +41,8 @@ extension FeatureKey {
     /// RAFT flow of all neighbouring frames, then from first to last and from last to first, `[F + 1, 1]`: mean of
     /// the largest 2 % of the magnitudes, in pixels.
     public static let raftStatic = FeatureKey(extractor: "raft_things", preprocessing: "static_pairs")
+    /// `raftStatic`, or those of its first rows that say for certain that the video is not static.
+    package static let raftStillness = FeatureKey(extractor: "raft_things", preprocessing: "stillness")
     /// Mean absolute byte difference of odd frames and their AMT-S interpolation, `[frames / 2 - 1, 1]`.
     public static let amtMidpoints = FeatureKey(extractor: "amt_s", preprocessing: "midpoint_mae")
     /// I3D logits of the first 16 frames, stretched to the network's size, `[1, 400]`.
@@ -80,6 +82,7 @@ extension FeatureKey {
     public var whole: FeatureKey? {
         switch self {
         case .raftMotion8: .raftFlow8
+        case .raftStillness: .raftStatic
         case .tag2textEarlyCaptions: .tag2textCaptions
         default: nil
         }

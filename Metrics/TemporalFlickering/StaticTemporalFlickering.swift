@@ -13,28 +13,40 @@ package struct StaticTemporalFlickering: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "temporal_flickering@static", version: 1, family: .motion,
         title: "Temporal flickering, static clips",
-        range: 0...1, direction: .higher, features: [.pairMAE, .raftStatic],
+        range: 0...1, direction: .higher, features: [.pairMAE, .raftStillness],
         source: "VBench temporal_flickering with static_filter")
 
-    /// - Parameter statistics: of all neighbouring pairs, then first to last, then last to first.
-    static func isStatic(_ statistics: [Double], frames: Int, width: Int, height: Int) -> Bool {
-        let threshold = 3 * Double(min(width, height)) / 256
-        let allowed = Int((2 * Double(frames) / 16).rounded(.toNearestOrEven))
-        let moving = statistics.dropLast(2).count { $0 > threshold }
-        let far = statistics.suffix(2).contains { $0 > 2 * Double(allowed) * threshold }
-        return moving <= allowed && !far
+    /// What a static clip of some size and length may show.
+    struct Limits {
+        private let frames: Int
+        private let threshold: Double
+        private let allowed: Int
+
+        init(frames: Int, width: Int, height: Int) {
+            self.frames = frames
+            threshold = 3 * Double(min(width, height)) / 256
+            allowed = Int((2 * Double(frames) / 16).rounded(.toNearestOrEven))
+        }
+
+        /// Pairs that must at least follow before it is certain that the clip is not static; 0 when it is.
+        func openPairs(after statistics: some Sequence<Double>) -> Int {
+            max(0, allowed + 1 - statistics.count { $0 > threshold })
+        }
+
+        /// - Parameter statistics: of neighbouring pairs, then first to last, then last to first.
+        func admit(_ statistics: [Double]) -> Bool {
+            openPairs(after: statistics.prefix(frames - 1)) > 0
+                && !statistics.suffix(2).contains { $0 > 2 * Double(allowed) * threshold }
+        }
     }
 
     /// Parts: `pair_mae` in bytes, `top2` in pixels.
     /// - Throws: `MetricError.leftOut` for a clip that moves.
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
         try require(2, framesOf: clip)
-        let statistics = try clip.frames(.raftStatic).doubles
-        let metadata = clip.metadata
-        guard
-            Self.isStatic(
-                statistics, frames: clip.frameCount, width: metadata.width, height: metadata.height)
-        else {
+        let statistics = try clip.frames(.raftStillness).doubles
+        let limits = Limits(frames: clip.frameCount, width: clip.metadata.width, height: clip.metadata.height)
+        guard limits.admit(statistics) else {
             throw MetricError.leftOut(
                 metric: descriptor.id, reason: "the video is not static")
         }

@@ -160,6 +160,33 @@ import TestSupport
         #expect((lied.failures[.raftMotion8] as? UnexpectedFrameCount)?.found == 17)
     }
 
+    /// Of 17 frames, two pairs may move; the third settles it.
+    @Test(arguments: [(speed: 0, pairs: 18), (speed: 3, pairs: 3)])
+    func stillnessTakesTheFirstPairsOfTheFlow(speed: Int, pairs: Int) throws {
+        let frames = Self.frames(17) { frame, place in
+            let (x, y) = (Double(place / 3 % 64 - speed * frame), Double(place / 192))
+            return UInt8(128 + 60 * sin(x / 5) + 60 * sin(y / 4 + x / 9))
+        }
+        func found(_ keys: [FeatureKey]) throws -> ([FeatureKey: [Float]], pairs: Int?) {
+            let locator = WeightLocator(
+                environment: [:], home: DemoWeights.folder, demoFolder: DemoWeights.folder)
+            let extractors = FeatureExtractors(.demo) {
+                try locator.weights(for: $0, .demo, isPublishedSize: true)
+            }
+            let accumulator = try extractors.begin(
+                keys, of: VideoMetadata(width: 64, height: 64, frames: 17, framesPerSecond: 8))
+            accumulator.append(frames)
+            return (
+                accumulator.finish().features.mapValues(\.values), extractors.forwardCounts["raft_things"]
+            )
+        }
+        let (whole, early) = (try found([.raftStatic, .raftFlow8]).0, try found([.raftStillness]))
+        #expect(
+            early.pairs == pairs && early.0[.raftStillness] == whole[.raftStatic]?.prefix(pairs).map(\.self))
+        let both = try found([.raftStillness, .raftFlow8]).0
+        #expect(both[.raftFlow8] == whole[.raftFlow8] && both[.raftFlow8]?.count == 32)
+    }
+
     @Test func smallVideosAreRefusedWhereTheReferenceHasNoNumber() throws {
         let published = FeatureExtractors(weights: { _ in SyntheticWeights() })
         let metadata = VideoMetadata(width: 64, height: 120, frames: 3, framesPerSecond: 8)

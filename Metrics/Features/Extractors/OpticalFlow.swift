@@ -6,9 +6,11 @@ import Tensor
 
 extension ExtractorRegistration {
     static let raft = ExtractorRegistration(
-        RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic],
+        RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic, .raftStillness],
         operations: FeatureOperations(
-            spread: { $0 == [.raftMotion8] ? 0.5...1.5 : 1...1 },
+            spread: {
+                $0.contains { $0.whole == nil } ? 1...1 : $0 == [.raftMotion8] ? 0.5...1.5 : 0.3...1.7
+            },
             demo: { pairs($1, of: $0) * 4.3e9 * min(1, 16 * $0.area) }
         ) {
             // Every place of one frame is compared with every place of the other.
@@ -30,11 +32,12 @@ extension ExtractorRegistration {
     /// Pairs of frames that are compared.
     private static func pairs(_ keys: [FeatureKey], of clip: VideoMetadata) -> Double {
         let thinned = clip.length / Double(DynamicDegree.interval(framesPerSecond: clip.framesPerSecond))
-        if keys.contains(.raftStatic) {
-            return clip.length + 1 + (thinned < clip.length && keys.count > 1 ? thinned : 0)
-        }
         // A quarter of them tells that a video moves, three quarters that it does not. Of published models' videos, 4 to 64 % move.
-        return max(1, keys.contains(.raftFlow8) ? thinned - 1 : thinned / 2)
+        let moving = keys.contains(.raftFlow8) ? thinned - 1 : keys.contains(.raftMotion8) ? thinned / 2 : 0
+        // An eighth of all pairs tells that it is not static.
+        let still =
+            (clip.length + 1) * (keys.contains(.raftStatic) ? 1 : keys.contains(.raftStillness) ? 0.58 : 0)
+        return max(1, thinned < clip.length ? moving + still : max(moving, still))
     }
 }
 
@@ -61,7 +64,7 @@ private final class FlowAccumulator: FeatureAccumulator {
     private let announced: Int?
     /// By the distance of their frames.
     private var sequences: [Int: FlowSequence] = [:]
-    /// The ends of the video, where they are compared.
+    /// The ends of the video.
     private var first: RGBImage?
     private var last: RGBImage?
     private var seen = 0
@@ -74,62 +77,62 @@ private final class FlowAccumulator: FeatureAccumulator {
         (self.keys, self.network, self.onForward) = (keys, network, onForward)
         interval = DynamicDegree.interval(framesPerSecond: clip.framesPerSecond)
         announced = clip.frames
-        let isThinned = keys.contains(.raftFlow8) || keys.contains(.raftMotion8)
-        for step in Set((isThinned ? [interval] : []) + (comparesEnds ? [1] : [])) {
-            sequences[step] = FlowSequence(network, onForward)
-        }
+        for step in Set(keys.map(step)) { sequences[step] = FlowSequence(network, onForward) }
     }
 
-    private var comparesEnds: Bool { keys.contains(.raftStatic) }
+    private func isThinned(_ key: FeatureKey) -> Bool { (key.whole ?? key) == .raftFlow8 }
 
-    /// Whether pairs are only computed until it is certain that the video moves, or that it does not.
-    private var stopsEarly: Bool { !keys.contains(.raftFlow8) && !(interval == 1 && comparesEnds) }
+    /// The distance of the frames that a feature compares.
+    private func step(of key: FeatureKey) -> Int { isThinned(key) ? interval : 1 }
 
-    /// Pairs of thinned frames that the question still needs at least, in a video of so many frames.
-    private func openPairs(ofFrames frames: Int) -> Int {
-        guard let size = size.size, let sequence = sequences[interval] else { return 0 }
+    /// Pairs that a feature still needs at least, in a video of so many frames; `.max` where it needs all.
+    private func openPairs(of key: FeatureKey, frames: Int?) -> Int {
+        guard key.whole != nil, let frames else { return .max }
+        guard let (width, height) = size.size, let pairs = sequences[step(of: key)]?.statistics else {
+            return 0
+        }
+        guard isThinned(key) else {
+            return StaticTemporalFlickering.Limits(frames: frames, width: width, height: height)
+                .openPairs(after: pairs.map { Double($0.top2 * scale) })
+        }
         return DynamicDegree.openPairs(
-            after: sequence.statistics.map { Double($0.top5 * scale) },
+            after: pairs.map { Double($0.top5 * scale) },
             of: DynamicDegree.thinned(frames, interval: interval) - 1,
-            threshold: DynamicDegree.threshold(width: size.width, height: size.height))
+            threshold: DynamicDegree.threshold(width: width, height: height))
     }
 
     func append(_ frames: [RGBImage]) throws {
         for frame in frames {
             try size.check(frame)
-            defer { seen += 1 }
-            let due = sequences.filter { seen % $0.key == 0 }
-            guard comparesEnds || !due.isEmpty else { continue }
-            var wanted: Int?
-            if stopsEarly, due[interval] != nil, let announced {
-                wanted = openPairs(ofFrames: announced)
-                if wanted == 0, !comparesEnds { continue }
+            (first, last) = (first ?? frame, frame)
+            lazy var small = resized(frame)
+            for (step, sequence) in sequences where seen % step == 0 {
+                let open = keys.filter { self.step(of: $0) == step }.map {
+                    openPairs(of: $0, frames: announced)
+                }
+                if let wanted = open.max(), wanted > 0 { try sequence.append(small, wanted: wanted) }
             }
-            let small = resized(frame)
-            for (step, sequence) in due where step != interval || wanted != 0 {
-                try sequence.append(small, wanted: step == interval ? wanted : nil)
-            }
-            if comparesEnds { (first, last) = (first ?? small, small) }
+            seen += 1
         }
     }
 
-    /// - Throws: also `UnexpectedFrameCount` where the question was settled for a video of another length.
+    /// - Throws: also `UnexpectedFrameCount` where a question was settled for a video of another length.
     func finish() throws -> [FeatureKey: Tensor] {
         for sequence in sequences.values { try sequence.flush() }
-        var features: [FeatureKey: Tensor] = [:]
-        if let pairs = sequences[interval]?.statistics {
-            let isWhole = pairs.count == DynamicDegree.thinned(seen, interval: interval) - 1
-            guard isWhole || openPairs(ofFrames: seen) == 0 else {
+        return try keys.reduce(into: [:]) { features, key in
+            let pairs = sequences[step(of: key)]?.statistics ?? []
+            let isSettled = openPairs(of: key, frames: seen) == 0
+            guard isSettled || pairs.count >= DynamicDegree.thinned(seen, interval: step(of: key)) - 1 else {
                 throw UnexpectedFrameCount(announced: announced, found: seen)
             }
-            let rows = Tensor([pairs.count, 2], pairs.flatMap { [$0.top5 * scale, $0.mean * scale] })
-            for key in [FeatureKey.raftFlow8, .raftMotion8] where keys.contains(key) { features[key] = rows }
+            if isThinned(key) {
+                features[key] = Tensor(
+                    [pairs.count, 2], pairs.flatMap { [$0.top5 * scale, $0.mean * scale] })
+            } else {
+                let all = try pairs + (isSettled ? [] : endToEnd())
+                features[key] = Tensor([all.count, 1], all.map { $0.top2 * scale })
+            }
         }
-        if comparesEnds, let pairs = sequences[1]?.statistics {
-            let all = try pairs + endToEnd()
-            features[.raftStatic] = Tensor([all.count, 1], all.map { $0.top2 * scale })
-        }
-        return features
     }
 
     private func resized(_ frame: RGBImage) -> RGBImage {
@@ -142,7 +145,7 @@ private final class FlowAccumulator: FeatureAccumulator {
     private func endToEnd() throws -> [FlowStatistics] {
         guard let first, let last, seen > 1 else { return [] }
         let ends = FlowSequence(network, onForward)
-        for frame in [first, last, first] { try ends.append(frame) }
+        for frame in [first, last, first] { try ends.append(resized(frame)) }
         try ends.flush()
         return ends.statistics
     }
