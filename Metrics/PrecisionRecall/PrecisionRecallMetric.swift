@@ -24,14 +24,32 @@ package struct PrecisionRecallMetric: SetMetric {
 
     /// Parts: `f_score`, the harmonic mean of both.
     package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
-        try evaluate(
-            SetFeatures(set, .inceptionPool3),
-            against: SetFeatures(videos(of: reference, for: set), .inceptionPool3))
+        try both(of: set, against: reference)(form)
     }
 
     /// The same for features that are held or read.
     package func evaluate(_ ours: SetFeatures, against theirs: SetFeatures) throws -> SetValue {
+        try both(ours, theirs)(form)
+    }
+
+    package typealias Both = (Form) -> SetValue
+
+    package func both(of set: any FeatureSet, against reference: ReferenceSet?) throws -> Both {
+        try both(
+            SetFeatures(set, .inceptionPool3), SetFeatures(videos(of: reference, for: set), .inceptionPool3))
+    }
+
+    private func both(_ ours: SetFeatures, _ theirs: SetFeatures) throws -> Both {
         let found = try PrecisionRecall(generated: ours, real: theirs, units: (ours.units, theirs.units))
+        let (precision, recall) = (
+            value(.precision, found, ours, theirs), value(.recall, found, ours, theirs)
+        )
+        return { $0 == .precision ? precision : recall }
+    }
+
+    private func value(_ form: Form, _ found: PrecisionRecall, _ ours: SetFeatures, _ theirs: SetFeatures)
+        -> SetValue
+    {
         var value = SetValue(
             value: form == .precision ? found.precision : found.recall, videos: ours.units.count,
             vectors: ours.rows)

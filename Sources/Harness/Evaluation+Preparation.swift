@@ -23,19 +23,18 @@ extension Evaluation {
         observer.plan(plan.plan, try PlanEstimate(plan, store: store, jobs: jobs))
     }
 
-    /// Lets results count that were computed when the same weights had another identity, and takes features of these videos from
+    /// Lets results count that were computed when the same weights had another identity, and takes features of scored and real videos from
     /// the stores of other results beside this one.
     func takeKnownResults(for plan: ResolvedPlan, into store: Store) throws {
         for metric in plan.plan.metrics where metric.describesSets != true {
             try store.takeScores(for: metric, computedWith: plan.plan.formerIdentities(of: metric))
         }
-        guard !configuration.task.isGenerating, !recomputes, try store.featureTotals().count == 0,
-            try !store.hasFinished(plan.request(RunEnvironment()))
-        else { return }
-        for other in storesAround where (try? Store(path: other, access: .readOnly)) != nil {
+        lazy var contents = Set(plan.contents + plan.referenceContents)
+        for other in try storesAround(for: plan, store)
+        where (try? Store(path: other, access: .readOnly)) != nil {
             do {
                 try store.takeFeatures(
-                    of: Set(plan.contents), madeBy: Compute.current.kernels, from: other)
+                    of: contents, madeBy: Compute.current.kernels, from: other)
             } catch StoreError.locked {
                 // Another process takes features from this store at the same time; they are computed instead.
                 continue
@@ -43,8 +42,12 @@ extension Evaluation {
         }
     }
 
-    /// Paths of the stores of other results beside this one's.
-    var storesAround: [String] {
+    /// Paths of the stores of other results beside this one's. They are asked once, before a plan is begun.
+    func storesAround(for plan: ResolvedPlan, _ store: Store?) throws -> [String] {
+        let hash = try plan.plan.hash
+        guard !configuration.task.isGenerating, !recomputes,
+            try store?.runs().contains(where: { $0.planHash == hash }) != true
+        else { return [] }
         let own = URL(fileURLWithPath: storePath).standardizedFileURL
         let around = own.deletingLastPathComponent().deletingLastPathComponent()
         return Store.paths(in: around.path).filter { $0 != own.path }

@@ -87,7 +87,9 @@ public struct Evaluation: Sendable {
             let resolved = try resolver(store: nil).resolve(configuration)
             let known = FileManager.default.fileExists(atPath: storePath)
             let store = known ? try Store(path: storePath, access: .readOnly) : nil
-            let others = known ? [] : storesAround.compactMap { try? Store(path: $0, access: .readOnly) }
+            let others = try storesAround(for: resolved, store).compactMap {
+                try? Store(path: $0, access: .readOnly)
+            }
             return (resolved, try PlanEstimate(resolved, store: store, others: others, jobs: jobs))
         }
     }

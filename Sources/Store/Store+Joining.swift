@@ -61,6 +61,14 @@ extension Store {
                     content_sha256 IN (SELECT value FROM json_each(:contents))
                         AND theirs.engine IN (SELECT id FROM other.engine WHERE kernels = :kernels)
                     """, ["contents": try CanonicalJSON.text(contents), "kernels": kernels])
+            // Real videos with features are not decoded again, which is when their traits are found.
+            try rows.database.execute(
+                sql: """
+                    INSERT OR IGNORE INTO main.file_note (content_sha256, notes)
+                    SELECT * FROM (
+                        SELECT content_sha256, notes FROM other.file_note UNION ALL SELECT sha256, notes FROM other.video)
+                    WHERE notes <> '[]' AND content_sha256 IN (SELECT value FROM json_each(?))
+                    """, arguments: [try CanonicalJSON.text(contents)])
         }
     }
 

@@ -246,6 +246,22 @@ extension Store {
         }
     }
 
+    /// The details of a value that any run has for a system of this name.
+    ///
+    /// - Parameter inputs: hash over what the value was computed from.
+    package func setDetails(inputs: String, metric: String, system: String, engine: EngineRecord?) throws
+        -> String?
+    {
+        try fetch(
+            """
+            SELECT details FROM set_score JOIN engine ON engine.id = set_score.engine
+            JOIN variant ON variant.run = set_score.run AND variant.position = set_score.variant
+            WHERE metric = ? AND label = ? AND code = ? AND kernels = ? AND json_extract(details, '$.inputs') = ?
+            LIMIT 1
+            """, arguments: [metric, system, engine?.code, engine?.kernels, inputs]
+        ) { $0["details"] as String }.first
+    }
+
     /// Metrics without a set value, with the reason, sorted by system and metric.
     public func setFailures(run: Int64) throws -> [SetFailure] {
         try fetch(

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import Hashing
+import Media
 import Store
 import TestSupport
 import Testing
@@ -104,6 +105,31 @@ struct PairProcessTests {
         let networks = try estimate(against: workspace.clip("long.mp4", frames: 400))
         try #require(networks.map(\.network) == ["inception_v3_fid", "clip_vit_b32"])
         #expect(networks[0].seconds > 3 * networks[1].seconds)
+    }
+
+    @Test("Real videos go through a network once for all models, and keep their notes")
+    func sharedReference() throws {
+        let real = workspace.path("real")
+        let frames = try MediaDecoder().frames(at: workspace.clip("real.mp4", frames: 6, start: 7))
+        try VideoWriter.write(frames, to: real, frameRate: FrameRate(8), encoding: .pngFolder)
+        let names = try FileManager.default.contentsOfDirectory(atPath: real).sorted()
+        try FileManager.default.removeItem(atPath: "\(real)/\(names[3])")
+        #expect(try scoreSets(against: real).status == 0)
+        let video = try workspace.clip("next.mp4", frames: 4, start: 3)
+        func score(_ metrics: String, into out: String) throws -> (work: String, sets: [SetScore]) {
+            let result = try Tool.run([
+                "score", video, "--reference", real, "--metrics", metrics, "--weights", "demo", "--verbose",
+                "--out", workspace.path(out),
+            ])
+            let store = try Store(path: workspace.path("\(out)/store.sqlite"), access: .readOnly)
+            return (result.errors, try store.setScores(run: store.runs().last?.id ?? 0))
+        }
+        _ = try score("temporal_flickering", into: "beside")
+        let beside = try score("fid,precision,recall", into: "beside")
+        let apart = try score("recall,precision,fid", into: "far/away")
+        #expect(beside.work.contains("inception_v3_fid 4") && apart.work.contains("inception_v3_fid 9"))
+        #expect(beside.sets.count == 3 && beside.sets == apart.sets)
+        #expect(beside.sets.allSatisfy { $0.details.contains("frame numbers") })
     }
 
     @Test("The estimate counts new reference videos of videos that are scored")

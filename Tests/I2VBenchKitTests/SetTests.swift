@@ -66,6 +66,11 @@ struct SetTests {
         #expect(try store.rows("SELECT * FROM overall_means WHERE metric = 'set_mean'").isEmpty)
         #expect(try bench.run().work.scored == 0)
         #expect(metric.evaluations.value == 2 && bench.features.forwards.value == forwards)
+        // Another plan over the same sets.
+        bench.metrics = [.brightness]
+        let next = try bench.run().run
+        #expect(next != outcome.run && metric.evaluations.value == 2)
+        #expect(try store.setScores(run: next) == store.setScores(run: outcome.run))
         bench.samples.removeLast()
         try bench.run()
         #expect(metric.evaluations.value == 4 && bench.features.forwards.value == forwards)

@@ -276,4 +276,10 @@ extension ResolvedPlan {
 
     /// Their SHA-256.
     var contents: [String] { files.map(\.sha256) }
+
+    /// SHA-256 of the reference videos that are read as they are.
+    var referenceContents: [String] {
+        guard case .videos(let paths, nil) = reference else { return [] }
+        return paths.compactMap { try? FileHash.of($0) }
+    }
 }

@@ -9,7 +9,7 @@ import Tensor
 
 /// The values of a run's metrics of sets, from the features in the store.
 ///
-/// A value whose inputs are the same as last time is not computed again.
+/// A value that the store has for the same inputs is not computed again.
 struct SetEvaluation {
     /// What is stored beside a value.
     struct Details: Codable {
@@ -48,6 +48,8 @@ struct SetEvaluation {
     private let references: ReferenceVideos
     /// Values of an earlier evaluation.
     private let known: [SetScore]
+    /// Precision and recall come out of one search for neighbours; by name and contents of the set.
+    private var coverages: [[String]: PrecisionRecallMetric.Both] = [:]
     private var resolved: ResolvedPlan { run.resolved }
 
     private(set) var values: [SetScore] = []
@@ -94,12 +96,9 @@ struct SetEvaluation {
         let referenceHash = sets.hash(of: real)
         let inputs = sets.inputs(resolved.planned(metric), videos: videos, reference: referenceHash)
         if let stored = stored(descriptor.id, system: system, inputs: inputs) { return stored }
-        let lacking = try [videos, real].compactMap { try $0?.lacking(descriptor.features) }.joined()
-        guard lacking.isEmpty else {
-            pruned.formUnion(lacking.map(\.content))
-            throw MetricError.missingFeature(sample: videos.name, key: descriptor.features[0])
-        }
-        var value = try metric.evaluate(videos, against: reference)
+        var value =
+            try ofOtherRun(descriptor.id, videos.name, inputs: inputs[0])
+            ?? computed(metric, videos, against: reference)
         let reading =
             [real.flatMap { Self.difference(of: videos, from: $0) }].compactMap(\.self)
             + (metric.isCompared ? references.cautions(for: descriptor) : [])
@@ -120,6 +119,37 @@ struct SetEvaluation {
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
             biasCorrected: value.biasCorrected, details: try CanonicalJSON.text(details),
             engine: run.origin.engine)
+    }
+
+    /// Without what that run had to say of its files.
+    private func ofOtherRun(_ metric: String, _ system: String, inputs: String) throws -> SetValue? {
+        try run.store.setDetails(inputs: inputs, metric: metric, system: system, engine: run.origin.engine)
+            .map {
+                let details = try CanonicalJSON.value(Details.self, $0)
+                var value = details.result
+                value.cautions.removeLast(details.reading?.count ?? 0)
+                return value
+            }
+    }
+
+    private mutating func computed(
+        _ metric: any SetMetric, _ videos: StoredFeatureSet, against reference: ReferenceSet?
+    )
+        throws -> SetValue
+    {
+        let features = metric.descriptor.features
+        let lacking = try [videos, reference?.stored].compactMap { try $0?.lacking(features) }.joined()
+        guard lacking.isEmpty else {
+            pruned.formUnion(lacking.map(\.content))
+            throw MetricError.missingFeature(sample: videos.name, key: features[0])
+        }
+        guard let metric = metric as? PrecisionRecallMetric else {
+            return try metric.evaluate(videos, against: reference)
+        }
+        let set = [videos.name, videos.contentHash]
+        let both = try coverages[set] ?? metric.both(of: videos, against: reference)
+        coverages[set] = both
+        return both(metric.form)
     }
 
     private func reference(of metric: any SetMetric) -> ReferenceSet? {
