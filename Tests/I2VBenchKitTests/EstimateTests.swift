@@ -5,6 +5,7 @@ import Generators
 import I2VBenchKit
 import Media
 import Metrics
+import Store
 import Testing
 
 /// What is counted; how near it comes to the clock is the subject of `compare_estimates.py`.
@@ -75,6 +76,20 @@ struct EstimateTests {
             return try Self.estimate(configuration, home: bench.folder).disk
         }
         #expect(bytes[0] < bytes[1] && bytes[2] < bytes[3])
+    }
+
+    @Test("Earlier timings count for the same work, divided among videos that are scored at once")
+    func timings() throws {
+        let bench = try Bench()
+        try bench.run()
+        bench.seeds += [2]
+        let mean = try #require(try bench.open().meanSeconds(ofStages: "extract.").values.first)
+        func seconds(jobs: Int) throws -> Double? {
+            try PlanEstimate(bench.plan(), store: bench.open(), jobs: jobs).networks.first?.seconds
+        }
+        #expect(try seconds(jobs: 1) == 8 * mean && seconds(jobs: 2) == 4 * mean)
+        bench.samples.removeLast()
+        #expect(try seconds(jobs: 1) != 6 * mean)
     }
 
     @Test("Making real clips takes time")

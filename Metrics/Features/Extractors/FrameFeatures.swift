@@ -71,10 +71,11 @@ extension ExtractorRegistration {
 
     static let dino = ExtractorRegistration(
         DINO.name, frames: [.dinoFloat, .dinoI2VFrame, .dinoI2VImage],
-        // The shorter side has one length.
+        // The shorter side has one length; VBench-I2V cuts a square out.
         operations: FeatureOperations { clip, keys in
             let sides = [Double(clip.width), Double(clip.height)].sorted()
-            return clip.length * Double(keys.count) * 33e9 * sides[1] / max(1, sides[0])
+            return clip.length * 33e9
+                * keys.reduce(0) { $0 + ($1 == .dinoFloat ? sides[1] / max(1, sides[0]) : 1) }
         }, published: DINOConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let (network, side) = (try DINO.load(config, from: weights), config.imageSize)

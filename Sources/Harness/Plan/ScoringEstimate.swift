@@ -78,18 +78,16 @@ struct ScoringEstimate {
     /// Where the store has timed a network, its mean counts; else the operations that the size of the frames asks for.
     func networks(on machine: MachineSpeed) throws -> [PlanEstimate.NetworkCost] {
         let all = metrics.map(\.descriptor).frameFeatures
-        // Networks of other weights may be of another size.
-        let areAlike = try store?.runs().allSatisfy {
-            (try? RunPlan(stored: $0.plan))?.weights == resolved.plan.weights
-        }
-        let measured = areAlike == true ? try store?.meanSeconds(ofStages: "extract.") ?? [:] : [:]
+        let plans = try store?.runs().compactMap { try? $0.decodedPlan() } ?? []
+        let means = try store?.meanSeconds(ofStages: "extract.") ?? [:]
         return try all.map(\.extractor).uniqued().map { network in
             let keys = all.filter { $0.extractor == network }
             let readers = Self.readers(of: network, among: metrics)
+            let measured = means["extract.\(network)"].flatMap { perVideo($0, of: network, keys, in: plans) }
             var (fewer, further) = (0.0, 0.0)
             var seconds = try workloads.reduce(0.0) { seconds, workload in
                 let videos = workload.videos[network, default: 0]
-                if workload.form == scored.form, let mean = measured["extract.\(network)"] {
+                if workload.form == scored.form, let mean = measured {
                     return seconds + videos * mean
                 }
                 let (operations, isWide, spread) = resolved.features.operations(of: keys, in: workload.form)
@@ -107,6 +105,26 @@ struct ScoringEstimate {
                 network: network, seconds: seconds, fewerSeconds: fewer > 0 ? fewer : nil,
                 furtherSeconds: further > 0 ? further : nil, metrics: readers.map(\.descriptor.id))
         }.sorted { ($0.seconds, $1.network) > ($1.seconds, $0.network) }
+    }
+
+    /// What a video adds to the run, from the mean time of one in earlier plans; nil where the network had other work in any.
+    private func perVideo(_ mean: Double, of network: String, _ keys: [FeatureKey], in plans: [RunPlan])
+        -> Double?
+    {
+        var videos = 1
+        for plan in plans {
+            let known = plan.metrics.filter { $0.unavailable == nil }.compactMap { column in
+                metrics.first { $0.descriptor.id == column.id } ?? (try? MetricRegistry.metric(column.id))
+            }
+            let theirs = known.map(\.descriptor).frameFeatures.filter { $0.extractor == network }
+            if theirs.isEmpty { continue }
+            guard Set(theirs) == Set(keys), plan.scoresAlike(resolved.plan),
+                plan.suite.hash == resolved.plan.suite.hash
+            else { return nil }
+            videos = max(videos, plan.videoCount)
+        }
+        // Videos that are scored side by side share the threads.
+        return mean / Double(min(scored.lanes, videos))
     }
 
     static let loadedBytesPerSecond = 1e9
