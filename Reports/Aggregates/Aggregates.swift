@@ -13,6 +13,8 @@ public struct Aggregates: Sendable {
     private var places: [Place: Aggregate] = [:]
     /// Those with a value, by system and metric, sorted by video.
     private let scores: [Place: [ReportContent.Score]]
+    /// Where those of each category are among them: every video may have a category of its own.
+    private let categories: [Place: [String: [Int]]]
     private let bootstrap: ClusterBootstrap
 
     private struct Place: Hashable {
@@ -31,6 +33,7 @@ public struct Aggregates: Sendable {
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
+        categories = scores.mapValues { all in Dictionary(grouping: all.indices) { all[$0].video.category } }
         for system in content.systems {
             for metric in content.metrics {
                 // A metric of sets has one value, which stands for the mean.
@@ -99,9 +102,10 @@ public struct Aggregates: Sendable {
 
     /// The scores behind a mean.
     func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
-        all(system, metric).filter {
-            (category == nil || $0.video.category == category)
-                && common[metric]?.includes($0.video, category: category) != false
+        let all = all(system, metric)
+        let members = category.map { categories[Place(system: system, metric: metric)]?[$0] ?? [] }
+        return (members?.map { all[$0] } ?? all).filter {
+            common[metric]?.includes($0.video, category: category) != false
         }
     }
 

@@ -265,8 +265,9 @@ private struct PairedWork {
             isOneRun ? run.aggregates.compared(system.id, metric) : run.aggregates.all(system.id, metric)
         }
         let clusters = PairedScores(scores(run, system), scores(baselineRun, baseline)).clusters
+        let categories = Dictionary(grouping: clusters, by: \.category)
         return ([nil] + run.content.suite.categories.map(\.name)).compactMap { category in
-            finding(metric, category, clusters.filter { category == nil || $0.category == category })
+            finding(metric, category, category.map { categories[$0] ?? [] } ?? clusters)
         }
     }
 

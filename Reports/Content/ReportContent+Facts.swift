@@ -274,8 +274,10 @@ extension ReportContent {
             guard !known.contains(id) else { return }
             throw ReportError.unknown(kind: kind, id: id, referredBy: referredBy, known: known)
         }
+        let knownCategories = Set(categories)
         func require(_ video: VideoKey, _ referredBy: String) throws {
             try require("system", video.system, in: ids, referredBy)
+            guard !knownCategories.contains(video.category) else { return }
             try require("category", video.category, in: categories, referredBy)
         }
         func requireFinite(_ values: [Double], _ name: String, _ sample: String) throws {

@@ -80,9 +80,10 @@ extension Gallery {
                 },
             ]
         }
+        let places = Dictionary(zip(categories, 0...)) { first, _ in first }
         let entries = items.map { item -> JSONObject in
             [
-                "sample": item.sample, "category": categories.firstIndex(of: item.category) ?? 0,
+                "sample": item.sample, "category": places[item.category] ?? 0,
                 "prompt": item.prompt, "input": item.input.map(HTMLText.address),
                 "clips": item.clips.compactMap { entry($0, of: item) },
             ]

@@ -121,10 +121,10 @@ extension ReportSections {
                 systems.firstIndex(of: key.system) ?? 0, key.seed ?? 0
             )
         }
-        let keys = Set(content.scores.map(\.video)).sorted { place($0) < place($1) }
+        let keys = Set(content.scores.map(\.video))
         guard !scoredMetrics.isEmpty, !keys.isEmpty, keys.count <= Self.printedVideos else { return [] }
         let hasSeeds = content.systems.contains { $0.seeds.count > 1 }
-        let rows = keys.map { key -> [Table.Cell] in
+        let rows = keys.sorted { place($0) < place($1) }.map { key -> [Table.Cell] in
             let system = content.systems[systems.firstIndex(of: key.system) ?? 0]
             let facts =
                 [Table.Cell([.code(key.sample)]), Table.Cell(key.category)]

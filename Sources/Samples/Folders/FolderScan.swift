@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Hashing
 import Media
 
 /// Samples from a folder, at any depth: what its manifests name, else every video (or image) under its path, with the
@@ -166,20 +167,34 @@ enum DuplicateVideos {
             // Files that cannot be read fail when they are scored.
             guard !areTold(samples[kept], samples[copy]), let first = samples[kept].video,
                 let second = samples[copy].video,
-                let areSame = try? VideoReader.haveSameFrames(first, second)
+                let areSame = compared(first, second, "has the frames of", VideoReader.haveSameFrames)
             else { continue }
             if areSame {
                 copies.insert(copy)
                 counts.dismiss(second, as: .duplicate)
                 counts.note("\(first) and \(second) have the same frames and are counted once")
-            } else if (try? VideoReader.lookAlike(first, second)) == true {
+            } else if lookAlike(first, second) {
                 counts.note("\(first) and \(second) look the same but are both counted")
             }
         }
         samples = samples.indices.filter { !copies.contains($0) }.map { samples[$0] }
-        if let (one, other) = inTwoFormats(samples), (try? VideoReader.lookAlike(one, other)) == true {
+        if let (one, other) = inTwoFormats(samples), lookAlike(one, other) {
             counts.note("\(one) and \(other) look the same but are both counted; score one of the folders")
         }
+    }
+
+    private static func lookAlike(_ one: String, _ other: String) -> Bool {
+        compared(one, other, "looks like", VideoReader.lookAlike) == true
+    }
+
+    /// Decodes two videos once for their contents, not in every run; nil where either cannot be read.
+    private static func compared(
+        _ one: String, _ other: String, _ question: String, _ answer: (String, String) throws -> Bool
+    ) -> Bool? {
+        try? FileDigests.current.fact(
+            FileStamp(
+                path: "\(one)?\(question) \(other)", text: "of \(FileHash.of(one)) \(FileHash.of(other))")
+        ) { try answer(one, other) }
     }
 
     /// Takes out rows of a manifest that say nothing else of a file than an earlier one.

@@ -18,7 +18,9 @@ extension FolderScan {
         var manifests: [(folder: String, samples: [Sample])] = []
         var issues: [Issue] = []
         var free: [FileTree.Folder] = []
-        for folder in tree.folders where !manifests.contains(where: { folder.path.hasPrefix($0.folder) }) {
+        let below = Self.places(below: tree.folders.map(\.path))
+        var described: Set<Int> = []
+        for (place, folder) in tree.folders.enumerated() where !described.contains(place) {
             guard let name = Manifest.name(among: folder.files) else {
                 free.append(folder)
                 for name in folder.files where name.fileEnding == ManifestText.parquet {
@@ -32,7 +34,9 @@ extension FolderScan {
                 let manifest = try Manifest(file: file, isComplete: false)
                 if purpose != .inputs { try manifest.requireVideos() }
                 manifests.append((folder.path, manifest.samples))
-                use([file] + manifest.samples.flatMap(\.files), below: folder.path)
+                let inner = below[folder.path, default: []]
+                described.formUnion(inner)
+                use([file] + manifest.samples.flatMap(\.files), in: inner.map { tree.folders[$0] })
                 if !manifest.missing.isEmpty {
                     let error = SuiteError.missingFiles(manifest: file, files: manifest.missing)
                     issues.append(Issue(folder: folder.path, error: error))
@@ -53,9 +57,18 @@ extension FolderScan {
         return (free, issues)
     }
 
-    private mutating func use(_ files: [String], below folder: String) {
+    /// For every folder, which of some paths lie in or below it.
+    private static func places(below paths: [String?]) -> [String: [Int]] {
+        paths.enumerated().reduce(into: [:]) { places, path in
+            for folder in path.element.map(FileTree.folders(around:)) ?? [] {
+                places[folder, default: []].append(path.offset)
+            }
+        }
+    }
+
+    private mutating func use(_ files: [String], in folders: [FileTree.Folder]) {
         let named = Set(files.map(\.standardizedPath))
-        for inner in tree.folders where inner.path.hasPrefix(folder) {
+        for inner in folders {
             // A sample may be a folder of frames.
             let isNamed = named.contains(tree.absolute(inner.path).standardizedPath)
             used.formUnion(
@@ -104,14 +117,12 @@ extension FolderScan {
 
     /// Gives samples without a prompt those of a file `prompts`, or of a folder `prompts` with texts, in any folder above them.
     mutating func addPrompts(_ folders: [FileTree.Folder]) throws {
-        let paths = samples.map { $0.file.map(tree.relative) }
+        let members = Self.places(below: samples.map { $0.file.map(tree.relative) })
         let known = Set(folders.map(\.path))
         // The nearest prompts win.
         for folder in folders.sorted(by: { $0.path.utf8.count > $1.path.utf8.count }) {
             guard let (path, files) = prompts(in: folder, known) else { continue }
-            let below = samples.indices.filter {
-                samples[$0].prompt == nil && paths[$0]?.hasPrefix(folder.path) == true
-            }
+            let below = members[folder.path, default: []].filter { samples[$0].prompt == nil }
             guard !below.isEmpty else { continue }
             let source = PromptSource(file: tree.absolute(path))
             used.formUnion(files + (source.videos == nil ? [] : [folder.path + "videos.txt"]))
