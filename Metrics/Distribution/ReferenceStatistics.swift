@@ -310,14 +310,7 @@ extension ReferenceStatistics {
             throw MetricError.unusableStatistics(
                 file: file.path, expected: "sums over num_items vectors", found: "no number of vectors")
         }
-        let (order, count) = (mean.count, Double(vectors))
-        for index in mean.indices { mean[index] /= count }
-        for row in 0..<order {
-            for column in 0..<order {
-                covariance[row * order + column] =
-                    covariance[row * order + column] / count - mean[row] * mean[column]
-            }
-        }
+        FeatureMoments.centre(sums: &mean, products: &covariance, of: vectors)
         return ReferenceStatistics(
             name: file.path, mean: mean, covariance: covariance, divisor: .count,
             origin: Origin(vectors: vectors))

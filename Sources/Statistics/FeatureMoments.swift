@@ -174,3 +174,19 @@ extension FeatureMoments {
         return covariance
     }
 }
+
+extension FeatureMoments {
+    /// Turns the sums of x and of xxᵀ over some vectors into their mean and their covariance with divisor N.
+    package static func centre(
+        sums mean: inout [Double], products covariance: inout [Double], of vectors: Int
+    ) {
+        let (order, count) = (mean.count, Double(vectors))
+        for index in mean.indices { mean[index] /= count }
+        for row in 0..<order {
+            for column in 0..<order {
+                covariance[row * order + column] =
+                    covariance[row * order + column] / count - mean[row] * mean[column]
+            }
+        }
+    }
+}
