@@ -106,8 +106,11 @@ public struct Report: Sendable {
         let tables = folder.appendingPathComponent("tables")
         var files: [TablesCSV.File] = []
         if formats.contains(.tables) {
-            removeFiles(in: tables) { $0.first?.isNumber == true && $0.hasSuffix(".csv") }
             files += TablesCSV().files(document)
+            // A CSV file cannot say whose it is. The first table tells that an earlier report is here.
+            if let first = files.first, PathKind(at: folder.appendingPathComponent(first.path).path) != nil {
+                removeFiles(in: tables) { $0.wholeMatch(of: #/[0-9]{2,3}-[^A-Z_. ]+\.csv/#) != nil }
+            }
         }
         if formats.contains(.latex) {
             removeFiles(in: tables) { name in

@@ -74,8 +74,14 @@ public struct StudyServer: Sendable {
 
     /// Writes the study as files for any static host.
     ///
-    /// - Throws: `RunnerError.unwritable`.
+    /// - Throws: `RunnerError.unwritable`; `RunnerError.option` for a folder with somebody else's page.
     public func export(to folder: URL) throws {
+        func has(_ name: String) -> Bool { FileManager.default.fileExists(atPath: "\(folder.path)/\(name)") }
+        guard !has("index.html") || has("study.js") else {
+            throw RunnerError.option(
+                "--out", expected: "a folder without another index.html", found: folder.path,
+                advice: "Name a new folder, such as one below it.")
+        }
         do {
             for name in ["raters", "media"] {
                 try FileManager.default.createDirectory(
@@ -93,7 +99,9 @@ public struct StudyServer: Sendable {
             ] {
                 let place = folder.appendingPathComponent(name)
                 for file in try FileManager.default.contentsOfDirectory(atPath: place.path)
-                where file.hasSuffix("." + ending) && !own.contains(file) {
+                where file.hasSuffix("." + ending) && !own.contains(file)
+                    && StudyMaker.isSecret(file.dropLast(ending.count + 1))
+                {
                     try FileManager.default.removeItem(at: place.appendingPathComponent(file))
                 }
             }

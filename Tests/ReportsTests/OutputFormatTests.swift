@@ -125,13 +125,14 @@ import Testing
             FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
         }
         let report = try Report(SampleContent.small)
+        try Report.write("mine", to: folder.appendingPathComponent("tables/01-mine.csv"))
         try report.write(to: folder, formats: [.tables])
-        #expect(exists("tables/01-means-over-videos.csv"))
+        #expect(exists("tables/01-means-over-videos.csv") && exists("tables/01-mine.csv"))
         #expect(!exists("report.md") && !exists("report.tex") && !exists("scores.csv"))
         try Data().write(to: folder.appendingPathComponent("tables/99-old.csv"))
-        try Data().write(to: folder.appendingPathComponent("tables/notes.csv"))
+        try Data().write(to: folder.appendingPathComponent("tables/2024-notes.csv"))
         try report.write(to: folder, formats: Set(ReportFormat.allCases))
-        #expect(!exists("tables/99-old.csv") && exists("tables/notes.csv"))
+        #expect(!exists("tables/99-old.csv") && exists("tables/2024-notes.csv"))
         for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {
             #expect(exists(name))
         }

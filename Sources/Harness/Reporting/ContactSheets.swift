@@ -102,7 +102,7 @@ struct ContactSheets {
         do {
             try FileManager.default.createDirectory(at: assets, withIntermediateDirectories: true)
             for earlier in try FileManager.default.contentsOfDirectory(atPath: assets.path)
-            where earlier.hasPrefix(name + "-") && earlier.hasSuffix(".png") {
+            where earlier.hasPrefix(name + "-") && earlier.contains(#/-[0-9a-f]{12}\.png$/#) {
                 try FileManager.default.removeItem(at: assets.appendingPathComponent(earlier))
             }
         } catch {

@@ -43,7 +43,10 @@ package struct StatisticsFiles {
     /// Throws: `RunnerError.unwritable`, `CheckpointError.unwritable`, `StoreError`, `StatisticsError`.
     package func write(to folder: URL) throws -> (paths: [String], gaps: [Gap]) {
         let place = folder.appendingPathComponent(Self.folder)
-        Report.removeFiles(in: place) { $0.first?.isNumber == true && $0.hasSuffix(".npz") }
+        let endings = metrics.map { "-\(FileSlug.text($0.descriptor.id)).npz" }
+        Report.removeFiles(in: place) {
+            $0.starts(with: #/[0-9]{1,3}-/#) && endings.contains(where: $0.hasSuffix)
+        }
         var (paths, gaps): ([String], [Gap]) = ([], [])
         for metric in metrics where report.videoSets.planned(metric) != nil {
             for (system, row) in report.plan.systems.enumerated() {
