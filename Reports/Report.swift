@@ -66,6 +66,9 @@ public struct Report: Sendable {
     /// The text of the report, independent of the output format.
     public var document: Document { ReportSections(titled).document }
 
+    /// The label of the weights and the table of means, for a run that goes on.
+    package var overview: [Block] { ReportSections(titled).overview }
+
     /// The charts that the document refers to.
     public var charts: [Chart] { ChartSet(titled).all }
 
@@ -82,8 +85,9 @@ public struct Report: Sendable {
         func write(_ text: String, _ name: String) throws {
             try Self.write(text, to: folder.appendingPathComponent(name))
         }
-        let document = document
-        for chart in charts { try write(chart.svg, chart.path) }
+        let sections = ReportSections(titled)
+        let document = sections.document
+        for chart in sections.charts.all { try write(chart.svg, chart.path) }
         if formats.contains(.csv) {
             try write(CSVRenderer().render(content), CSVRenderer().fileName)
             try write(TablesCSV().aggregates(self), "aggregates.csv")

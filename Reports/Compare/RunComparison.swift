@@ -37,11 +37,11 @@ package struct RunComparison: Sendable {
     /// What a reader must know before trusting a difference: other settings, versions, files.
     package let notices: [String]
 
-    /// - Parameter pair: nil for all rows with one title in both runs, or the only row of each.
+    /// - Parameter named: none for all rows with one title in both runs, or the only row of each.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
-    package init(_ run: Report, with baseline: Report, pair: Pair? = nil) throws {
+    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = []) throws {
         let (one, other) = (run.content, baseline.content)
         guard one.suite.id == other.suite.id else {
             throw ReportError.incomparable(
@@ -65,8 +65,9 @@ package struct RunComparison: Sendable {
             return system
         }
         let candidates =
-            try pair.map { [(try system($0.system, one), try system($0.baseline, other))] }
-            ?? Self.pairs(one, other)
+            try named.isEmpty
+            ? Self.pairs(one, other)
+            : named.map { (try system($0.system, one), try system($0.baseline, other)) }
         let isOneRun = one == other
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         for (system, unlike) in candidates {
@@ -137,8 +138,6 @@ extension RunComparison {
         return [(systems[0], others[0])]
     }
 
-    private static let protocolSettings = ["frames", "size", "frames per second"]
-
     /// Why two rows must not be compared; nil where they may.
     private static func obstacle(
         _ system: System, _ one: ReportContent, _ baseline: System, _ other: ReportContent
@@ -155,7 +154,7 @@ extension RunComparison {
             return nil
         }
         return differences(one, other).first { name, here, there in
-            protocolSettings.contains(name) && here != nil && there != nil
+            ReportContent.Setting.Form(rawValue: name) != nil && here != nil && there != nil
         }.map { "\($0) \($1 ?? "") here, \($2 ?? "") there" }
     }
 

@@ -50,6 +50,11 @@ extension ReportContent {
         public var name: String
         public var value: String
 
+        /// The form of generated videos. `report.json` has these names, so they stay.
+        package enum Form: String { case frames, size, rate = "frames per second" }
+
+        package init(_ form: Form, _ value: String) { self.init(form.rawValue, value) }
+
         public init(_ name: String, _ value: String) {
             self.name = name
             self.value = value
@@ -219,7 +224,7 @@ extension ReportContent {
         public var seeds: [UInt64]
         /// When the run ended, ISO 8601 in UTC.
         public var date: String
-        /// The command line that makes this report again.
+        /// The command line that makes this report again; a line for each run where it has several.
         public var command: String
         /// Id of the run in the store.
         public var run: String?

@@ -7,17 +7,19 @@ import Foundation
 package struct HTMLRenderer: DocumentRenderer {
     package let fileName = "report.html"
     private let title: String
+    private let anchors: String
     private let gallery: String?
     private let picture: @Sendable (String) -> Data?
 
     /// - Parameters:
+    ///   - anchors: the page that links to sections lead to, if it is another one.
     ///   - gallery: the videos to show, with the content that their scores are in.
     ///   - picture: the bytes of a picture by its path in the document; nil leaves a link.
     package init(
-        title: String, gallery: Gallery? = nil, content: ReportContent? = nil,
+        title: String, anchors: String = "", gallery: Gallery? = nil, content: ReportContent? = nil,
         picture: @escaping @Sendable (String) -> Data? = { _ in nil }
     ) throws {
-        self.title = title
+        (self.title, self.anchors) = (title, anchors)
         self.picture = picture
         self.gallery = try gallery.flatMap { gallery in
             try content.map { try gallery.json($0) }
@@ -127,7 +129,7 @@ package struct HTMLRenderer: DocumentRenderer {
         }
         let header = zip(table.columns, sides).map { column, side in
             let title = HTMLText.escaped(column.title)
-            let text = column.link.map { "<a href=\"\(HTMLText.escaped($0))\">\(title)</a>" } ?? title
+            let text = column.link.map { "<a href=\"\(target($0))\">\(title)</a>" } ?? title
             return "<th\(side)>\(text)</th>"
         }
         let rows = table.rows.enumerated().map { place, row in
@@ -160,9 +162,13 @@ package struct HTMLRenderer: DocumentRenderer {
         }
     }
 
+    private func target(_ address: String) -> String {
+        HTMLText.escaped(address.hasPrefix("#") ? anchors + address : address)
+    }
+
     private func inline(_ spans: [Span]) -> String {
         func link(_ text: String, _ address: String) -> String {
-            "<a href=\"\(HTMLText.escaped(MarkdownText.destination(address)))\">\(text)</a>"
+            "<a href=\"\(target(MarkdownText.destination(address)))\">\(text)</a>"
         }
         return spans.map { span in
             switch span {

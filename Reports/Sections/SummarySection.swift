@@ -67,12 +67,18 @@ extension ReportSections {
                 ])
     }
 
-    /// The table that answers first: a row for each metric, by family, and a column for each system.
     var summary: [Block] {
+        let blocks = means.map { [.table($0)] + figure(charts.overview) + explanation }
+        return [.heading(2, "Summary")]
+            + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])])
+    }
+
+    var overview: [Block] { means.map { warning + [.table($0)] } ?? [.paragraph(["None yet."])] }
+
+    /// The table that answers first: a row for each metric, by family, and a column for each system.
+    private var means: Table? {
         let metrics = scoredMetrics
-        guard !metrics.isEmpty else {
-            return [.heading(2, "Summary"), .paragraph(["No metric has a value; see the reasons below."])]
-        }
+        guard !metrics.isEmpty else { return nil }
         let unranked = Leaders.unranked(leaders)
         let isPartial = metrics.contains { aggregates.common[$0.id]?.isPartial == true }
         var table = bySystem(
@@ -108,7 +114,7 @@ extension ReportSections {
             [.text(shortNote(metrics))], [.text(Leaders.shortage(in: report) ?? "")],
         ]
         table.note = Array(notes.filter { $0.contains { !$0.plain.isEmpty } }.joined(separator: [" "]))
-        return [.heading(2, "Summary"), .table(table)] + figure(charts.overview) + explanation
+        return table
     }
 
     /// Samples behind a row of the summary.

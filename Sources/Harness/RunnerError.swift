@@ -182,3 +182,8 @@ extension RunnerError {
         }
     }
 }
+
+extension RunnerError {
+    /// The kind of an unknown name that a sweep traces to a line of its plan.
+    package static let category = "category"
+}

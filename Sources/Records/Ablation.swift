@@ -13,7 +13,8 @@ public struct Ablation: Sendable, Hashable, Codable {
         self.spatialConditioning = spatialConditioning
     }
 
-    /// What follows the method's name in tables, such as `w/o FrameInit & T.Cond.`; nil for the whole method.
+    /// What follows the method's name in tables, such as `w/o FrameInit & T.Cond.`; nil for the whole method. Stored ids of
+    /// systems contain it, so its words must stay.
     package var label: String? {
         let off = [
             frameInit ? nil : "FrameInit", temporalConditioning ? nil : "T.Cond.",
@@ -46,7 +47,7 @@ public struct GridPoint: Sendable, Codable, Hashable {
         (self.steps, self.stopFrequency) = (steps, stopFrequency)
     }
 
-    /// Its name in tables and picture files, in plain ASCII.
+    /// Its name in tables and picture files, in plain ASCII. It is the stored id of its system, so its words must stay.
     public var label: String {
         guard let steps, let stopFrequency else { return "without FrameInit" }
         let number = stopFrequency.description

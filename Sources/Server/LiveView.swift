@@ -198,9 +198,8 @@ extension LiveView {
                 .text("\(group.stages.joined(separator: ", ")) of \(group.system): \(group.reason)\(videos)")
             ]
         }
-        let renderer = try HTMLRenderer(title: "")
-        let summary = renderer.part(Self.summary(status.report)).replacing(
-            "href=\"#", with: "href=\"report?run=\(place.name)#")
+        let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
+        let summary = renderer.part(status.report.overview)
         let record = status.record
         return Self.page(
             record.suite.title,
@@ -228,14 +227,6 @@ extension LiveView {
         ) { charts[$0] }.render(document)
     }
 
-    /// The label of the weights, and the table that a report begins with.
-    private static func summary(_ report: Report) -> [Block] {
-        let blocks = report.document.blocks
-        let start = blocks.firstIndex(of: .heading(2, "Summary")).map { $0 + 1 } ?? blocks.endIndex
-        guard start < blocks.endIndex, case .table = blocks[start] else { return [.paragraph(["None yet."])] }
-        return blocks.filter { if case .notice = $0 { true } else { false } } + [blocks[start]]
-    }
-
     private func comparison(_ first: String?, _ second: String?) throws -> String? {
         guard let one = try place(first), let other = try place(second) else { return nil }
         let title = "Comparison of \(Self.reference(one)) with \(Self.reference(other))"
@@ -244,29 +235,27 @@ extension LiveView {
             let runs = try JoinedReport.united(
                 [one, other].map { try RunReport(store: $0.store, run: $0.run) }
             ).reports
-            for pair in Self.pairs(runs) {
-                blocks += try RunComparison(runs[0], with: runs[1], pair: pair).document.blocks.dropFirst()
-            }
+            blocks += try RunComparison(runs[0], with: runs[1], pairs: Self.pairs(runs)).document.blocks
+                .dropFirst()
         } catch let error as ReportError {
             // Numbers that cannot be tested against each other can still be looked at.
             blocks = [.paragraph([.strong("Not tested against each other:"), .text(" \(error)")])]
             for place in [one, other] {
-                blocks += [.heading(2, Self.reference(place))] + Self.summary(try Self.status(place).report)
+                blocks += [.heading(2, Self.reference(place))] + (try Self.status(place).report.overview)
             }
         }
         return Self.page(
             title,
             "<p><a href=\"./\">All runs</a></p><h1>\(HTMLText.escaped(title))</h1>"
                 // A metric is described in the report.
-                + (try HTMLRenderer(title: "").part(blocks))
-                .replacing("href=\"#", with: "href=\"report?run=\(one.name)#"))
+                + (try HTMLRenderer(title: "", anchors: "report?run=\(one.name)").part(blocks)))
     }
 
-    /// Systems to compare: nil for those that belong together by name, or for the only one of each run.
-    private static func pairs(_ runs: [Report]) -> [RunComparison.Pair?] {
+    /// Systems to compare: none for those that belong together by name, or for the only one of each run.
+    private static func pairs(_ runs: [Report]) -> [RunComparison.Pair] {
         let titles = runs.map { $0.content.systems.filter { $0.isReal != true }.map(\.title) }
         guard titles.contains(where: { $0.count > 1 }), Set(titles[0]).isDisjoint(with: titles[1]) else {
-            return [nil]
+            return []
         }
         let all = titles[0].flatMap { one in titles[1].map { RunComparison.Pair(system: one, baseline: $0) } }
         return Array(all.prefix(mostPairs))

@@ -91,10 +91,10 @@ import Testing
         }
         let error = #expect(throws: ReportError.self) { try RunComparison(one, with: two) }
         #expect(error?.description.contains("--system and --baseline") == true)
-        let named = try RunComparison(one, with: two, pair: .init(system: "Ours", baseline: "B"))
+        let named = try RunComparison(one, with: two, pairs: [.init(system: "Ours", baseline: "B")])
         #expect(named.findings.count == 3)
         #expect(throws: ReportError.self) {
-            try RunComparison(one, with: two, pair: .init(system: "Ours", baseline: "D"))
+            try RunComparison(one, with: two, pairs: [.init(system: "Ours", baseline: "D")])
         }
         let version = try run(base) { $0.metrics[0].version = 2 }
         let gap = try RunComparison(one, with: version)

@@ -184,7 +184,7 @@ import Testing
         func pValue(_ one: ReportContent, _ other: ReportContent) throws -> Double? {
             try RunComparison(
                 try Report(one), with: try Report(other),
-                pair: .init(system: "B", baseline: "A")
+                pairs: [.init(system: "B", baseline: "A")]
             ).findings.first { $0.category == nil }?.adjustedPValue
         }
         for content in [

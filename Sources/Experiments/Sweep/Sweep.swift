@@ -47,7 +47,7 @@ public struct Sweep: Sendable {
                 do {
                     resolved = try resolver.resolve(configuration)
                 } catch let error as RunnerError {
-                    guard case .unknown("category", _, _, _) = error else { throw error }
+                    guard case .unknown(RunnerError.category, _, _, _) = error else { throw error }
                     throw plan.problem("categories: \(error)", at: suite.line)
                 }
                 if part.systems.isEmpty { try plan.checkRows(of: resolved) }

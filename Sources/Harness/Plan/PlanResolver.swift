@@ -197,7 +197,7 @@ extension PlanResolver {
     ) throws -> [Place] {
         let names = suite.categoryCounts.map(\.name)
         if let odd = configuration.categories.first(where: { !names.contains($0) }) {
-            throw RunnerError.unknownName(kind: "category", odd, names)
+            throw RunnerError.unknownName(kind: RunnerError.category, odd, names)
         }
         let used = Set(
             names.filter { name in

@@ -48,9 +48,9 @@ extension RunReport {
             },
             protocolSettings: isGenerating
                 ? [
-                    .init("frames", "\(settings.frames)"),
-                    .init("size", "\(settings.width)×\(settings.height)"),
-                    .init("frames per second", String(format: "%g", settings.framesPerSecond)),
+                    .init(.frames, "\(settings.frames)"),
+                    .init(.size, "\(settings.width)×\(settings.height)"),
+                    .init(.rate, String(format: "%g", settings.framesPerSecond)),
                     .init("video files", plan.encoding), .init("arithmetic", plan.arithmetic),
                 ] : [.init("arithmetic", plan.arithmetic)],
             reading: plan.suite.reading, ablationNote: plan.suite.ablationNote,

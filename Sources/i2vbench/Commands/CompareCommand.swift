@@ -65,7 +65,7 @@ struct CompareCommand: ExampleCommand {
         let pair = system.flatMap { system in
             baseline.map { RunComparison.Pair(system: system, baseline: $0) }
         }
-        let comparison = try RunComparison(reports[0], with: reports[1], pair: pair)
+        let comparison = try RunComparison(reports[0], with: reports[1], pairs: [pair].compactMap(\.self))
         let record = try comparison.json()
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)

@@ -41,6 +41,7 @@ final class ProgressReporter: @unchecked Sendable {
             guard style != .silent, isDue(done: done) else { return }
             (lastShown, lastDone) = (.now, done)
             let left = done < self.total ? remainingSeconds(done: done) : nil
+            // The Python package reads this form for its progress bars.
             let text =
                 "\(title) \(done)/\(self.total)" + (note.isEmpty ? "" : " " + note)
                 + (left.map { ", \(Self.duration($0)) left" } ?? "")
