@@ -139,7 +139,7 @@ public struct Aggregates: Sendable {
     }
 
     /// nil where all videos have as many terms: then it is the mean over videos.
-    private static func termWeightedMean(_ scores: [ReportContent.Score]) -> Double? {
+    static func termWeightedMean(_ scores: [ReportContent.Score]) -> Double? {
         let terms = scores.compactMap(\.terms)
         guard terms.count == scores.count, Set(terms).count > 1 else { return nil }
         let sum = scores.reduce(0.0) { $0 + ($1.value ?? 0) * Double($1.terms ?? 0) }

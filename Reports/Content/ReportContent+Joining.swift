@@ -114,6 +114,9 @@ extension ReportContent {
             contents.flatMap { $0.published?.tables.map(\.id) ?? [] })
         provenance.weights = contents.flatMap(\.provenance.weights).uniqued()
         provenance.deviations = contents.flatMap(\.provenance.deviations).uniqued()
+        provenance.codeVersion = contents.map(\.provenance.codeVersion).uniqued().joined(separator: "; ")
+        provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")
+        provenance.seeds = contents.flatMap(\.provenance.seeds).uniqued()
         provenance.command = contents.map(\.provenance.command).joined(separator: "\n")
         (provenance.run, provenance.reference) = (nil, nil)
     }

@@ -59,6 +59,9 @@ package enum NumberFormat {
     /// `0.012`, `< 0.001`
     package static func pValue(_ p: Double) -> String { p < 0.001 ? "< 0.001" : fixed(p, decimals: 3) }
 
+    /// The same within a sentence: `p = 0.012`, `p < 0.001`.
+    static func chance(_ p: Double) -> String { (p < 0.001 ? "p " : "p = ") + pValue(p) }
+
     /// The shortest text that parses to the same number: `0.1`, `1e-05`.
     package static func exact(_ value: Double) -> String { value.description }
 

@@ -81,10 +81,10 @@ package struct VBenchFiles: Sendable {
         var found: [String: JSONList] = [:]
         for (dimension, metric) in Self.dimensions {
             let scores = report.aggregates.all(system, metric)
-            guard let group = report.aggregates.group(system: system, metric: metric), !scores.isEmpty
-            else { continue }
-            let weighted = Self.frameWeighted.contains(dimension) ? group.termWeightedMean : nil
-            let mean = weighted ?? group.summary.mean
+            // Of the videos that the file lists, also where tables leave out samples that other systems lack.
+            guard let summary = Summary(scores.compactMap(\.value)) else { continue }
+            let weighted = Self.frameWeighted.contains(dimension) ? Aggregates.termWeightedMean(scores) : nil
+            let mean = weighted ?? summary.mean
             let videos = scores.map { result($0, dimension) }
             found[dimension] =
                 dimension == "camera_motion" ? [mean, movements(scores), videos] : [mean, videos]

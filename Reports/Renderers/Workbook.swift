@@ -34,12 +34,20 @@ struct Workbook {
         let scores = Dictionary(uniqueKeysWithValues: content.scores.map { ($0.place, $0.value) })
         let scored = Set(content.scores.lazy.filter { $0.value != nil }.map(\.metric))
         let metrics = content.metrics.filter { scored.contains($0.id) }
+        /// Spreadsheets keep 15 digits of a number.
+        func seed(_ seed: UInt64?) -> Cell {
+            if let seed, seed >= 1_000_000_000_000_000 {
+                .text("\(seed)")
+            } else {
+                Cell(seed.map(Double.init))
+            }
+        }
         add(
             "Videos", ["sample", "category", "system", "seed"] + metrics.map(\.title),
             Set(content.scores.map(\.video)).sorted().map { video in
                 [
                     .text(video.sample), .text(video.category), .text(titles[video.system] ?? video.system),
-                    Cell(video.seed.map(Double.init)),
+                    seed(video.seed),
                 ] + metrics.map { Cell(scores[.init(video: video, metric: $0.id)] ?? nil) }
             })
     }

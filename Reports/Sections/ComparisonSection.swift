@@ -11,7 +11,7 @@ extension ReportSections {
         let pairs =
             all.count > Self.printedPairs ? all.filter { $0.baseline == all[0].baseline } : all
         let omitted =
-            pairs.count < all.count ? " \(all.count - pairs.count) more pairs are in `report.json`." : ""
+            pairs.count < all.count ? " \(all.count - pairs.count) more pairs are in report.json." : ""
         let metrics = scoredMetrics.filter { metric in
             comparisons.all.contains { $0.metric == metric.id }
         }
@@ -64,8 +64,7 @@ extension ReportSections {
         guard let comparison else { return Table.Cell(NumberFormat.missing) }
         let signed = NumberFormat.signed(comparison.difference, of: metric)
         let compared = content.systems.filter { [comparison.system, comparison.baseline].contains($0.id) }
-        let p = comparison.adjustedPValue
-        let chance = p < 0.001 ? " p < 0.001" : " p = \(NumberFormat.fixed(p, decimals: 3))"
+        let chance = " " + NumberFormat.chance(comparison.adjustedPValue)
         return Table.Cell(
             comparison.isSignificant
                 ? [.strong(signed), .text(chance)]

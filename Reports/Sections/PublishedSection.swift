@@ -43,8 +43,7 @@ struct PublishedStep {
                 let theirs = [old, new].map { NumberFormat.fixed($0, decimals: column.decimals ?? 2) }
                 let test = report.comparisons.comparison(after.id, with: before.id, in: metric.id)
                 let chance = test.map {
-                    "is \($0.isSignificant ? "" : "not ")significant (p = "
-                        + "\(NumberFormat.fixed($0.adjustedPValue, decimals: 3)))"
+                    "is \($0.isSignificant ? "" : "not ")significant (\(NumberFormat.chance($0.adjustedPValue)))"
                 }
                 return PublishedStep(
                     metric: metric, agrees: (second.mean - first.mean) * (new - old) > 0,

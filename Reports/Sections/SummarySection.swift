@@ -213,7 +213,9 @@ extension ReportSections {
         guard !metrics.isEmpty else { return [] }
         var table = bySystem(metrics) { metric, system in
             let mean = group(system, metric)?.termWeightedMean
-            return mean.map { number(NumberFormat.cell($0, of: metric), metric, system) }
+            return mean.map {
+                Table.Cell(NumberFormat.cell($0, of: metric), weights: [system.weights, metric.weights])
+            }
                 ?? Table.Cell(NumberFormat.missing)
         }
         table.title = [.strong("Means over frames.")]

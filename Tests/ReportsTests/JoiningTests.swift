@@ -43,6 +43,14 @@ import Testing
         #expect(Set(joined.scores.map { "\($0.video.system) \($0.metric)" }) == ["mine a", "theirs b"])
     }
 
+    @Test func everyVersionAndMachineIsNamed() throws {
+        var runs = [run("a", folder: "/x/mine", value: 1), run("a", folder: "/x/theirs", value: 2)]
+        (runs[1].provenance.codeVersion, runs[1].provenance.machine) = ("later", "larger")
+        let provenance = try #require(try joined(runs)).provenance
+        #expect(provenance.codeVersion == runs[0].provenance.codeVersion + "; later")
+        #expect(provenance.machine == runs[0].provenance.machine + "; larger")
+    }
+
     /// Every number leads to the run that it comes from.
     @Test func numbersKnowTheirRuns() throws {
         var runs = [run("a", folder: "/x/mine", value: 1), run("a", folder: "/x/theirs", value: 2)]

@@ -50,6 +50,25 @@ import Testing
             information[1]["dimension"] as? [String] == ["subject_consistency", "dynamic_degree", "scene"])
         #expect(information[1]["video_list"] as? [String] == ["/v/a dog-0.mp4"])
     }
+
+    @Test func theMeanIsThatOfTheListedVideos() throws {
+        var content = SampleContent.make(categories: ["Pet": 16], metrics: [])
+        content.metrics = [SampleContent.metric("temporal_flickering", "Flicker", .higher, weights: nil)]
+        content.scores = content.systems.flatMap { system in
+            (system.id == "full" ? 1...16 : 2...16).map {
+                .init(
+                    video: .init(sample: "pet-\($0)", category: "Pet", system: system.id, seed: 0),
+                    metric: "temporal_flickering", value: $0 == 1 ? 0 : 1)
+            }
+        }
+        (content.curves, content.costs, content.published) = ([], [], nil)
+        let report = try Report(content)
+        let text = try VBenchFiles(report, videos: [:], prompts: [:]).files()[0].text
+        let results = try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: [Any]]
+        #expect(report.aggregates.common["temporal_flickering"]?.isPartial == true)
+        #expect(results?["temporal_flickering"]?[0] as? Double == 0.9375)
+    }
+
     /// Files of every layout that VBench writes: ours have the same shape, entry by entry.
     @Test(
         .enabled(if: SharedParity.isAvailable, "needs the files in VBench's layouts"),

@@ -110,7 +110,7 @@ extension SlurmCommand {
                 array \(submission.array): \(CountText.text(submission.shards, "task"))
                 report \(submission.report): starts after the array
                 logs: \(scripts.folder.jobs)
-                `i2vbench slurm status \(options.plan)\(options.out.map { " --out " + ShellText.quoted($0) } ?? "")` \
+                `i2vbench slurm status \(ShellText.quoted(options.plan))\(options.out.map { " --out " + ShellText.quoted($0) } ?? "")` \
                 shows the progress
                 """)
         }

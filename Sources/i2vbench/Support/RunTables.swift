@@ -60,7 +60,7 @@ struct RunTables {
         let ranked = report.aggregates.common[metric.id]?.systems ?? []
         let systems = report.content.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
         let counts = Set(systems.compactMap { group($0, metric)?.summary.count }).sorted()
-        return counts.isEmpty ? "0" : counts.map(String.init).joined(separator: "–")
+        return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
     private var legend: [String] {
