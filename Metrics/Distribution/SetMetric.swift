@@ -36,9 +36,7 @@ extension SetMetric {
         case nil: throw MetricError.missingInput(sample: set.name, input: .referenceSet)
         case .videos(let videos): return videos
         case .statistics:
-            throw MetricError.leftOut(
-                metric: descriptor.id,
-                reason: "it needs the reference videos; the reference has only means and covariances")
+            throw MetricError.leftOut(metric: descriptor.id, reason: .plain(.onlyStatistics))
         }
     }
 }

@@ -47,8 +47,7 @@ package struct StaticTemporalFlickering: PerVideoMetric {
         let statistics = try clip.frames(.raftStillness).doubles
         let limits = Limits(frames: clip.frameCount, width: clip.metadata.width, height: clip.metadata.height)
         guard limits.admit(statistics) else {
-            throw MetricError.leftOut(
-                metric: descriptor.id, reason: "the video is not static")
+            throw MetricError.leftOut(metric: descriptor.id, reason: .plain(.notStatic))
         }
         var score = try TemporalFlickering().score(clip)
         score.parts["top2"] = statistics

@@ -47,10 +47,37 @@ public enum Reason: Error, Sendable, Hashable {
     indirect case leftOut(metric: String, Reason)
     /// The video has fewer frames than a metric or network reads; nil where that is named beside the reason.
     case tooShort(for: String?, needed: Int, found: Int)
+    /// The suite, by its title, computes the metric on other categories.
+    case otherSamples(suite: String)
+    /// Two of the real clips that fit the video's name.
+    case severalClips(String, String)
+    /// The file ended an earlier process, with the signal of this name.
+    case crashed(signal: String)
+    /// The file has another SHA-256 than when it was recorded.
+    case changed(expected: String, found: String)
+    case plain(Plain)
     /// What is wrong with one file or sample.
     indirect case about(String, Reason)
     /// What went wrong, in the words of an error or of an earlier version.
     case other(String)
+
+    /// Reasons without data. Stores hold their names.
+    public enum Plain: String, Sendable {
+        case pending, unfinished, notStatic, onlyStatistics, fileOfImages, setOfImages, referenceOfImages
+
+        fileprivate var text: String {
+            switch self {
+            case .pending: "not computed yet"
+            case .unfinished: "the run ended before this value was computed"
+            case .notStatic: "the video is not static"
+            case .onlyStatistics:
+                "it needs the reference videos; the reference has only means and covariances"
+            case .fileOfImages: "the file is a set of images, not a video"
+            case .setOfImages: "the input is images, not videos"
+            case .referenceOfImages: "the reference is images, not videos"
+            }
+        }
+    }
 
     /// What to do, where that is known.
     package var remedy: String? {
@@ -59,7 +86,7 @@ public enum Reason: Error, Sendable, Hashable {
         case .unscored(let metric): "add --metrics \(metric)"
         case .leftOut(_, let reason): reason.remedy.map { $0 + "." }
         case .about(_, let reason): reason.remedy
-        case .noVideo, .tooShort, .other: nil
+        default: nil
         }
     }
 
@@ -74,6 +101,16 @@ public enum Reason: Error, Sendable, Hashable {
             "\(metric) has no value: \(reason.matter)\(reason.remedy == nil ? "." : "")"
         case .tooShort(let reader, let needed, let found):
             "video too short: \(reader.map { $0 + " " } ?? "")needs at least \(needed) frames, found \(found)."
+        case .otherSamples(let suite): "\(suite) has other samples for it"
+        case .severalClips(let one, let other): "several real clips fit, such as \(one) and \(other)"
+        case .crashed(let signal):
+            "skipped, because it crashed the program before (\(signal)). Replace the file, or retry it with --retry-crashed."
+        case .changed(let expected, let found):
+            """
+            the file changed after it was recorded (expected SHA-256 \(expected.prefix(12))…, found \(found.prefix(12))…). \
+            It is neither scored nor overwritten. Restore the original, or run again to make the video anew beside it.
+            """
+        case .plain(let plain): plain.text
         case .about(let name, let reason): "\(name): \(reason.matter)"
         case .other(let text): text
         }
@@ -93,6 +130,9 @@ public enum Reason: Error, Sendable, Hashable {
 
     /// Whether there never was a video, which is no failure of a file.
     package var isAbsence: Bool { if case .noVideo = self { true } else { false } }
+
+    /// Whether the file is no longer the recorded video.
+    package var isChange: Bool { if case .changed = unnamed { true } else { false } }
 
     package init(_ error: any Error) {
         self = error as? Reason ?? (error as? any ReasonedError)?.reason ?? .other("\(error)")
@@ -128,6 +168,11 @@ extension Reason {
         case .leftOut(let metric, let reason): ["left out", metric] + reason.parts
         case .tooShort(let reader, let needed, let found):
             ["too short", reader ?? "", "\(needed)", "\(found)"]
+        case .otherSamples(let suite): ["other samples", suite]
+        case .severalClips(let one, let other): ["several clips", one, other]
+        case .crashed(let signal): ["crashed", signal]
+        case .changed(let expected, let found): ["changed", expected, found]
+        case .plain(let plain): [plain.rawValue]
         case .about(let name, let reason): ["about", name] + reason.parts
         case .other(let text): ["other", text]
         }
@@ -149,7 +194,13 @@ extension Reason {
             guard let needed = Int(rest[1]), let found = Int(rest[2]) else { return nil }
             self = .tooShort(for: rest[0].isEmpty ? nil : rest[0], needed: needed, found: found)
         case ("other", 1): self = .other(rest[0])
-        default: return nil
+        case ("other samples", 1): self = .otherSamples(suite: rest[0])
+        case ("several clips", 2): self = .severalClips(rest[0], rest[1])
+        case ("crashed", 1): self = .crashed(signal: rest[0])
+        case ("changed", 2): self = .changed(expected: rest[0], found: rest[1])
+        default:
+            guard let plain = kind.flatMap(Plain.init) else { return nil }
+            self = .plain(plain)
         }
     }
 }

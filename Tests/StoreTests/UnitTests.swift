@@ -72,7 +72,9 @@ struct UnitTests {
         arguments: [
             Reason.about("a: b.mp4", .tooShort(for: "I3D", needed: 16, found: 3)),
             .noVideo(system: "A", number: 2),
-            .about("c", "words: more words"),
+            .about("c", "words: more words"), .otherSamples(suite: "S"), .severalClips("a", "b"),
+            .crashed(signal: "Aborted"), .changed(expected: "0a", found: "0b"),
+            .leftOut(metric: "m", .plain(.notStatic)),
         ])
     func reasons(reason: Reason) throws {
         let run = try store.register(exampleRequest())

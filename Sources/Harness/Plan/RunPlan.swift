@@ -168,7 +168,7 @@ extension RunPlan {
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
     func lack(of metric: MetricInfo, on sample: SampleRecord) -> Reason? {
         if suite.omits?[sample.category]?.contains(metric.id) == true {
-            return "\(suite.title) has other samples for it"
+            return .otherSamples(suite: suite.title)
         }
         let missing = metric.neededInputs.first { input in
             switch input {

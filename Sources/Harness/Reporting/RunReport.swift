@@ -181,9 +181,9 @@ extension RunReport {
             } else if others.origins[metric.id] != nil {
                 (.skipped, .unscored(metric: metric.id))
             } else if record.state == .running, unit.status != .failed {
-                (.skipped, .other("not computed yet"))
+                (.skipped, .plain(.pending))
             } else {
-                (.failed, unit.cause ?? "the run ended before this value was computed")
+                (.failed, unit.cause ?? .plain(.unfinished))
             }
         return .init(video: key(unit), metric: metric.id, status: status, cause: reason)
     }

@@ -32,12 +32,7 @@ struct GuardedDecoder {
     /// Throws: that the file crashed this version of the program before.
     func check(_ path: String, content: String) throws {
         guard let crash = crashes[content], let signal = crash.signal, crash.code == code else { return }
-        throw Reason.about(
-            path,
-            """
-            skipped, because it crashed the program before (\(String(cString: strsignal(signal)))). Replace the file, \
-            or retry it with --retry-crashed.
-            """)
+        throw Reason.about(path, .crashed(signal: String(cString: strsignal(signal))))
     }
 
     /// The image that a sample's video begins with: a file, or cut out of a video.

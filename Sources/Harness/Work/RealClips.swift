@@ -92,8 +92,7 @@ struct RealClips: Sendable {
                 for (key, partners) in zip(subjects.keys, matching.partners) {
                     if partners.count == 1 { clips[key] = files[partners[0]] }
                     guard partners.count > 1 else { continue }
-                    absences[key] =
-                        "several real clips fit, such as \(files[partners[0]]) and \(files[partners[1]])"
+                    absences[key] = .severalClips(files[partners[0]], files[partners[1]])
                 }
                 reports.append(
                     MatchReport(

@@ -169,11 +169,11 @@ struct SetEvaluation {
         let descriptor = metric.descriptor
         func leftOut(_ reason: Reason) -> MetricError { .leftOut(metric: descriptor.id, reason: reason) }
         if !descriptor.takesImages, videos.members.isEmpty, sets.areImages(system) {
-            throw leftOut("the input is images, not videos")
+            throw leftOut(.plain(.setOfImages))
         }
         if let real, real.members.isEmpty {
             if !descriptor.takesImages, references.areImages {
-                throw leftOut("the reference is images, not videos")
+                throw leftOut(.plain(.referenceOfImages))
             }
             if let failure = references.failures(of: descriptor).first {
                 throw MetricError.noReference(reason: failure.reason.description)

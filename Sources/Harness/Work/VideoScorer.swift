@@ -75,7 +75,7 @@ struct VideoScorer {
             }
         } catch  where !error.endsRun {
             let reason = Reason(error)
-            if unit.file == nil || error is ChangedVideo {
+            if unit.file == nil || reason.isChange {
                 try store.fail(video: unit.video, cause: reason, origin: run.origin)
             } else {
                 // The video is there; only these values of it are not.
@@ -131,11 +131,11 @@ struct VideoScorer {
             scores: scores, timings: [whole] + timings)
     }
 
-    /// What the store knows of a file. Throws: `ChangedVideo`.
+    /// What the store knows of a file. Throws: `Reason.changed`.
     private func file(at path: String, _ content: String, recorded: VideoFile?) throws -> VideoFile? {
         if let recorded {
             guard recorded.sha256 == content else {
-                throw ChangedVideo(path: path, expected: recorded.sha256, found: content)
+                throw Reason.about(path, .changed(expected: recorded.sha256, found: content))
             }
             return recorded
         }
@@ -151,7 +151,7 @@ struct VideoScorer {
     {
         let areImages = try MediaContents.areImages(at: path)
         func omission(of metric: MetricDescriptor) -> Reason? {
-            if areImages, !metric.takesImages { return "the file is a set of images, not a video" }
+            if areImages, !metric.takesImages { return .plain(.fileOfImages) }
             return metric.inputs.lazy.compactMap { input -> Reason? in
                 switch input {
                 case .cameraMovement:
@@ -253,22 +253,6 @@ private struct FeaturesAtHand {
     /// Those that the store does not hold yet.
     var fresh: [(key: FeatureKey, record: FeatureRecord)] {
         [frames, image, prompt].flatMap { $0?.fresh ?? [] }
-    }
-}
-
-/// A finished video is needed and its file has changed since it was recorded.
-private struct ChangedVideo: ReasonedError {
-    var path: String
-    var expected: String
-    var found: String
-
-    var reason: Reason {
-        .about(
-            path,
-            """
-            the file changed after it was recorded (expected SHA-256 \(expected.prefix(12))…, found \(found.prefix(12))…). \
-            It is neither scored nor overwritten. Restore the original, or run again to make the video anew beside it.
-            """)
     }
 }
 
