@@ -105,10 +105,9 @@ public struct Evaluation: Sendable {
         observer: any RunObserver = SilentObserver(), interruption: Interruption = Interruption()
     ) throws -> EvaluationReport {
         if retriesCrashed { try Store.forgetCrashes(at: storePath) }
-        try downloadWeights(observer, interruption)
         return try settled(configuration.compute.checked()) {
             // Plan: samples, systems, metrics and weights.
-            let plan = try resolver(store: storePath).resolve(configuration)
+            let plan = try planWithWeights(observer, interruption)
             let home = URL(fileURLWithPath: try folder.make(), isDirectory: true)
             let store = try Store(path: storePath)
             defer { try? store.close() }
@@ -131,15 +130,14 @@ public struct Evaluation: Sendable {
         }
     }
 
-    private func downloadWeights(_ observer: any RunObserver, _ interruption: Interruption) throws {
-        guard !isOffline else { return }
-        let needed = try NeededWeights(of: [configuration], suites: suites, locator: locator)
-        guard !needed.isEmpty else { return }
-        // A wrong path is told before anything is downloaded.
-        _ = try settled(configuration.compute.checked(), isScoring: false) {
-            try resolver(store: storePath).resolve(configuration)
-        }
+    /// A wrong path is told before anything is downloaded.
+    private func planWithWeights(_ observer: any RunObserver, _ interruption: Interruption) throws
+        -> ResolvedPlan
+    {
+        let needed = try NeededWeights(of: isOffline ? [] : [configuration], suites: suites, locator: locator)
+        let plan = try resolver(store: storePath).resolve(configuration)
         try needed.download(settings: downloads, observer: observer, interruption: interruption)
+        return needed.hasArrivals ? try resolver(store: storePath).resolve(configuration) : plan
     }
 
     func resolver(store: String?) -> PlanResolver {

@@ -49,6 +49,9 @@ package struct NeededWeights: Sendable {
 
     package var isEmpty: Bool { needs.isEmpty }
 
+    /// Whether any of the files is there by now.
+    var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
+
     private static let official = Provenance.official.rawValue
 
     /// Networks that nobody has published weights of are no files to fetch.
@@ -102,10 +105,11 @@ package struct NeededWeights: Sendable {
         settings: DownloadSettings? = nil, observer: any RunObserver = SilentObserver(),
         interruption: Interruption = Interruption()
     ) throws {
+        guard !isEmpty else { return }
         var settings =
             try settings
             ?? DownloadSettings(environment: ProcessInfo.processInfo.environment, hub: locator.hub)
-        guard !isEmpty, settings.offlineVariable == nil else { return }
+        guard settings.offlineVariable == nil else { return }
         settings.retry.limit = 2
         let purpose =
             metrics.isEmpty
