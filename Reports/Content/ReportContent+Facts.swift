@@ -224,8 +224,10 @@ extension ReportContent {
         public var seeds: [UInt64]
         /// When the run ended, ISO 8601 in UTC.
         public var date: String
-        /// The command line that makes this report again; a line for each run where it has several.
+        /// The command line that makes this report again.
         public var command: String
+        /// What has to be run before it, for rows of earlier runs; nil if nothing.
+        public var earlierCommands: [String]?
         /// Id of the run in the store.
         public var run: String?
         /// The run as commands name it, seen from where the command was given: `runs/demo:1`.

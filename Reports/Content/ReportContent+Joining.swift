@@ -118,6 +118,8 @@ extension ReportContent {
         provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")
         provenance.seeds = contents.flatMap(\.provenance.seeds).uniqued()
         provenance.command = contents.map(\.provenance.command).joined(separator: "\n")
+        let earlier = contents.flatMap { $0.provenance.earlierCommands ?? [] }.uniqued()
+        provenance.earlierCommands = earlier.isEmpty ? nil : earlier
         (provenance.run, provenance.reference) = (nil, nil)
     }
 

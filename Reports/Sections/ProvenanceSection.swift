@@ -14,7 +14,7 @@ extension ReportSections {
         let tables = [weights, metricSources].filter { !$0.rows.isEmpty }
         return [
             .heading(2, "Provenance"), .list(facts), .paragraph(["Reproduce with:"]),
-            .literal(provenance.command),
+            .literal(((provenance.earlierCommands ?? []) + [provenance.command]).joined(separator: "\n")),
         ] + tables.map { .table($0) }
             + (provenance.deviations.isEmpty
                 ? []

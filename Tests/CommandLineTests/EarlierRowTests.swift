@@ -94,7 +94,7 @@ struct EarlierRowTests {
         try FileManager.default.moveItem(
             atPath: workspace.path("real/c.mp4"), toPath: workspace.path("real/d.mp4"))
         _ = try score(mine, "temporal_flickering")
-        #expect(try status().report.content.provenance.command.split(separator: "\n").count == 3)
+        #expect(try status().report.content.provenance.earlierCommands?.count == 2)
         let again = try Tool.run(
             [
                 "reproduce", workspace.path("out"), "--execute", "--json", "--out",
@@ -103,6 +103,28 @@ struct EarlierRowTests {
         let check = try JSONSerialization.jsonObject(with: Data(again.output.utf8)) as? [String: Any]
         #expect(again.status == 0 && check?["values"] as? Int == 9, "\(again)")
         #expect(try Tool.run(["explain", workspace.path("at 12:30 h") + ":summary:videos/psnr"]).status == 0)
+    }
+
+    @Test func aRowOfFewerVideosTakesNoneFromAnother() throws {
+        let real = ["--reference", workspace.path("real")]
+        let whole = try #require(try score(mine + real, "psnr")["psnr"])
+        _ = try score(mine + real + ["--limit", "2"], "ssim")
+        #expect(try score(mine, "temporal_flickering")["psnr"] == whole)
+    }
+
+    @Test func aRowOfSeveralRunsIsReproducedByAllThatStillCanBe() throws {
+        for names in [["a", "b"], ["b", "c"]] {
+            _ = try score(names.map { workspace.path("mine/\($0).mp4") }, "subject_consistency")
+        }
+        func reproduced(_ folder: String) throws -> ChildProcess {
+            _ = try score([workspace.path(folder)], "temporal_flickering")
+            return try Tool.run(["reproduce", workspace.path("out"), "--execute"])
+        }
+        let all = try reproduced("mine")
+        #expect(all.status == 0 && all.output.contains("6 of 6 numbers"), "\(all)")
+        try FileManager.default.moveItem(atPath: workspace.path("mine"), toPath: workspace.path("moved"))
+        let own = try reproduced("moved")
+        #expect(own.status == 0 && own.output.contains("3 of 3 numbers"), "\(own)")
     }
 
     @Test func aRowOfFewPromptsStaysAndBringsThem() throws {

@@ -39,13 +39,13 @@ package struct Reproduction: Sendable {
     package static func all(store: Store, run: Int64) throws -> [Reproduction] {
         let report = try RunReport(store: store, run: run)
         var own = try Reproduction(store: store, run: run)
-        for other in report.unrepeatedRuns {
-            let rows = report.others.metrics(of: other).joined(separator: ", ")
-            own.notices.append("rows of run \(other) are not repeated: \(rows)")
+        if case let rows = report.unrepeatedRows, !rows.isEmpty {
+            own.notices.append(
+                "rows of other runs are not repeated: \(rows.sorted().joined(separator: ", "))")
         }
         return try report.earlierRuns.map {
-            var earlier = try Reproduction(store: store, run: $0)
-            earlier.metrics = report.others.metrics(of: $0)
+            var earlier = try Reproduction(store: store, run: $0.id)
+            earlier.metrics = $0.metrics
             return earlier
         } + [own]
     }
@@ -167,7 +167,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     ) throws {
         let before = try RunReport(store: store, run: run)
         let after = try RunReport(store: newStore, run: newRun)
-        let unrepeated = Set(before.unrepeatedRuns.flatMap(before.others.metrics))
+        let unrepeated = before.unrepeatedRows
         let (old, new) = (try before.content(), try after.content())
         func takesPart(_ metric: String, _ system: String) -> Bool {
             (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
@@ -218,8 +218,10 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
 }
 
 extension RunReport {
-    /// Later and larger runs that rows come from.
-    fileprivate var unrepeatedRuns: [Int64] { Set(others.plans.keys).subtracting(earlierRuns).sorted() }
+    fileprivate var unrepeatedRows: Set<String> {
+        let repeated = earlierRuns.map(\.id)
+        return Set(others.sources.filter { !repeated.contains($0.key) }.values.flatMap(\.metrics))
+    }
 }
 
 extension RunRecord {

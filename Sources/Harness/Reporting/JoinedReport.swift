@@ -123,8 +123,8 @@ extension JoinedReport {
         let mixed = Set(metrics.filter { Set($0.map(\.identity)).count > 1 }.map { $0[0].id })
         var notes: [String] = []
         for (place, run) in runs.enumerated() {
-            let trials = run.others.plans.filter { !run.plan.scoresAlike($1) }.keys
-            let omitted = mixed.intersection(trials.flatMap(run.others.metrics))
+            let trials = run.others.sources.values.filter { !run.plan.scoresAlike($0.plan) }
+            let omitted = mixed.intersection(trials.flatMap(\.metrics))
             guard !omitted.isEmpty else { continue }
             runs[place] = try RunReport(store: run.store, run: run.record.id, without: omitted)
             notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }

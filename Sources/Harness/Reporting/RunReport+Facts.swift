@@ -156,15 +156,14 @@ extension ReportContent.Files {
 
 extension RunReport {
     var provenance: ReportContent.Provenance {
-        ReportContent.Provenance(
+        var provenance = ReportContent.Provenance(
             weights: weights, deviations: deviations,
             codeVersion: "i2vbench \(engines.codes(orElse: record.codeVersion))",
             machine: machine.description + kernels, seeds: isGenerating ? plan.seeds : [],
-            date: record.finished ?? record.started,
-            command: (earlierRuns.compactMap { others.plans[$0]?.command } + [plan.command]).joined(
-                separator: "\n"),
-            run: String(record.id),
+            date: record.finished ?? record.started, command: plan.command, run: String(record.id),
             reference: reference)
+        if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.plan.command) }
+        return provenance
     }
 
     /// The run as `i2vbench explain` takes it where the run's own command was given.

@@ -5,19 +5,14 @@ import Store
 struct OtherRows {
     /// The runs that rows come from, by metric and system.
     var origins: [String: [String: Int64]] = [:]
-    /// The plans of those runs.
-    var plans: [Int64: RunPlan] = [:]
+    /// Every run that supplies a score, with the metrics that it supplies.
+    var sources: [Int64: (plan: RunPlan, metrics: [String])] = [:]
     /// Which rows stand in for metrics whose weights are missing.
     var notes: [String] = []
     /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
     var runs: [Int64] = []
     /// Rows that do not belong here because they were computed with other prompts, labels, images or reference videos.
     var unlike: [(run: Int64, metrics: [String])] = []
-
-    /// The metrics that come from a run, in its order.
-    func metrics(of run: Int64) -> [String] {
-        (plans[run]?.metrics ?? []).map(\.id).filter { origins[$0]?.values.contains(run) == true }
-    }
 }
 
 extension RunReport {
@@ -105,10 +100,13 @@ extension RunReport {
             ? nil : Part(metric: metric, origin: other, systems: systems, videos: settled, scores: scores)
     }
 
-    /// The runs that have to be repeated before this one to get its rows again, oldest first. Larger ones are left out: a trial
-    /// must not cost a whole sweep.
-    var earlierRuns: [Int64] {
-        others.plans.filter { $0 < record.id && $1.videoCount <= plan.videoCount }.keys.sorted()
+    /// The runs whose commands give its other rows again, oldest first. Left out are larger ones, since a trial must not cost a whole
+    /// sweep; those of a project that was moved; and the same sweep before its plan was edited.
+    var earlierRuns: [(id: Int64, plan: RunPlan, metrics: [String])] {
+        others.sources.map { (id: $0, plan: $1.plan, metrics: $1.metrics) }.filter { id, other, _ in
+            id < record.id && other.videoCount <= plan.videoCount && other.directory == plan.directory
+                && !other.command.isEmpty && other.command != plan.command
+        }.sorted { $0.id < $1.id }
     }
 
     /// The run that has computed a metric for the videos of a system, with its own rows alone, and the system's place there.
@@ -190,7 +188,7 @@ extension RunReport {
         compare(.sceneLabel) { $0.sample.scene }
         compare(.cameraMovement) { CameraMovement(requestedBy: $0.sample.request) }
         // Of a selection, the clips are others, but not those of its videos.
-        let hasClip = plan.realClips.map { $0[own.id] == other.plan.realClips?[theirs.id] } ?? hasReference
+        let hasClip = (plan.realClips?[own.id]).map { $0 == other.plan.realClips?[theirs.id] } ?? hasReference
         if !hasClip { shared.remove(.realClip) }
         return shared
     }
@@ -225,10 +223,14 @@ extension RunReport {
     private mutating func add(_ parts: [Part]) {
         let (metric, id, other) = (parts[0].metric, parts[0].metric.id, parts[0].origin)
         for (place, system) in plan.systems.enumerated() {
-            let counts = parts.map { ($0.origin, $0.videos.count { $0.own.system == place }) }
+            let counts = parts.map { part in
+                (
+                    part.origin,
+                    part.videos.count { $0.own.system == place && part.scores[$0.own.video] != nil }
+                )
+            }
             guard let (origin, count) = counts.max(by: { $0.1 < $1.1 }), count > 0 else { continue }
             others.origins[id, default: [:]][system.id] = origin.record.id
-            others.plans[origin.record.id] = origin.plan
         }
         if let gap = plan.metrics.first(where: { $0.id == id })?.unavailable {
             others.notes.append(
@@ -237,7 +239,10 @@ extension RunReport {
         }
         plan.metrics = [metric] + plan.metrics.filter { $0.id != id }
         var found: [Int64: ScoreRecord] = [:]
-        for part in parts { found.merge(part.scores) { first, _ in first } }
+        for part in parts where part.scores.keys.contains(where: { found[$0] == nil }) {
+            found.merge(part.scores) { first, _ in first }
+            others.sources[part.origin.record.id, default: (part.origin.plan, [])].metrics.insert(id, at: 0)
+        }
         for (video, score) in found {
             scores[video] = (scores[video] ?? []).filter { $0.metric != id } + [score]
             if let engine = score.engine, !engines.contains(engine) { engines.append(engine) }

@@ -60,11 +60,11 @@ struct ReproduceCommand: ExampleCommand {
     private func reproduce(_ parts: [Reproduction], of found: RunReference.Found, isAlone: Bool) throws
         -> ReproductionCheck?
     {
-        guard let part = parts.last else { return nil }
-        let given = out.map { isAlone ? $0 : "\($0)/\(part.run)" }
-        let folder = URL(fileURLWithPath: given ?? Self.folder(of: part.run, beside: found))
+        guard let last = parts.last else { return nil }
+        let given = out.map { isAlone ? $0 : "\($0)/\(last.run)" }
+        let folder = URL(fileURLWithPath: given ?? Self.folder(of: last.run, beside: found))
         for notice in parts.flatMap(\.notices).uniqued() { printToStandardError("note: \(notice)") }
-        var (arguments, status): ([String], Int32) = ([], 0)
+        var (arguments, metrics): ([String], [String]?) = ([], last.metrics)
         for part in parts {
             arguments = try part.arguments(out: folder.path, home: found.folder.standardizedFileURL.path)
             let change = part.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
@@ -74,18 +74,21 @@ struct ReproduceCommand: ExampleCommand {
                 continue
             }
             printToStandardError(command)
-            // Where an earlier command fails, the comparison tells which numbers are missing.
-            status = try Self.launch(arguments, in: part.plan.directory)
-            if status == ExitStatus.interrupted.rawValue { break }
+            let status = try Self.launch(arguments, in: part.plan.directory)
+            if status == 0 || status == ExitStatus.partial.rawValue { continue }
+            guard part.run != last.run, status != ExitStatus.interrupted.rawValue else {
+                throw ExitCode(status)
+            }
+            printToStandardError(
+                "note: run \(part.run) cannot be repeated; only the rows of run \(last.run) are compared")
+            metrics = last.plan.metrics.map(\.id)
         }
         guard execute else { return nil }
-        guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
         let again = try RunReference(folder: folder.path).open(store: nil)
         return try ReproductionCheck(
-            of: part.run, in: found.store,
-            against: part.repetition(in: again.store, by: arguments) ?? again.run,
-            in: again.store, metrics: part.metrics,
-            row: part.row)
+            of: last.run, in: found.store,
+            against: last.repetition(in: again.store, by: arguments) ?? again.run,
+            in: again.store, metrics: metrics, row: last.row)
     }
 
     /// Beside the store, or here where that folder cannot be written.
