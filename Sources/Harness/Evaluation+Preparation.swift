@@ -29,12 +29,26 @@ extension Evaluation {
         for metric in plan.plan.metrics where metric.describesSets != true {
             try store.takeScores(for: metric, computedWith: plan.plan.formerIdentities(of: metric))
         }
-        lazy var contents = Set(plan.contents + plan.referenceContents)
-        for other in try storesAround(for: plan, store)
-        where (try? Store(path: other, access: .readOnly)) != nil {
+        let others = try storesAround(for: plan, store)
+        guard !others.isEmpty else { return }
+        let contents = plan.contents + plan.referenceContents
+        let extractors = FeatureCache(store, plan.plan).extractors(
+            of: plan.metrics.map(\.descriptor).frameFeatures)
+        var own = try store.features(of: contents, by: extractors)
+        for other in others {
+            guard
+                let theirs = try? Store(path: other, access: .readOnly).features(
+                    of: contents, by: extractors),
+                !theirs.isSubset(of: own)
+            else { continue }
             do {
-                try store.takeFeatures(
-                    of: contents, madeBy: Compute.current.kernels, from: other)
+                // Copying locks both stores, and the other may be in use: a few videos at a time.
+                let wanted = theirs.subtracting(own).map(\.content).uniqued().sorted()
+                for start in stride(from: 0, to: wanted.count, by: 256) {
+                    try store.takeFeatures(
+                        of: Set(wanted[start...].prefix(256)), madeBy: Compute.current.kernels, from: other)
+                }
+                own = try store.features(of: contents, by: extractors)
             } catch StoreError.locked {
                 // Another process takes features from this store at the same time; they are computed instead.
                 continue

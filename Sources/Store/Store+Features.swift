@@ -40,6 +40,22 @@ extension Store {
         ) { try CanonicalJSON.value([FileTrait].self, $0["notes"]) }.first ?? []
     }
 
+    /// Which features of some videos' frames the store has.
+    package func features(of contents: [String], by extractors: [ExtractorRecord]) throws -> Set<
+        FeatureRecord.Address
+    > {
+        Set(
+            try fetch(
+                """
+                SELECT hash, preprocessing, content_sha256 FROM extractor JOIN feature ON feature.extractor = extractor.id
+                WHERE hash IN (SELECT value FROM json_each(?)) AND kind = 'frames'
+                    AND content_sha256 IN (SELECT value FROM json_each(?))
+                """,
+                arguments: [try CanonicalJSON.text(extractors.map(\.hash)), try CanonicalJSON.text(contents)]
+            ) { FeatureRecord.Address(extractor: $0[0], preprocessing: $0[1], kind: .frames, content: $0[2]) }
+        )
+    }
+
     /// Number of stored features, and the total size of their elements in bytes.
     public func featureTotals() throws -> (count: Int, bytes: Int) {
         try fetch("SELECT count(*) AS n, coalesce(sum(length(elements)), 0) AS bytes FROM feature") {

@@ -58,7 +58,8 @@ extension Store {
             try rows.copy(
                 "feature",
                 where: """
-                    content_sha256 IN (SELECT value FROM json_each(:contents))
+                    theirs.id IN (
+                        SELECT id FROM other.feature WHERE content_sha256 IN (SELECT value FROM json_each(:contents)))
                         AND theirs.engine IN (SELECT id FROM other.engine WHERE kernels = :kernels)
                     """, ["contents": try CanonicalJSON.text(contents), "kernels": kernels])
             // Real videos with features are not decoded again, which is when their traits are found.
