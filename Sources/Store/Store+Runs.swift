@@ -110,11 +110,13 @@ extension Store {
             ])
     }
 
-    /// The run that a plan goes on with or has finished.
+    /// The run that a plan goes on with or has finished. A run that had weights which are missing now is left alone: it would lose
+    /// their rows.
     private static func run(of request: RunRequest, in database: Database) throws -> (
         id: Int64, isFinished: Bool
     )? {
         let columns = request.metrics.filter { $0.unavailable == nil }.map(\.column)
+        let lacking = request.metrics.filter { $0.unavailable != nil }.map(\.id)
         return try Row.fetchOne(
             database,
             sql: """
@@ -122,8 +124,15 @@ extension Store {
                 WHERE plan_hash = :plan AND (state <> 'finished' OR NOT EXISTS (
                     SELECT value FROM json_each(:columns) EXCEPT
                     SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id))
+                AND NOT EXISTS (
+                    SELECT 1 FROM run_metric JOIN json_each(:lacking) ON value = metric
+                    WHERE run_metric.run = run.id AND status = 'available')
                 ORDER BY is_finished DESC, id DESC LIMIT 1
-                """, arguments: ["plan": request.planHash, "columns": try CanonicalJSON.text(columns)]
+                """,
+            arguments: [
+                "plan": request.planHash, "columns": try CanonicalJSON.text(columns),
+                "lacking": try CanonicalJSON.text(lacking),
+            ]
         ).map { ($0["id"], $0["is_finished"]) }
     }
 

@@ -79,6 +79,25 @@ struct FailureTests {
         #expect(second.run == first.run && second.isComplete && second.work.scored == 16)
     }
 
+    @Test("Weights that are gone take no values from a run, finished or not", arguments: [true, false])
+    func vanishing(isFinished: Bool) throws {
+        let bench = try Bench()
+        bench.unavailable = isFinished ? [] : [.wordiness]
+        func values(_ run: Int64) throws -> [Double] {
+            try RunReport(store: bench.open(), run: run).content().scores
+                .filter { $0.metric == "spread" }.compactMap(\.value)
+        }
+        let first = try bench.run()
+        let before = try values(first.run)
+        #expect(before.count == 16 && first.isComplete == isFinished)
+        bench.metrics = [.brightness]
+        bench.unavailable.insert(.spread, at: 0)
+        let second = try bench.run()
+        #expect(second.planHash == first.planHash && second.exitCode == 2 && second.work.scored == 0)
+        #expect(try values(first.run) == before && values(second.run) == before)
+        #expect(try bench.run().run == second.run)
+    }
+
     @Test("Without any metric's weights the exit code says so")
     func nothingAvailable() throws {
         let bench = try Bench()
