@@ -78,8 +78,8 @@ extension ReportContent {
     private mutating func take(_ contents: [ReportContent]) throws {
         for (place, other) in contents.enumerated() {
             for one in contents[..<place] { try one.requireSameReference(as: other) }
-            for metric in other.metrics { try add(metric) }
         }
+        metrics = try Self.metrics(of: contents)
         systems = contents.flatMap(\.systems).uniqued(by: \.id)
         // A value goes before the lack of one, whichever run has it.
         var places = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.place, $0) })
@@ -139,18 +139,21 @@ extension ReportContent {
             advice: "Score all systems with the same --reference.")
     }
 
-    private mutating func add(_ metric: MetricInfo) throws {
-        guard let place = metrics.firstIndex(where: { $0.id == metric.id }) else {
-            return metrics.append(metric)
+    /// Each metric once. Only runs that have values of it must agree in version and weights.
+    private static func metrics(of contents: [ReportContent]) throws -> [MetricInfo] {
+        let computed = contents.flatMap { content in
+            let ids = Set(content.valueCounts.values.flatMap(\.keys))
+            return content.metrics.filter { ids.contains($0.id) }
         }
-        let own = metrics[place]
-        guard own.unavailable == nil else { return metrics[place] = metric }
-        guard metric.unavailable != nil || (own.version, own.identity) == (metric.version, metric.identity)
-        else {
+        return try contents.flatMap(\.metrics).grouped(by: \.id).map { alike in
+            let rivals = computed.filter { $0.id == alike[0].id }
+            let own = (rivals + alike).first { $0.unavailable == nil } ?? alike[0]
+            guard let odd = rivals.first(where: { ($0.version, $0.identity) != (own.version, own.identity) })
+            else { return own }
             throw ReportError.incomparable(
-                what: metric.id, expected: "one version and one set of weights in all runs",
-                found: "versions \(own.version) and \(metric.version), weights "
-                    + "\(own.identity?.prefix(12) ?? "none") and \(metric.identity?.prefix(12) ?? "none")",
+                what: own.id, expected: "one version and one set of weights in all runs",
+                found: "versions \(own.version) and \(odd.version), weights "
+                    + "\(own.identity?.prefix(12) ?? "none") and \(odd.identity?.prefix(12) ?? "none")",
                 advice: "Score all systems with the same weights.")
         }
     }

@@ -43,6 +43,18 @@ import Testing
         #expect(Set(joined.scores.map { "\($0.video.system) \($0.metric)" }) == ["mine a", "theirs b"])
     }
 
+    @Test func onlyRunsWithValuesMustAgreeInWeights() throws {
+        var runs = [run("a", folder: "/x/mine", value: 1), run("a", folder: "/x/theirs", value: 2)]
+        runs[1].metrics[0].identity = "published"
+        #expect(throws: ReportError.self) { try joined(runs) }
+        runs[0].scores = runs[0].scores.map {
+            .init(video: $0.video, metric: "a", status: .skipped, cause: .lacks(.prompt))
+        }
+        for order in [runs, runs.reversed()] {
+            #expect(try joined(order)?.metrics.map(\.identity) == ["published"])
+        }
+    }
+
     @Test func everyVersionAndMachineIsNamed() throws {
         var runs = [run("a", folder: "/x/mine", value: 1), run("a", folder: "/x/theirs", value: 2)]
         (runs[1].provenance.codeVersion, runs[1].provenance.machine) = ("later", "larger")

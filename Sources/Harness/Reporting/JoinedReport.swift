@@ -119,7 +119,11 @@ extension JoinedReport {
     ///
     /// - Returns: what was left out, in words.
     private static func leaveOutTrials(_ runs: inout [RunReport]) throws -> [String] {
-        let metrics = runs.flatMap(\.plan.metrics).filter { $0.unavailable == nil }.grouped(by: \.id)
+        let metrics = runs.flatMap { run in
+            let computed = Set(
+                run.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
+            return run.plan.metrics.filter { computed.contains($0.id) }
+        }.grouped(by: \.id)
         let mixed = Set(metrics.filter { Set($0.map(\.identity)).count > 1 }.map { $0[0].id })
         var notes: [String] = []
         for (place, run) in runs.enumerated() {
