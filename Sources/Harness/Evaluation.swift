@@ -130,14 +130,27 @@ public struct Evaluation: Sendable {
         }
     }
 
-    /// A wrong path is told before anything is downloaded.
+    /// Samples are read before anything is downloaded: a wrong path is told at once, and they decide which weights are of use.
     private func planWithWeights(_ observer: any RunObserver, _ interruption: Interruption) throws
         -> ResolvedPlan
     {
         let needed = try NeededWeights(of: isOffline ? [] : [configuration], suites: suites, locator: locator)
-        let plan = try resolver(store: storePath).resolve(configuration)
-        try needed.download(settings: downloads, observer: observer, interruption: interruption)
-        return needed.hasArrivals ? try resolver(store: storePath).resolve(configuration) : plan
+        let resolver = resolver(store: storePath)
+        func download(_ files: NeededWeights) throws {
+            try files.download(settings: downloads, observer: observer, interruption: interruption)
+        }
+        var plan: ResolvedPlan
+        do {
+            plan = try resolver.resolve(configuration)
+        } catch is CheckpointError where !needed.ofGenerators.isEmpty {
+            // Its weights identify a generator, so there is no plan without them.
+            try download(needed.ofGenerators)
+            plan = try resolver.resolve(configuration)
+        }
+        let missing = needed.ofMetrics(in: plan.plan)
+        try download(missing)
+        if missing.hasArrivals { plan = try resolver.resolve(configuration) }
+        return plan
     }
 
     func resolver(store: String?) -> PlanResolver {

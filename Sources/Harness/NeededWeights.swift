@@ -47,6 +47,22 @@ package struct NeededWeights: Sendable {
         add(id, weights: weights)
     }
 
+    /// The files of generators.
+    var ofGenerators: Self {
+        var part = self
+        part.needs.removeAll { !$0.metrics.isEmpty }
+        return part
+    }
+
+    /// The files that the metrics of a plan miss.
+    package func ofMetrics(in plan: RunPlan) -> Self {
+        let lacking = plan.metrics.filter { $0.unavailable != nil }.map(\.id)
+        var part = self
+        part.needs = needs.map { Need(file: $0.file, metrics: $0.metrics.filter(lacking.contains)) }
+            .filter { !$0.metrics.isEmpty }
+        return part
+    }
+
     package var isEmpty: Bool { needs.isEmpty }
 
     /// Whether any of the files is there by now.

@@ -60,6 +60,7 @@ public struct PlanResolver: Sendable {
         plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings
         plan.files = files(of: suite, samples, notes: chosen.notes + (realClips?.notes ?? []))
         (plan.reference, plan.realClips) = (reference.planned, realClips?.contents)
+        plan.waiveWeights(unusedBy: members, asked: configuration.metrics ?? [])
         var resolved = ResolvedPlan(
             plan: plan, suite: suite, members: members, sources: answers.systems,
             metrics: zip(metrics, columns).filter { $1.unavailable == nil }.map(\.0),

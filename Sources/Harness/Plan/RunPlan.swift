@@ -182,6 +182,18 @@ extension RunPlan {
         if missing == .prompt, let issue = promptIssues?[sample.id] { return .other(issue) }
         return missing.map(Reason.lacks)
     }
+
+    /// A metric that every sample skips does not miss its weights, unless it was asked for by its own name.
+    ///
+    /// - Parameter asked: names of metrics and groups.
+    mutating func waiveWeights(unusedBy samples: [SampleRecord], asked: [String]) {
+        let groups = MetricRegistry.groups.map(\.key) + ["all"]
+        let named = asked.filter { !groups.contains($0) }.flatMap(MetricRegistry.ids)
+        for (place, metric) in metrics.enumerated()
+        where metric.unavailable != nil && !named.contains(metric.id) {
+            if samples.allSatisfy({ lack(of: metric, on: $0) != nil }) { metrics[place].unavailable = nil }
+        }
+    }
 }
 
 extension MetricInfo {

@@ -188,7 +188,8 @@ extension HarnessOptions {
         let evaluation = try self.evaluation(configuration, folder: folder)
         if dryRun {
             let (resolved, estimate) = try evaluation.plan()
-            let needed = try NeededWeights(of: [configuration], suites: evaluation.suites)
+            let needed = try NeededWeights(of: [configuration], suites: evaluation.suites).ofMetrics(
+                in: resolved.plan)
             let download = needed.isEmpty ? nil : needed.summary
             return try messages.show(
                 estimate, PlanText(plan: resolved.plan, estimate: estimate, download: download).text)
