@@ -14,11 +14,13 @@ The two sides' values are compared before any time is printed.
 """
 
 import argparse
+import compileall
 import csv
 import os
 import statistics
 import subprocess
 import sys
+import sysconfig
 import tempfile
 import time
 from pathlib import Path
@@ -144,6 +146,8 @@ def main():
     if not Path(options.ours).is_file():
         raise SystemExit(f"{options.ours}: not found; run `swift build -c release --product i2vbench`")
     dimensions.write_weights(options.weights)
+    # Some installers leave no bytecode, and compiling PyTorch's sources takes seconds at every start.
+    compileall.compile_dir(sysconfig.get_path("purelib"), quiet=2)
     print_table([measure(options, videos, names) for _ in range(options.rounds)], names)
 
 
