@@ -130,7 +130,7 @@ public struct Evaluation: Sendable {
         }
     }
 
-    /// Samples are read before anything is downloaded: a wrong path is told at once, and they decide which weights are of use.
+    /// Samples are read before anything is downloaded: a wrong path to them is told at once, and they decide which weights are of use.
     private func planWithWeights(_ observer: any RunObserver, _ interruption: Interruption) throws
         -> ResolvedPlan
     {
