@@ -200,7 +200,7 @@ extension PaperTable {
         let found = names.map { name in
             members.map {
                 measured(
-                    metric, $0, category: Self.category(name), decimals: table.columns.first?.decimals,
+                    metric, $0, category: name, decimals: table.columns.first?.decimals,
                     scale: table.scale ?? 1, rounding: table.rounding)
             }
         }
@@ -211,30 +211,30 @@ extension PaperTable {
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { ReportSections.published($0.title) }),
             rows: zip(names, found).map { name, found in
-                let row = table.rows.first { $0.name == name }
-                return [Table.Cell(name)]
-                    + marked(found, category: Self.category(name)).map {
+                let row = table.rows.first { $0.category == name }
+                return [Table.Cell(name ?? PublishedTable.allCategories)]
+                    + marked(found, category: name).map {
                         $0 ?? Table.Cell(NumberFormat.missing)
                     }
                     + table.columns.map { published($0, row) }
             }, groupStarts: [names.count - 1], note: rankingNote(found))
     }
 
-    /// nil for the row over all.
-    private static func category(_ name: String) -> String? {
-        name == PublishedTable.allCategories ? nil : name
-    }
-
-    /// The paper's categories in its order, then others of ours, then all of them.
-    private func categories(_ metric: String, _ members: [PaperRow.Member]) -> [String] {
+    /// The paper's categories in its order, then others of ours, then nil for all of them.
+    private func categories(_ metric: String, _ members: [PaperRow.Member]) -> [String?] {
         let ours = members.flatMap { member in
             member.run.content.suite.categories.map(\.name).filter {
                 member.run.aggregates.group(system: member.system.id, metric: metric, category: $0) != nil
             }
         }
-        let all = PublishedTable.allCategories
-        return (table.rows.map(\.name) + ours).filter { $0 != all }.uniqued() + [all]
+        let names: [String] = table.rows.compactMap(\.category) + ours
+        return names.uniqued().map(Optional.some) + [nil]
     }
+}
+
+extension PublishedTable.Row {
+    /// nil for the row over all.
+    fileprivate var category: String? { name == PublishedTable.allCategories ? nil : name }
 }
 
 // MARK: - Captions

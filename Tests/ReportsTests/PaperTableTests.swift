@@ -73,6 +73,13 @@ import Testing
         #expect(text(table.rows[5][1]).hasPrefix("63.24 ["))
     }
 
+    @Test func aCategoryMayBeCalledAll() throws {
+        let run = try Self.run("i2v-bench", values: [("All", 0.25, 0.5), ("Pet", 0.75, 0.5)])
+        let rows = try table(PaperDocument([run]), "Object consistency").rows.suffix(2)
+        #expect(rows.map { text($0[1]).prefix(5) } == ["25.00", "50.00"])
+        #expect(rows.map { text($0[7]) } == [NumberFormat.missing, "32.06"])
+    }
+
     @Test func aMisprintIsNamedInItsCell() throws {
         let run = try Self.run(
             "i2v-bench", metric: "scene_consistency@vbench", values: [("Scenery-City", 0.5, 0.25)])
