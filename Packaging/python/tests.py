@@ -1,5 +1,7 @@
 """Tests of the installed package, for `Packaging/test-wheel.sh`."""
 
+import contextlib
+import io
 import os
 import posixpath
 import re
@@ -29,6 +31,16 @@ class PackageTests(unittest.TestCase):
     def score(self, videos: object, **arguments: object) -> i2vbench.Result:
         arguments.setdefault("metrics", ["temporal_flickering"])
         return i2vbench.score(videos, weights="demo", progress=False, **arguments)  # type: ignore[arg-type]
+
+    def test_a_name_is_not_taken_for_progress(self) -> None:
+        os.makedirs("dated")
+        Path("dated/good.mp4").write_bytes(next(Path("videos").rglob("*.mp4")).read_bytes())
+        Path("dated/bad.mp4").write_text("no video")
+        Path("dated/list.csv").write_text("id,video\n2024/04,good.mp4\n2024/05,bad.mp4\n")
+        with contextlib.redirect_stderr(io.StringIO()) as shown:
+            i2vbench.score("dated/list.csv", metrics=["temporal_flickering"])
+        self.assertRegex(shown.getvalue(), "(?m)^failed: 2024/05")
+        self.assertNotIn("scoring video", shown.getvalue())
 
     def test_values(self) -> None:
         result = self.score("videos/balls", metrics=["temporal_flickering", "fvd"], reference="videos/fish")

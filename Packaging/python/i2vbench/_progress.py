@@ -8,7 +8,8 @@ import re
 import sys
 from typing import Any
 
-_PROGRESS = re.compile(r".+? (?P<done>\d+)/(?P<total>\d+)")
+# Notes and failures have a colon before any name of the user's, which may look like a count: "failed: 2024/05".
+_PROGRESS = re.compile(r"[^:]+? (?P<done>\d+)/(?P<total>\d+)")
 
 
 class Progress:
