@@ -107,6 +107,7 @@ final class Bench {
         let columns = (metrics + unavailable).map { kind in
             var column = column(MeanMetric(kind: kind))
             if unavailable.contains(kind) {
+                column.components = nil
                 column.unavailable = Unavailability(reason: "no weights.", remedy: "Download them.")
             }
             return column
