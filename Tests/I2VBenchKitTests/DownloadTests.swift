@@ -3,6 +3,7 @@ import Downloads
 import Foundation
 import I2VBenchKit
 import Media
+import Store
 import TestSupport
 import Testing
 
@@ -73,5 +74,24 @@ final class DownloadTests {
         func status(_ id: String) -> ReportContent.Status? { scores.first { $0.metric == id }?.status }
         #expect(status("motion_smoothness") == .unavailable && status("object_consistency") == .skipped)
         #expect(status("overall_consistency") == (isNamed ? .unavailable : .skipped))
+    }
+
+    @Test(arguments: [("a lake.mkv", false), ("a lake, camera zooms in.mkv", true)])
+    func areNeededForTheCameraWhereAMovementIsAskedFor(name: String, isAsked: Bool) throws {
+        try FileManager.default.moveItem(atPath: folder.path + "/clip.mkv", toPath: "\(folder.path)/\(name)")
+        let manifest = folder.path + "/videos.jsonl"
+        try #"{"id": "one", "prompt": "a lake", "video": "\#(name)"}"#
+            .write(toFile: manifest, atomically: true, encoding: .utf8)
+        evaluation.configuration.task = .score(videos: [manifest], prompts: nil, images: nil)
+        evaluation.configuration.metrics = ["vbench-i2v", "temporal_flickering"]
+        evaluation.isOffline = true
+        let outcome = try evaluation.run().outcome
+        #expect(outcome.unavailableMetrics.contains("camera_motion") == isAsked)
+
+        let store = try Store(path: evaluation.storePath, access: .readOnly)
+        let plan = try RunPlan(stored: store.run(outcome.run).plan)
+        let camera = try #require(plan.metrics.first { $0.id == "camera_motion" })
+        let lacks = try store.samples(run: outcome.run).map { plan.lack(of: camera, on: $0) }
+        #expect(lacks == [isAsked ? nil : .lacks(.cameraMovement)])
     }
 }

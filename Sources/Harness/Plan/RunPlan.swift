@@ -49,6 +49,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var promptSource: String?
     /// Why samples have no prompt although there is a file of prompts. Not part of the plan's hash.
     package var promptIssues: [String: String]?
+    /// Camera movements that only the path of a sample's video asks for: the store keeps samples without paths.
+    private var movementsInPaths: [String: CameraMovement]?
     /// The command line that repeats this run.
     public var command: String
     /// The same as words, which `reproduce` starts from; nil in plans of earlier versions.
@@ -67,7 +69,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
-            reportFolder, reference, files, realClips
+            reportFolder, reference, files, realClips, movementsInPaths
     }
 
     public init(
@@ -102,6 +104,13 @@ public struct RunPlan: Sendable, Hashable, Codable {
         (words, reportFolder) = (configuration.words, configuration.reportFolder)
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
+        guard metrics.contains(where: { $0.neededInputs.contains(.cameraMovement) }) else { return }
+        let movements = samples.compactMap { sample in
+            var stored = sample
+            stored.video = nil
+            return movement(of: sample).flatMap { $0 == movement(of: stored) ? nil : (sample.id, $0) }
+        }
+        movementsInPaths = movements.isEmpty ? nil : Dictionary(movements) { first, _ in first }
     }
 
     private mutating func complete() {
@@ -165,8 +174,13 @@ extension RunPlan {
         weights == other.weights && scoringArithmetic == other.scoringArithmetic
     }
 
+    /// The camera movement that a sample asks for.
+    func movement(of sample: Sample) -> CameraMovement? {
+        movementsInPaths?[sample.id] ?? CameraMovement(requestedBy: sample.request)
+    }
+
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
-    func lack(of metric: MetricInfo, on sample: SampleRecord) -> Reason? {
+    package func lack(of metric: MetricInfo, on sample: SampleRecord) -> Reason? {
         if suite.omits?[sample.category]?.contains(metric.id) == true {
             return .otherSamples(suite: suite.title)
         }
@@ -176,7 +190,8 @@ extension RunPlan {
             case .firstFrame: sample.imageHash == nil
             case .objectLabel: sample.sample.objects.isEmpty
             case .sceneLabel: (sample.sample.scene ?? "").isEmpty
-            case .cameraMovement, .realClip, .referenceSet: false
+            case .cameraMovement: movement(of: sample.sample) == nil
+            case .realClip, .referenceSet: false
             }
         }
         if missing == .prompt, let issue = promptIssues?[sample.id] { return .other(issue) }

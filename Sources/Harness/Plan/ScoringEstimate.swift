@@ -274,13 +274,8 @@ private struct Workload {
 extension ResolvedPlan {
     /// The part of the samples that one of the metrics is computed on.
     fileprivate func share(of metrics: [any Metric]) -> Double {
-        let columns = metrics.map { (planned($0), $0.descriptor.inputs.contains(.cameraMovement)) }
-        let computed = members.count { member in
-            columns.contains { column, needsMovement in
-                plan.lack(of: column, on: member) == nil
-                    && !(needsMovement && CameraMovement(requestedBy: member.sample.request) == nil)
-            }
-        }
+        let columns = metrics.map { planned($0) }
+        let computed = members.count { member in columns.contains { plan.lack(of: $0, on: member) == nil } }
         return Double(computed) / Double(max(1, members.count))
     }
 

@@ -186,7 +186,9 @@ extension RunReport {
         compare(.firstFrame) { $0.imageHash }
         compare(.objectLabel) { $0.sample.objects.isEmpty ? nil : $0.sample.objects }
         compare(.sceneLabel) { $0.sample.scene }
-        compare(.cameraMovement) { CameraMovement(requestedBy: $0.sample.request) }
+        if let asked = plan.movement(of: own.sample), asked != other.plan.movement(of: theirs.sample) {
+            shared.remove(.cameraMovement)
+        }
         // Of a selection, the clips are others, but not those of its videos.
         let hasClip = (plan.realClips?[own.id]).map { $0 == other.plan.realClips?[theirs.id] } ?? hasReference
         if !hasClip { shared.remove(.realClip) }

@@ -152,14 +152,8 @@ struct VideoScorer {
         let areImages = try MediaContents.areImages(at: path)
         func omission(of metric: MetricDescriptor) -> Reason? {
             if areImages, !metric.takesImages { return .plain(.fileOfImages) }
-            return metric.inputs.lazy.compactMap { input -> Reason? in
-                switch input {
-                case .cameraMovement:
-                    CameraMovement(requestedBy: sample.request) == nil ? .lacks(input) : nil
-                case .realClip: resolved.realClips?.absence(of: sample, for: path)
-                case .prompt, .firstFrame, .objectLabel, .sceneLabel, .referenceSet: nil
-                }
-            }.first
+            return metric.inputs.contains(.realClip)
+                ? resolved.realClips?.absence(of: sample, for: path) : nil
         }
         return metrics.reduce(into: [:]) { $0[$1.descriptor.id] = omission(of: $1.descriptor) }
     }
