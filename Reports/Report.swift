@@ -111,10 +111,12 @@ public struct Report: Sendable {
         var files: [TablesCSV.File] = []
         if formats.contains(.tables) {
             files += TablesCSV().files(document)
-            // A CSV file cannot say whose it is. The first table tells that an earlier report is here.
-            if let first = files.first, PathKind(at: folder.appendingPathComponent(first.path).path) != nil {
-                removeFiles(in: tables) { $0.wholeMatch(of: #/[0-9]{2,3}-[^A-Z_. ]+\.csv/#) != nil }
-            }
+            // A CSV file cannot say whose it is, so a list beside them does.
+            let list = tables.appendingPathComponent(".written")
+            let earlier = ((try? String(contentsOf: list, encoding: .utf8)) ?? "").split(separator: "\n")
+            removeFiles(in: tables) { earlier.contains($0[...]) }
+            let names = files.map { ($0.path as NSString).lastPathComponent }
+            try write(names.joined(separator: "\n"), to: list)
         }
         if formats.contains(.latex) {
             removeFiles(in: tables) { name in

@@ -129,10 +129,13 @@ import Testing
         try report.write(to: folder, formats: [.tables])
         #expect(exists("tables/01-means-over-videos.csv") && exists("tables/01-mine.csv"))
         #expect(!exists("report.md") && !exists("report.tex") && !exists("scores.csv"))
-        try Data().write(to: folder.appendingPathComponent("tables/99-old.csv"))
-        try Data().write(to: folder.appendingPathComponent("tables/2024-notes.csv"))
+        let earlier = TablesCSV().files(report.document).map(\.path)
+        let shorter = Document(
+            Array(report.document.blocks.filter { if case .table = $0 { true } else { false } }.prefix(1)))
+        try Report.write(shorter, to: folder, formats: [.tables])
+        #expect(earlier.count > 1 && earlier.filter(exists) == ["tables/01-means-over-videos.csv"])
         try report.write(to: folder, formats: Set(ReportFormat.allCases))
-        #expect(!exists("tables/99-old.csv") && exists("tables/2024-notes.csv"))
+        #expect(earlier.allSatisfy(exists) && exists("tables/01-mine.csv"))
         for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {
             #expect(exists(name))
         }
