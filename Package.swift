@@ -243,3 +243,24 @@ let package = Package(
     ],
     swiftLanguageModes: [.v6]
 )
+
+// SwiftPM compiles a module again only when one that it names has changed. Types also reach it through these, and a program
+// that keeps their old layout crashes. So every target names all Swift modules of this package that lie below it.
+func modules(namedBy target: Target) -> [String] {
+    target.dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
+}
+
+let uses = Dictionary(
+    uniqueKeysWithValues: package.targets.filter { $0.swiftSettings != nil }.map {
+        ($0.name, modules(namedBy: $0))
+    })
+for target in package.targets {
+    var pending = modules(namedBy: target)
+    var named = Set(pending)
+    while let module = pending.popLast() {
+        for below in uses[module] ?? [] where uses[below] != nil && named.insert(below).inserted {
+            target.dependencies.append(.byName(name: below))
+            pending.append(below)
+        }
+    }
+}
