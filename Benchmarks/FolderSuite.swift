@@ -9,9 +9,7 @@ public struct FolderSuite: Suite {
     public let samples: [Sample]
     public let files: FileCounts?
     public let systems: [ImportedSystem]
-    /// What the videos of systems are called below their folders, by path.
-    package let names: [String: String]
-    package let isScored: Bool
+    fileprivate let videos: VideoSet?
     public let decoder: MediaDecoder
 
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
@@ -36,7 +34,7 @@ public struct FolderSuite: Suite {
             counts.note("\(path): \(text), such as \(first.id)")
         }
         files = counts
-        (self.definition, systems, names, isScored) = (definition, [], [:], false)
+        (self.definition, systems, videos) = (definition, [], nil)
     }
 
     /// - Parameter folder: the definition of `folder`, whose protocol finished videos have.
@@ -45,8 +43,8 @@ public struct FolderSuite: Suite {
         var definition = folder
         (definition.id, definition.title) = ("videos", "Scored videos")
         self.definition = definition
-        (samples, files) = (videos.samples, videos.counts)
-        (systems, names, isScored) = (videos.systems, videos.names, true)
+        (samples, files, self.videos) = (videos.samples, videos.counts, videos)
+        systems = videos.isPlain ? [] : videos.systems
     }
 
     public func inputRule(of sample: Sample) -> String? { definition.conditioningRule }
@@ -67,6 +65,11 @@ public struct FolderSuite: Suite {
             return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
         }
     }
+}
+
+extension Suite {
+    /// The finished videos that it was made of; nil for a suite of inputs.
+    package var finished: VideoSet? { (self as? FolderSuite)?.videos }
 }
 
 extension SuiteRegistry {

@@ -114,16 +114,18 @@ public struct Evaluation: Sendable {
             try takeKnownResults(for: plan, into: store)
             try announce(plan, store, observer)
             // Videos and scores: what the store lacks.
-            let outcome = try Runner(
+            let runner = try Runner(
                 plan, store: store, videoRoot: home.appendingPathComponent("videos").path, jobs: jobs,
-                interruption: interruption, observer: observer
-            ).run()
+                interruption: interruption, observer: observer)
+            let outcome = try runner.run()
             if outcome.isInterrupted { throw Interrupted(outcome: outcome) }
             // Report: what the store knows of these videos.
             let result = try RunReport(store: store, run: outcome.run)
             let written = try result.written(in: home)
             if written == nil { try noteOthers(in: store, than: result, observer) }
-            let report = try written ?? result.write(to: home, resolved: plan, observer: observer)
+            let report =
+                try written
+                ?? result.write(to: home, resolved: plan, decoded: runner.shown, observer: observer)
             store.discardCopyBeforeUpgrade()
             return EvaluationReport(
                 report: report, outcome: outcome, folder: home, inputs: FileDigests.current.seen)

@@ -89,7 +89,7 @@ package struct ScoreImport {
             plan: plan, suite: suite,
             members: try places.map {
                 try SampleRecord($0.element, position: $0.offset, suite: suite, fromImage: true)
-            }, sources: plan.systems.map { PlannedSystem($0, .files(SystemVideos([]))) }, metrics: [],
+            }, sources: plan.systems.map { PlannedSystem($0, .files(SystemVideos($0.id, []))) }, metrics: [],
             features: FeatureExtractors { preconditionFailure("imported scores need no weights of \($0)") },
             encoding: .standard)
     }

@@ -125,6 +125,36 @@ extension Store {
         .reduce(into: [:]) { $0[$1.video, default: []].insert($1.key) }
     }
 
+    /// The value of a file as the answer to a sample, whichever system it was scored as.
+    ///
+    /// - Parameter run: its own videos do not count, so that their order changes nothing.
+    package func score(of metric: MetricInfo, for file: VideoFile, _ sample: SampleRecord, outside run: Int64)
+        throws -> ScoreRecord?
+    {
+        try fetch(
+            """
+            SELECT value, parts, code, kernels FROM video
+            JOIN sample ON sample.id = video.sample
+            JOIN score ON score.video = video.id AND (metric, version, weights) = (?, ?, ?)
+            LEFT JOIN engine ON engine.id = score.engine
+            WHERE sha256 = ? AND frames_per_second = ? AND score.status = 'finished'
+                AND (name, prompt, image_sha256, objects, scene) IS (?, ?, ?, ?, ?)
+                AND NOT EXISTS (SELECT 1 FROM run_video WHERE run_video.video = video.id AND run = ?)
+            ORDER BY video.id LIMIT 1
+            """,
+            arguments: [
+                metric.id, metric.version, metric.key, file.sha256, file.framesPerSecond, sample.id,
+                sample.prompt,
+                sample.imageHash, try CanonicalJSON.text(sample.objects), sample.scene, run,
+            ]
+        ) { row in
+            ScoreRecord(
+                metric, status: .finished, value: row["value"],
+                parts: try CanonicalJSON.value([String: [Double]].self, row["parts"]),
+                engine: Self.engine(row))
+        }.first
+    }
+
     /// The numbers behind some values of a video, such as those of single frames, as one text to compare.
     package func parts(of metrics: [MetricInfo], video: Int64) throws -> String {
         try fetch(

@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import I2VBenchKit
 import Statistics
 import Store
@@ -110,6 +111,52 @@ struct EarlierRowTests {
         let whole = try #require(try score(mine + real, "psnr")["psnr"])
         _ = try score(mine + real + ["--limit", "2"], "ssim")
         #expect(try score(mine, "temporal_flickering")["psnr"] == whole)
+    }
+
+    private func causes(of metric: String) throws -> [Reason?] {
+        try status().report.content.scores.filter { $0.metric == metric }.map(\.cause)
+    }
+
+    @Test func aMissingRealClipIsToldButNotStored() throws {
+        try FileManager.default.removeItem(atPath: workspace.path("real/b.mp4"))
+        _ = try score(mine + ["--reference", workspace.path("real")], "psnr")
+        #expect(try causes(of: "psnr") == [nil, .lacks(.realClip), nil])
+        _ = try score(mine, "temporal_flickering")
+        #expect(try causes(of: "psnr") == [nil, .lacks(.realClip), nil])
+        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+        #expect(try store.rows("SELECT count(*) FROM score WHERE status <> 'finished'") == ["0"])
+    }
+
+    @Test func oneVideoOfASampleMayLackItsRealClip() throws {
+        for folder in ["mine", "theirs"] {
+            try FileManager.default.removeItem(atPath: workspace.path("\(folder)/c.mp4"))
+        }
+        // Their prompts tell that `lake` is the sample `b`; its name fits no real clip.
+        try FileManager.default.moveItem(
+            atPath: workspace.path("theirs/b.mp4"), toPath: workspace.path("theirs/lake.mp4"))
+        try workspace.write("video,prompt\na.mp4,a red ball\nb.mp4,a calm sea\n", to: "mine/metadata.csv")
+        try workspace.write(
+            "video,prompt\na.mp4,a red ball\nlake.mp4,a calm sea\n", to: "theirs/metadata.csv")
+        _ = try score(named("A", "B"), "psnr")
+        #expect(try causes(of: "psnr") == [nil, nil, nil, .lacks(.realClip)])
+    }
+
+    @Test func aMovementInAPathIsFoundInPlansThatDoNotNameIt() throws {
+        _ = try workspace.clip("camera zooms in.mp4")
+        try workspace.write("id,prompt,video\none,a lake,camera zooms in.mp4\n", to: "list.csv")
+        _ = try score([workspace.path("list.csv")], "camera_motion")
+        try DatabaseQueue(path: workspace.path("out/store.sqlite")).write {
+            try $0.execute(
+                sql:
+                    "UPDATE run SET plan = json_remove(plan, '$.movementsInPaths') WHERE instr(plan, 'movementsInPaths')"
+            )
+            #expect($0.changesCount == 1)
+        }
+        _ = try Tool.run([
+            "score", workspace.path("list.csv"), "--metrics", "camera_motion", "--offline", "--out",
+            workspace.path("out"),
+        ])
+        #expect(try status().record.id == 2 && causes(of: "camera_motion") == [nil])
     }
 
     @Test func aRowOfSeveralRunsIsReproducedByAllThatStillCanBe() throws {

@@ -209,6 +209,41 @@ import Testing
         #expect(again.status == 0 && again.output.contains("5 of 5 numbers"), "\(again)")
     }
 
+    @Test func aJudgeIsAskedOnceAboutTheSameContents() throws {
+        try write(
+            """
+            echo '{"protocol":1,"name":"Costly"}'
+            while read -r line; do
+              id=$(printf '%s' "$line" | sed 's/.*"id":\\([0-9]*\\).*/\\1/')
+              echo asked >> '\(workspace.path("questions"))'
+              echo "{\\"id\\":$id,\\"value\\":$(wc -l < '\(workspace.path("questions"))')}"
+            done
+            """, to: "costly")
+        try FileManager.default.createDirectory(
+            atPath: workspace.path("videos"), withIntermediateDirectories: true)
+        /// Every value is the number of the question that it answered.
+        func values(of system: String) throws -> [Double?] {
+            let result = try Tool.run([
+                "score", system + workspace.path("videos"), "--out", workspace.path("out"), "--metrics",
+                workspace.path("costly"),
+            ])
+            try #require(result.status == 0, "\(result)")
+            let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+            let run = try #require(try store.runs().last).id
+            return try store.units(run: run).map { try store.scores(run: run)[$0.video]?.first?.value }
+        }
+        for (start, name) in ["a", "b"].enumerated() {
+            _ = try workspace.clip("videos/\(name).mp4", start: start)
+        }
+        #expect(try values(of: "") == [1, 2])
+        #expect(try values(of: "A=") == [1, 2])
+        _ = try workspace.clip("videos/c.mp4", start: 20)
+        _ = try workspace.clip("videos/b.mp4", start: 30)
+        #expect(try values(of: "A=") == [1, 3, 4])
+        try workspace.write("a red ball", to: "videos/a.txt")
+        #expect(try values(of: "B=") == [5, 3, 4])
+    }
+
     @Test func judgesOfOneNameAreRefused() throws {
         _ = try workspace.clip("a.mp4")
         for (file, name) in [("one", "Motion quality"), ("two", "motion-quality")] {

@@ -1,9 +1,10 @@
 import Benchmarks
 import Foundation
 import Generators
+import Hashing
+import I2VBenchKit
 import Media
 import Metrics
-import I2VBenchKit
 import Store
 import TestSupport
 
@@ -90,9 +91,15 @@ final class Bench {
             imports
             ? [System.imported("videos")]
             : generators.map { System(id: $0.name, generator: $0.identity) }
+        let files = samples.compactMap { sample in
+            sample.video.map {
+                ImportedSystem.Video(
+                    sample: sample.id, index: 0, file: $0, sha256: (try? FileHash.of($0)) ?? "")
+            }
+        }
         let producers: [PlannedSystem.Producer] =
             imports
-            ? [.files(SystemVideos(samples))]
+            ? [.files(SystemVideos(System.unnamed, files))]
             : generators.map { [batch] generator in
                 let together = BatchPatternGenerator(single: generator, videosAtOnce: batch)
                 return .generator { batch > 1 ? together as any VideoGenerator : generator }

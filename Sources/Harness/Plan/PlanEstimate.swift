@@ -98,9 +98,9 @@ extension PlanEstimate {
         var open: [String: Int] = [:]
         for member in resolved.members {
             let own = units[member.id] ?? []
-            for (values, count) in own.map({ (settled[$0.video], 1) }) + [(nil, each - own.count)]
+            for (unit, count) in own.map({ (Optional($0), 1) }) + [(nil, each - own.count)]
             where count > 0 {
-                for metric in missing.metrics(for: member, values) {
+                for metric in missing.metrics(for: member, unit, unit.flatMap { settled[$0.video] }) {
                     open[metric.descriptor.id, default: 0] += count
                 }
             }

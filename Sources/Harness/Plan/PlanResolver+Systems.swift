@@ -82,7 +82,7 @@ extension PlanResolver {
                     ? nil : DatasetFinding(.changed, video.file)
             }
             guard odd.isEmpty else { throw RunnerError.changedSystem(name: system.name, videos: odd) }
-            return PlannedSystem(.imported(system), .files(SystemVideos(system)))
+            return PlannedSystem(system)
         }
     }
 }

@@ -38,9 +38,8 @@ public struct PlanResolver: Sendable {
         let (samples, metrics) = (chosen.samples, chosen.metrics)
         let weights = configuration.weights ?? suite.definition.weights.rawValue
         let answers =
-            try configuration.task.isGenerating
-            ? madeAnswers(to: samples, configuration, suite, weights: weights)
-            : finishedAnswers(to: samples, configuration, suite)
+            try suite.finished.map { try finishedAnswers($0, configuration, suite) }
+            ?? madeAnswers(to: samples, configuration, suite, weights: weights)
         let features = networks ?? FeatureExtractors(WeightChoice(weights), locator: locator)
         var columns = try metrics.map { try Self.column($0, features) }
         let members = try chosen.places.map { place in
@@ -48,18 +47,22 @@ public struct PlanResolver: Sendable {
             if let input { for system in answers.systems { try system.check(input, of: place.sample) } }
             return try SampleRecord(place.sample, position: place.position, suite: suite, input: input)
         }
-        let reference = try reference(configuration, answers.systems, suite, members)
+        let reference = try reference(configuration, answers.systems, suite, samples)
         try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
         let realClips =
             metrics.contains { $0.descriptor.inputs.contains(.realClip) }
-            ? pairing(metrics, &columns, with: reference.clips, configuration, suite, described.hash, samples)
+            ? RealClips(reference.clips, for: samples, in: suite, hash: described.hash, configuration)
             : nil
+        realClips?.mark(&columns)
         var plan = RunPlan(
             configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
         plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings
-        plan.files = files(of: suite, samples, notes: chosen.notes + (realClips?.notes ?? []))
-        (plan.reference, plan.realClips) = (reference.planned, realClips?.contents)
+        plan.files = suite.files
+        plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
+        for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }
+        plan.reference = reference.planned
+        (plan.realClips, plan.clipGaps) = (realClips?.contents, realClips?.gaps)
         plan.waiveWeights(unusedBy: members, asked: configuration.metrics ?? [])
         var resolved = ResolvedPlan(
             plan: plan, suite: suite, members: members, sources: answers.systems,
@@ -78,15 +81,10 @@ public struct PlanResolver: Sendable {
         var firstFrame: ((Sample) throws -> RGBImage)?
     }
 
-    private func finishedAnswers(to samples: [Sample], _ configuration: RunConfiguration, _ suite: any Suite)
-        throws
-        -> Answers
+    private func finishedAnswers(_ found: VideoSet, _ configuration: RunConfiguration, _ suite: any Suite)
+        throws -> Answers
     {
-        let systems =
-            suite.systems.isEmpty
-            // One folder of videos: its samples name them.
-            ? [PlannedSystem(.imported(System.unnamed), .files(SystemVideos(samples)))]
-            : suite.systems.map { PlannedSystem(.imported($0), .files(SystemVideos($0))) }
+        let systems = found.systems.map { PlannedSystem($0, isPlain: found.isPlain) }
         return Answers(
             systems: try Self.narrowed(systems, to: configuration.onlySystems),
             settings: suite.protocolSettings)
@@ -141,16 +139,6 @@ public struct PlanResolver: Sendable {
             column.unavailable = absence
         }
         return column
-    }
-
-    private func files(of suite: any Suite, _ samples: [Sample], notes: [String]) -> FileCounts? {
-        var files = suite.files
-        let chosen = Set(samples.map(\.id))
-        files?.select(
-            suite.systems.isEmpty
-                ? chosen.count : suite.systems.flatMap(\.videos).count { chosen.contains($0.sample) })
-        for note in notes { files?.note(note) }
-        return files
     }
 
     /// nil where nothing may be written.
@@ -250,10 +238,10 @@ extension PlanResolver {
     /// What sets are compared with: what was asked for, else the real clips of the suite.
     private func reference(
         _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ suite: any Suite,
-        _ members: [SampleRecord]
+        _ samples: [Sample]
     ) throws -> Reference {
         let asked = configuration.reference
-        guard !asked.isEmpty else { return ownReference(systems, suite, members.map(\.sample)) }
+        guard !asked.isEmpty else { return ownReference(systems, suite, samples) }
         let paths = asked.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
         if Self.areStatistics(asked) {
             let names = paths.map { ($0 as NSString).lastPathComponent }
@@ -268,9 +256,7 @@ extension PlanResolver {
         let clips = set.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
         let videos = clips.compactMap(\.video)
         var counts = set.counts
-        let scored = Set(
-            (configuration.task.isGenerating ? [] : members.compactMap(\.videoHash))
-                + suite.systems.flatMap(\.videos).map(\.sha256))
+        let scored = Set(suite.finished?.videos(of: samples).map(\.sha256) ?? [])
         let common = videos.count { (try? FileHash.of($0)).map(scored.contains) == true }
         if common > 0 {
             let all = CountText.text(videos.count, "reference video")

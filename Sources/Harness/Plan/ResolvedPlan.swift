@@ -38,6 +38,13 @@ public struct PlannedSystem: Sendable {
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
     }
 
+    /// - Parameter isPlain: whether its samples tell its videos apart, so that the system need not.
+    init(_ found: ImportedSystem, isPlain: Bool = false) {
+        self.init(
+            isPlain ? .imported(found.name) : .imported(found), .files(SystemVideos(found.name, found.videos))
+        )
+    }
+
     /// Frames, width and height of its videos, where they are known before they are made.
     var size: (frames: Int, width: Int, height: Int)? {
         cost.map { ($0.frames, $0.width, $0.height) } ?? format.map { ($0.frames, $0.width, $0.height) }
@@ -68,20 +75,8 @@ package struct SystemVideos: Sendable {
     private let name: String
     private let videos: [String: [ImportedSystem.Video]]
 
-    init(_ system: ImportedSystem) {
-        (name, videos) = (system.name, Dictionary(grouping: system.videos, by: \.sample))
-    }
-
-    /// The videos that samples name themselves.
-    package init(_ samples: [Sample]) {
-        name = System.unnamed
-        let found = samples.compactMap { sample in
-            sample.video.map {
-                ImportedSystem.Video(
-                    sample: sample.id, index: 0, file: $0, sha256: (try? FileHash.of($0)) ?? "")
-            }
-        }
-        videos = Dictionary(grouping: found, by: \.sample)
+    package init(_ name: String, _ videos: [ImportedSystem.Video]) {
+        (self.name, self.videos) = (name, Dictionary(grouping: videos, by: \.sample))
     }
 
     func readable(of samples: [String]) -> [ImportedSystem.Video] {
@@ -104,12 +99,13 @@ package struct SystemVideos: Sendable {
 extension System {
     /// What an imported system's identity calls the protocol that its videos were brought to.
     static let protocolSetting = "protocol"
+    static let nameSetting = "system"
 
     static func imported(_ system: ImportedSystem) -> System {
         .imported(
             system.name,
             settings: [
-                "system": system.name, "videos": system.contentHash,
+                nameSetting: system.name, "videos": system.contentHash,
                 protocolSetting: system.comparison ?? nativeProtocol,
             ], seeds: system.indices == [0] ? [] : system.indices.map(UInt64.init))
     }
@@ -128,8 +124,6 @@ public struct ResolvedPlan: Sendable {
     public var encoding: VideoEncoding
     package var reference = ReferenceSource.none
     var realClips: RealClips?
-    /// Filled while videos are scored.
-    let shown: ShownFrames
 
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
@@ -139,7 +133,7 @@ public struct ResolvedPlan: Sendable {
         precondition(sources.count == plan.systems.count, "every system has one source of videos")
         (self.plan, self.suite, self.members, self.sources) = (plan, suite, members, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
-        (self.reference, shown) = (reference, ShownFrames(members))
+        self.reference = reference
     }
 }
 

@@ -3,6 +3,7 @@ import Checkpoints
 import Foundation
 import Hashing
 import Metrics
+import Store
 @_exported import Records
 
 /// Everything that decides the numbers of a run, as plain values. The store keeps it as JSON.
@@ -65,11 +66,13 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var files: FileCounts?
     /// What identifies the real clip of each sample, for metrics of pairs. Not part of the plan's hash.
     public var realClips: [String: String]?
+    /// Why videos have no real clip; see `RealClips.gaps`.
+    var clipGaps: [String: [String: [String]]]?
 
     private enum CodingKeys: String, CodingKey {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
-            reportFolder, reference, files, realClips, movementsInPaths
+            reportFolder, reference, files, realClips, clipGaps, movementsInPaths
     }
 
     public init(
@@ -179,8 +182,16 @@ extension RunPlan {
         movementsInPaths?[sample.id] ?? CameraMovement(requestedBy: sample.request)
     }
 
+    func place(of unit: RunUnit) -> VideoPlace {
+        // A report of several runs may have given the system another id.
+        let name = systems[unit.system].generator?.settings[System.nameSetting] ?? System.unnamed
+        return VideoPlace(sample: unit.sample, system: name, seed: unit.seed)
+    }
+
     /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
-    package func lack(of metric: MetricInfo, on sample: SampleRecord) -> Reason? {
+    ///
+    /// - Parameter unit: one of its videos, which may lack a real clip that the others have.
+    package func lack(of metric: MetricInfo, on sample: SampleRecord, unit: RunUnit? = nil) -> Reason? {
         if suite.omits?[sample.category]?.contains(metric.id) == true {
             return .otherSamples(suite: suite.title)
         }
@@ -195,7 +206,9 @@ extension RunPlan {
             }
         }
         if missing == .prompt, let issue = promptIssues?[sample.id] { return .other(issue) }
-        return missing.map(Reason.lacks)
+        if let missing { return .lacks(missing) }
+        guard let gaps = clipGaps?[sample.id], metric.neededInputs.contains(.realClip) else { return nil }
+        return (gaps[""] ?? unit.flatMap { gaps[place(of: $0).video] }).flatMap { Reason(parts: $0) }
     }
 
     /// A metric that every sample skips does not miss its weights, unless it was asked for by its own name.

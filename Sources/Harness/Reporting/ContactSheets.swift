@@ -11,6 +11,7 @@ import Synchronization
 struct ContactSheets {
     let report: RunReport
     let resolved: ResolvedPlan
+    let decoded: ShownFrames?
     let decoder: GuardedDecoder
 
     /// Rows of one sheet at most, and of one category in it.
@@ -129,7 +130,7 @@ extension ContactSheets {
         let path = try resolved.path(of: unit, in: report.store)
         // A file that was changed since has no value here, and no picture.
         guard (try? FileHash.of(path)) == file.sha256,
-            var images = try? resolved.shown.frames(ShownFrames.places(file.frames), of: file.sha256)
+            var images = try? decoded?.frames(ShownFrames.places(file.frames), of: file.sha256)
                 ?? frames(path, of: file, at: ShownFrames.places(file.frames))
         else { return nil }
         if withInput, let first = images.first {
@@ -232,7 +233,7 @@ extension ContactSheets {
 }
 
 /// Keeps the frames that a report shows, so that the first videos are not decoded twice.
-final class ShownFrames: Sendable {
+package final class ShownFrames: Sendable {
     private struct State {
         /// By SHA-256 of the video, then by place.
         var frames: [String: [Int: RGBImage]] = [:]

@@ -7,6 +7,8 @@ struct OtherRows {
     var origins: [String: [String: Int64]] = [:]
     /// Every run that supplies a score, with the metrics that it supplies.
     var sources: [Int64: (plan: RunPlan, metrics: [String])] = [:]
+    /// What videos lacked in those runs, by metric and the id of the report's video.
+    var lacks: [String: [Int64: Reason]] = [:]
     /// Which rows stand in for metrics whose weights are missing.
     var notes: [String] = []
     /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
@@ -186,7 +188,11 @@ extension RunReport {
         compare(.firstFrame) { $0.imageHash }
         compare(.objectLabel) { $0.sample.objects.isEmpty ? nil : $0.sample.objects }
         compare(.sceneLabel) { $0.sample.scene }
-        if let asked = plan.movement(of: own.sample), asked != other.plan.movement(of: theirs.sample) {
+        // Plans of earlier versions do not say which movement a path asks for.
+        if let asked = plan.movement(of: own.sample),
+            asked != other.plan.movement(of: theirs.sample)
+                ?? CameraMovement(requestedBy: their.file?.path ?? "")
+        {
             shared.remove(.cameraMovement)
         }
         // Of a selection, the clips are others, but not those of its videos.
@@ -244,6 +250,11 @@ extension RunReport {
         for part in parts where part.scores.keys.contains(where: { found[$0] == nil }) {
             found.merge(part.scores) { first, _ in first }
             others.sources[part.origin.record.id, default: (part.origin.plan, [])].metrics.insert(id, at: 0)
+        }
+        for part in parts {
+            for pair in part.videos where found[pair.own.video] == nil {
+                others.lacks[id, default: [:]][pair.own.video] = part.origin.lack(of: metric, on: pair.other)
+            }
         }
         for (video, score) in found {
             scores[video] = (scores[video] ?? []).filter { $0.metric != id } + [score]

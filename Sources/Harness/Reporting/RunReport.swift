@@ -127,7 +127,7 @@ package struct RunReport {
     /// - Throws: `ReportError.unwritable`, `MediaError.unwritable`.
     @discardableResult
     package func write(
-        to folder: URL, resolved: ResolvedPlan, withPublished: Bool = false,
+        to folder: URL, resolved: ResolvedPlan, decoded: ShownFrames? = nil, withPublished: Bool = false,
         observer: any RunObserver = SilentObserver()
     ) throws -> Report {
         observer.begin(.report, total: 1, done: 0)
@@ -136,7 +136,7 @@ package struct RunReport {
             PartialFile.removeAbandoned(in: folder.appendingPathComponent(part).path)
         }
         let decoder = try GuardedDecoder(store)
-        let sheets = ContactSheets(report: self, resolved: resolved, decoder: decoder)
+        let sheets = ContactSheets(report: self, resolved: resolved, decoded: decoded, decoder: decoder)
         let pictures = try sheets.write(to: folder)
         let report = try report(withPublished: withPublished, pictures: pictures)
         let files = GalleryFiles(report: self, decoder: decoder, folder: folder)
@@ -179,7 +179,7 @@ extension RunReport {
             } else if let lack = lack(of: metric, on: unit) {
                 (.skipped, lack)
             } else if others.origins[metric.id] != nil {
-                (.skipped, .unscored(metric: metric.id))
+                (.skipped, others.lacks[metric.id]?[unit.video] ?? .unscored(metric: metric.id))
             } else if record.state == .running, unit.status != .failed {
                 (.skipped, .plain(.pending))
             } else {
@@ -237,6 +237,6 @@ extension RunReport {
 
     /// Why a video has no value of a metric, as far as its sample tells.
     func lack(of metric: MetricInfo, on unit: RunUnit) -> Reason? {
-        samplesByID[unit.sample].flatMap { plan.lack(of: metric, on: $0) }
+        samplesByID[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
     }
 }

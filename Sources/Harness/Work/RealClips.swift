@@ -19,137 +19,151 @@ public struct PairFitting: Sendable, Hashable {
     var label: String { (matchesSize ? "size" : "") + (matchesLength ? "length" : "") }
 }
 
-extension PlanResolver {
-    /// The real clips that some metrics compare videos with one by one. Their columns are told from those of other clips.
-    func pairing(
-        _ metrics: [any Metric], _ columns: inout [MetricInfo], with clips: [Sample],
-        _ configuration: RunConfiguration, _ suite: any Suite, _ hash: String, _ samples: [Sample]
-    ) -> RealClips {
-        let fitting = configuration.fitting
-        var found = RealClips(
-            clips, of: configuration.reference.joined(separator: " "), for: RealClips.subjects(in: suite),
-            suite: suite, hash: hash, fitting: fitting, by: configuration.match)
-        let pairs = found.take(Self.videos(in: suite, samples))
-        for place in columns.indices where metrics[place].descriptor.inputs.contains(.realClip) {
-            let rendered = suite.definition.source == .procedural ? " \(hash)" : ""
-            columns[place].counterpart = "real clips \(fitting.label)\(rendered)"
-            columns[place].pairing = pairs
-            if fitting.matchesSize { columns[place].title += ", real clips scaled" }
-        }
-        return found
-    }
+/// A video of a plan, as real clips are matched to it.
+struct VideoPlace: Hashable, Sendable {
+    let sample: String
+    /// Tells it from the sample's other videos; empty for all of them.
+    private(set) var video = ""
 
-    /// The videos of samples, or the samples alone where videos are yet to be made.
-    static func videos(in suite: any Suite, _ samples: [Sample]) -> [(sample: Sample, path: String)] {
-        guard !suite.systems.isEmpty else { return samples.map { ($0, $0.video ?? "") } }
-        let known = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
-        return suite.systems.flatMap(\.videos).compactMap { video in
-            known[video.sample].map { ($0, video.file) }
-        }
-    }
+    init(sample: String) { self.sample = sample }
+
+    init(sample: String, system: String, seed: Int) { (self.sample, video) = (sample, "\(system) \(seed)") }
 }
 
-/// The real clips that videos continue or should have.
+/// The real clips that videos continue or should have. They are matched once, when the plan is made.
 struct RealClips: Sendable {
-    /// Finished videos of one system, or samples whose videos are yet to be made.
-    struct Subjects {
-        /// Paths of videos, or ids of samples.
-        var keys: [String]
-        /// Ways to call them.
-        var names: [[SampleMatching.Name]]
-    }
-
-    /// The given clip of each video or sample.
-    private var clips: [String: String] = [:]
-    /// Why others have none.
-    private var absences: [String: Reason] = [:]
-    private let suite: any Suite
-    private let hash: String
-    let fitting: PairFitting
+    /// The videos that have a file, in the plan's order.
+    private var places: [VideoPlace] = []
+    private var files: [VideoPlace: String] = [:]
+    /// The parts of the reasons why others have none, by sample and `VideoPlace.video`.
+    private(set) var gaps: [String: [String: [String]]] = [:]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
-    /// What identifies the real clip of each sample, for runs that are joined.
-    private(set) var contents: [String: String] = [:]
+    private let suite: any Suite
+    private let hash: String
+    private let fitting: PairFitting
 
     /// - Parameters:
     ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
-    ///   - place: where they come from.
-    ///   - subjects: one for each system: the names of others change nothing.
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
-        _ given: [Sample], of place: String, for subjects: [Subjects], suite: any Suite, hash: String,
-        fitting: PairFitting, by choice: SampleMatching.Choice?
+        _ given: [Sample], for samples: [Sample], in suite: any Suite, hash: String,
+        _ configuration: RunConfiguration
     ) {
-        (self.suite, self.hash, self.fitting) = (suite, hash, fitting)
-        let files = given.compactMap(\.video)
-        guard !files.isEmpty else { return }
-        let names = given.filter { $0.video != nil }.map { $0.matchingNames[0] }
+        (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
+        let groups = Self.groups(in: suite)
+        let matched = match(given.filter { $0.video != nil }, to: groups, configuration)
+        let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
+        var reasons: [String: [(video: String, parts: [String]?)]] = [:]
+        for place in groups.flatMap(\.places) {
+            guard let sample = chosen[place.sample] else { continue }
+            var reason: Reason?
+            if let file = (try? matched[place]?.get()) ?? sample.reference {
+                places.append(place)
+                files[place] = file
+            } else if case .failure(let doubt)? = matched[place] {
+                reason = doubt
+            } else if !areRendered {
+                reason = .lacks(.realClip)
+            }
+            reasons[sample.id, default: []].append((place.video, reason?.parts))
+        }
+        gaps = reasons.compactMapValues { videos in
+            videos.allSatisfy { $0.parts == videos[0].parts }
+                ? videos[0].parts.map { ["": $0] } : videos.reduce(into: [:]) { $0[$1.video] = $1.parts }
+        }
+    }
+
+    private var areRendered: Bool { suite.definition.source == .procedural }
+
+    /// Videos that are matched together, each with the ways to call it.
+    private typealias Group = (places: [VideoPlace], names: [[SampleMatching.Name]])
+
+    /// The videos of each system, or the samples where videos are yet to be made. All of them, so that a selection changes no pair.
+    private static func groups(in suite: any Suite) -> [Group] {
+        guard let found = suite.finished else {
+            return [(suite.samples.map { VideoPlace(sample: $0.id) }, suite.samples.map(\.matchingNames))]
+        }
+        return found.systems.map { system in
+            let places = system.videos.map {
+                VideoPlace(sample: $0.sample, system: system.name, seed: $0.index)
+            }
+            return (places, found.names[system.name] ?? [])
+        }
+    }
+
+    /// The file that has a video's name, or why that cannot be told.
+    private mutating func match(_ clips: [Sample], to groups: [Group], _ configuration: RunConfiguration)
+        -> [VideoPlace: Result<String, Reason>]
+    {
+        guard !clips.isEmpty else { return [:] }
+        let (files, names) = (clips.compactMap(\.video), clips.map { $0.matchingNames[0] })
+        let folder = configuration.reference.joined(separator: " ")
+        var matched: [VideoPlace: Result<String, Reason>] = [:]
         var reports: [MatchReport] = []
-        for subjects in subjects where !subjects.keys.isEmpty {
+        for group in groups where !group.places.isEmpty {
+            let (ids, paths) = (group.names.map { $0[0] }, group.names.map { $0[1] })
             do {
                 let matching = try SampleMatching(
-                    trying: subjects.names, with: names, for: .clips, by: choice)
-                for (key, partners) in zip(subjects.keys, matching.partners) {
-                    if partners.count == 1 { clips[key] = files[partners[0]] }
-                    guard partners.count > 1 else { continue }
-                    absences[key] = .severalClips(files[partners[0]], files[partners[1]])
+                    trying: [ids, paths], with: names, for: .clips, by: configuration.match)
+                for (place, partners) in zip(group.places, matching.partners) where !partners.isEmpty {
+                    let first = files[partners[0]]
+                    matched[place] =
+                        partners.count == 1
+                        ? .success(first) : .failure(.severalClips(first, files[partners[1]]))
                 }
                 reports.append(
                     MatchReport(
-                        matching, place: place, use: .clips, videos: subjects.names[0].map { $0.path ?? "" },
+                        matching, place: folder, use: .clips, videos: ids.map { $0.path ?? "" },
                         files: names.map { $0.path ?? "" }))
             } catch {
-                let text = error.text(place, .clips)
-                for key in subjects.keys { absences[key] = .other(text) }
+                let text = error.text(folder, .clips)
+                for place in group.places { matched[place] = .failure(.other(text)) }
                 if !notes.contains(text) { notes.append(text) }
             }
         }
         notes += [MatchReport.joined(reports)?.text].compactMap(\.self)
+        return matched
     }
 
-    /// What real clips may belong to: the videos of each system, or the samples of a suite. All of them, so that a selection
-    /// changes no pair.
-    fileprivate static func subjects(in suite: any Suite) -> [Subjects] {
-        func subjects(_ samples: [Sample], _ key: (Sample) -> String) -> Subjects {
-            let names = samples.map(\.matchingNames)
-            return Subjects(keys: samples.map(key), names: [names.map { $0[0] }, names.map { $0[1] }])
-        }
-        guard let files = suite as? FolderSuite, files.isScored else {
-            return [subjects(suite.samples, \.id)]
-        }
-        guard !suite.systems.isEmpty else { return [subjects(suite.samples) { $0.video ?? $0.id }] }
-        return suite.systems.map { system in
-            let paths = system.videos.map(\.file)
-            return Subjects(
-                keys: paths, names: [paths.map { .init(files.names[$0] ?? $0) }, paths.map { .init($0) }])
+    /// What the files hold, as far as they can be read.
+    private var pairs: [(sample: String, content: String)] {
+        places.compactMap { place in
+            (try? files[place].map(FileHash.of)).map { (place.sample, String($0.prefix(16))) }
         }
     }
 
-    private func file(of sample: Sample, for video: String) -> String? {
-        clips[video] ?? clips[sample.id] ?? sample.reference
+    /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
+    var contents: [String: String] {
+        Dictionary(grouping: pairs, by: \.sample).mapValues {
+            Set($0.map(\.content)).sorted().joined(separator: " ")
+        }
     }
 
-    /// Why a video has no real clip; nil where it has one.
-    func absence(of sample: Sample, for video: String) -> Reason? {
-        if file(of: sample, for: video) != nil { return nil }
-        if let reason = absences[video] ?? absences[sample.id] { return reason }
-        return suite.definition.source == .procedural ? nil : .lacks(.realClip)
+    /// Tells the columns that compare with these clips from those of other clips.
+    func mark(_ columns: inout [MetricInfo]) {
+        let lines = pairs.map { "\($0.sample) \($0.content)" }
+        for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
+            columns[place].counterpart = "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")"
+            columns[place].pairing = lines.isEmpty ? nil : SHA256.hex(of: lines.joined(separator: "\n").utf8)
+            if fitting.matchesSize { columns[place].title += ", real clips scaled" }
+        }
     }
 
     /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
     /// - Parameter digest: SHA-256 of the video.
-    func clip(of sample: Sample, for video: String, hash digest: String, _ decoder: GuardedDecoder)
+    func clip(of sample: Sample, at place: VideoPlace, hash digest: String, _ decoder: GuardedDecoder)
         -> RealClip
     {
-        let file = file(of: sample, for: video)
+        let file = files[place] ?? files[VideoPlace(sample: sample.id)]
         do {
             let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
             let start = suite.definition.conditioningFrame == .first ? 0 : try suite.start(inClipOf: sample)
             let pair = SHA256.hex(
                 of: "pair \(digest) \(real) \(fitting.label)\(start == 0 ? "" : " from \(start)")".utf8)
             // The video is then read alone, which tells whether the fault was its own.
-            try decoder.check(file ?? video, content: pair)
+            try decoder.check(file ?? sample.id, content: pair)
             return RealClip(pair: pair, fitting) { [suite] in
                 if let file {
                     let reader = try VideoReader(path: file)
@@ -164,23 +178,6 @@ struct RealClips: Sendable {
         } catch {
             return RealClip(pair: nil, fitting) { throw error }
         }
-    }
-
-    /// Looks up what the real clips of some videos hold, as far as they are files.
-    ///
-    /// - Returns: hash over which clip belongs to which video; nil where none is a file.
-    fileprivate mutating func take(_ videos: [(sample: Sample, path: String)]) -> String? {
-        let pairs = videos.compactMap { sample, path in
-            file(of: sample, for: path).flatMap { try? FileHash.of($0) }.map {
-                (sample: sample.id, content: String($0.prefix(16)))
-            }
-        }
-        // Several videos of a sample may have several.
-        contents = Dictionary(grouping: pairs, by: \.sample).mapValues {
-            Set($0.map(\.content)).sorted().joined(separator: " ")
-        }
-        guard !pairs.isEmpty else { return nil }
-        return SHA256.hex(of: pairs.map { "\($0.sample) \($0.content)" }.joined(separator: "\n").utf8)
     }
 }
 

@@ -38,10 +38,15 @@ public final class Runner {
             framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
         maker = VideoMaker(
             run: recorded, share: share, decoder: reader.decoder, videoRoot: videoRoot, logs: logs.path)
-        scorer = VideoScorer(run: recorded, share: share, reader: reader, logs: logs.path, jobs: jobs)
+        scorer = VideoScorer(
+            run: recorded, share: share, reader: reader, shown: ShownFrames(resolved.members),
+            logs: logs.path, jobs: jobs)
         // What was read before the store was open is not read again by the next process.
         try store.keep(FileDigests.current.takeFresh())
     }
+
+    /// Frames that were decoded for scores and that the report shows.
+    package var shown: ShownFrames { scorer.shown }
 
     /// Computes what is missing and returns the outcome. An interruption is part of the outcome, not an error.
     ///
@@ -181,7 +186,7 @@ struct RecordedRun {
         outcome.failedVideos = units.count { $0.status == .failed }
         let scores = try store.countScores(run: id, videos: units.map(\.video))
         let settled = try store.settledMetrics(videos: units.map(\.video))
-        let open = units.reduce(0) { $0 + missing.metrics(for: member($1), settled[$1.video]).count }
+        let open = units.reduce(0) { $0 + missing.metrics(for: member($1), $1, settled[$1.video]).count }
         outcome.scores = units.count * resolved.metrics.count
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
@@ -220,14 +225,15 @@ struct MissingScores {
     }
 
     /// - Parameters:
+    ///   - unit: nil for a video that the store does not have yet.
     ///   - settled: columns with a value, or with a reason in the file to have none. A failure is tried again.
     ///   - isPruned: whether metrics of sets need the video's features again.
-    func metrics(for sample: SampleRecord, _ settled: Set<String>?, isPruned: Bool = false)
+    func metrics(for sample: SampleRecord, _ unit: RunUnit?, _ settled: Set<String>?, isPruned: Bool = false)
         -> [any Metric]
     {
         columns.filter { metric, info, name in
             (settled?.contains(name) != true || isPruned && metric is any SetMetric)
-                && plan.lack(of: info, on: sample) == nil
+                && plan.lack(of: info, on: sample, unit: unit) == nil
         }.map(\.metric)
     }
 }

@@ -16,6 +16,7 @@ struct VideoScorer {
     let run: RecordedRun
     let share: SharedWork
     let reader: FeatureReader
+    let shown: ShownFrames
     /// Where external judges keep their messages.
     let logs: String
     /// How many videos the user wants scored at once.
@@ -43,11 +44,12 @@ struct VideoScorer {
 
     /// What identifies a video that is decoded alone, and beside its real clip.
     private func contents(of unit: RunUnit) -> [String?] {
-        guard let content = resolved.content(of: unit), let path = try? resolved.path(of: unit, in: store)
-        else { return [] }
-        let real = resolved.realClips?.clip(
-            of: run.member(unit).sample, for: path, hash: content, reader.decoder)
-        return [content, real?.pair]
+        resolved.content(of: unit).map { [$0, realClip(of: unit, content: $0)?.pair] } ?? []
+    }
+
+    private func realClip(of unit: RunUnit, content: String) -> RealClip? {
+        resolved.realClips?.clip(
+            of: run.member(unit).sample, at: resolved.plan.place(of: unit), hash: content, reader.decoder)
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
@@ -56,7 +58,7 @@ struct VideoScorer {
     {
         if !run.wasFinished, run.hasChanged(unit) { return resolved.metrics }
         let metrics = run.missing.metrics(
-            for: run.member(unit), settled[unit.video],
+            for: run.member(unit), unit, settled[unit.video],
             isPruned: unit.file.map { pruned.contains($0.sha256) } ?? false)
         // Finished files of others are read here for the first time; made ones must have been made.
         let isOpen = unit.file == nil ? run.isImported(unit) : !metrics.isEmpty
@@ -99,22 +101,19 @@ struct VideoScorer {
         defer { FileHash.release(path) }
         let content = try FileHash.of(path)
         let file = try file(at: path, content, recorded: unit.file)
-        // A metric that will be skipped needs no features of the video.
-        let omissions = try omissions(of: metrics, path, member.sample)
-        let scored = metrics.map(\.descriptor).filter { omissions[$0.id] == nil }
-        let isPaired = scored.frameFeatures.contains(where: \.isPaired)
+        let settled = try settled(metrics, of: unit, at: path, file)
+        let scored = metrics.map(\.descriptor).filter { settled[$0.id] == nil }
         let real =
-            isPaired
-            ? resolved.realClips?.clip(of: member.sample, for: path, hash: content, reader.decoder) : nil
+            scored.frameFeatures.contains(where: \.isPaired) ? realClip(of: unit, content: content) : nil
         let pass = try reader.read(
             path, hash: content, known: file.map(VideoMetadata.init), scored.frameFeatures, beside: real)
-        resolved.shown.keep(pass.shown, of: content, sample: unit.sample)
+        shown.keep(pass.shown, of: content, sample: unit.sample)
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
         let features = try features(of: member, pass.metadata, frames, for: scored)
         var timings = pass.timings
         let scores = try metrics.map { metric in
             let begin = share.uptime()
-            let score = try score(metric, omissions[metric.descriptor.id], path, member, features)
+            let score = try settled[metric.descriptor.id] ?? score(metric, path, member, features)
             timings.append(Timing(stage: "score.\(metric.descriptor.id)", seconds: share.uptime() - begin))
             return score
         }
@@ -145,17 +144,21 @@ struct VideoScorer {
         return file
     }
 
-    /// Why some metrics have no value for this file, though its sample seems to have what they need; by their ids.
-    private func omissions(of metrics: [any Metric], _ path: String, _ sample: Sample) throws -> [String:
-        Reason]
+    /// Scores that take no work, by metric: the store has them for the same contents, or the file is no video.
+    private func settled(_ metrics: [any Metric], of unit: RunUnit, at path: String, _ file: VideoFile?)
+        throws
+        -> [String: ScoreRecord]
     {
         let areImages = try MediaContents.areImages(at: path)
-        func omission(of metric: MetricDescriptor) -> Reason? {
-            if areImages, !metric.takesImages { return .plain(.fileOfImages) }
-            return metric.inputs.contains(.realClip)
-                ? resolved.realClips?.absence(of: sample, for: path) : nil
+        return try metrics.reduce(into: [:]) { found, metric in
+            let column = resolved.planned(metric)
+            if areImages, !metric.descriptor.takesImages {
+                found[column.id] = ScoreRecord(
+                    column, status: .skipped, cause: .plain(.fileOfImages), engine: run.origin.engine)
+            } else if let file, column.isDecidedByContents {
+                found[column.id] = try store.score(of: column, for: file, run.member(unit), outside: run.id)
+            }
         }
-        return metrics.reduce(into: [:]) { $0[$1.descriptor.id] = omission(of: $1.descriptor) }
     }
 
     /// With the features of the input image and of the prompt, as far as the sample has them.
@@ -183,15 +186,13 @@ struct VideoScorer {
     }
 
     private func score(
-        _ metric: any Metric, _ omission: Reason?, _ path: String, _ member: SampleRecord,
-        _ features: FeaturesAtHand
+        _ metric: any Metric, _ path: String, _ member: SampleRecord, _ features: FeaturesAtHand
     ) throws -> ScoreRecord {
         let (clip, kernels) = features.clip(for: metric.descriptor)
         var engine = reader.cache.engine
         // Features may have been computed elsewhere.
         if !kernels.isEmpty { engine?.kernels = kernels.sorted().joined(separator: "+") }
         let planned = resolved.planned(metric)
-        if let omission { return ScoreRecord(planned, status: .skipped, cause: omission, engine: engine) }
         do {
             let score = try value(of: metric, path, member, clip)
             return ScoreRecord(
@@ -247,6 +248,13 @@ private struct FeaturesAtHand {
     /// Those that the store does not hold yet.
     var fresh: [(key: FeatureKey, record: FeatureRecord)] {
         [frames, image, prompt].flatMap { $0?.fresh ?? [] }
+    }
+}
+
+extension MetricInfo {
+    /// Whether the file and the stored sample decide a score. Paths decide real clips and camera movements too, and sets need features.
+    fileprivate var isDecidedByContents: Bool {
+        describesSets != true && Set(neededInputs).isDisjoint(with: [.realClip, .cameraMovement])
     }
 }
 

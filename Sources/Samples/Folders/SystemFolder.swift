@@ -207,9 +207,10 @@ extension VideoSet {
             let names = folders[0].videos.map { $0.matchingNames[0].path ?? $0.id }
             folders[0].places = SampleMatching.places(inOneFolder: names)
             if folders[0].holdsSamples { folders[0].places = names.indices.map { .init(sample: $0) } }
-            // A plain folder needs no system: its samples name their videos.
-            if !folders[0].isNamed, Set(folders[0].places.map(\.sample)).count == names.count {
+            isPlain = !folders[0].isNamed && Set(folders[0].places.map(\.sample)).count == names.count
+            if isPlain {
                 samples = folders[0].videos
+                add(system: System.unnamed, samples.map { ($0, $0.id, 0) })
             } else {
                 collect(folders)
             }
@@ -236,7 +237,7 @@ extension VideoSet {
         var ids: [Int: String] = [:]
         var members: [String: [Sample]] = [:]
         for (folder, numbers) in zip(folders, SystemFolder.numbers(folders)) {
-            var videos: [ImportedSystem.Video] = []
+            var videos: [(Sample, String, Int)] = []
             for ((sample, place), index) in zip(zip(folder.videos, folder.places), numbers) {
                 var id =
                     ids[place.sample] ?? (place.seed == nil ? sample.id : FileName.withoutSeed(sample.id))
@@ -252,15 +253,24 @@ extension VideoSet {
                     member.category = Manifest.defaultCategory
                 }
                 members[id, default: []].append(member)
-                guard let video = sample.video else { continue }
-                names[video] = sample.matchingNames[0].path
-                let hash = (try? FileHash.of(video)) ?? ""
-                videos.append(.init(sample: id, index: index, file: video, sha256: hash))
+                videos.append((sample, id, index))
             }
-            systems.append(ImportedSystem(name: folder.name, suite: "", suiteHash: "", videos: videos))
+            add(system: folder.name, videos)
         }
         samples = members.map { Self.joined($1, id: $0) }.sorted { NaturalOrder.precedes($0.id, $1.id) }
         takePictures(of: members)
+    }
+
+    private mutating func add(system name: String, _ videos: [(found: Sample, sample: String, index: Int)]) {
+        var system = ImportedSystem(name: name, suite: "", suiteHash: "", videos: [])
+        for (found, sample, index) in videos {
+            guard let path = found.video else { continue }
+            names[name, default: []].append(found.matchingNames)
+            // A file that cannot be read fails by itself, when it is scored.
+            system.videos.append(
+                .init(sample: sample, index: index, file: path, sha256: (try? FileHash.of(path)) ?? ""))
+        }
+        systems.append(system)
     }
 
     /// What any system's folder says of a sample, the first one's first. Pictures beside videos may be those videos' own.

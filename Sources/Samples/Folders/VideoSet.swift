@@ -9,10 +9,12 @@ public struct VideoSet: Sendable {
     /// One for each video, unless they are read by sample.
     public internal(set) var samples: [Sample] = []
     public internal(set) var counts = FileCounts(noun: "video")
-    /// Empty for one system with a video for each sample.
+    /// The videos of each system, once they are read by sample.
     package internal(set) var systems: [ImportedSystem] = []
-    /// What the systems' videos are called below their folders, by path.
-    package internal(set) var names: [String: String] = [:]
+    /// Whether there is one system without a name, whose videos are samples of their own.
+    package internal(set) var isPlain = false
+    /// What files that belong to a video may call it, by system, then in the order of its videos.
+    package internal(set) var names: [String: [[SampleMatching.Name]]] = [:]
     /// What became of the files that belong to the videos.
     var matches: [MatchReport] = []
 
@@ -74,6 +76,12 @@ public struct VideoSet: Sendable {
             takePromptsFromNames()
         }
         if let images { try add(images: images, by: choice) }
+    }
+
+    /// The videos of some samples, system by system.
+    package func videos(of samples: [Sample]) -> [ImportedSystem.Video] {
+        let chosen = Set(samples.map(\.id))
+        return systems.flatMap(\.videos).filter { chosen.contains($0.sample) }
     }
 
     /// What stands for no images at all, not even those beside the videos.

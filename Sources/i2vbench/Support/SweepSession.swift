@@ -62,10 +62,10 @@ struct SweepSession {
     ///
     /// - Throws: `ExitCode` unless all is well.
     func run(_ part: RunPart, store: Store, folder: SweepFolder, archive: SweepArchive? = nil) throws {
-        let outcomes = try outcomes(part, store, folder, archive)
+        let (outcomes, frames) = try outcomes(part, store, folder, archive)
         let isInterrupted = outcomes.contains(where: \.isInterrupted)
         if !isInterrupted {
-            if part.isShard { try store.finishShard() } else { try report(outcomes, store, folder) }
+            if part.isShard { try store.finishShard() } else { try report(outcomes, frames, store, folder) }
             store.discardCopyBeforeUpgrade()
         }
         try archive?.save(store)
@@ -93,21 +93,22 @@ struct SweepSession {
 
     private func outcomes(
         _ part: RunPart, _ store: Store, _ folder: SweepFolder, _ archive: SweepArchive?
-    ) throws -> [RunOutcome] {
+    ) throws -> ([RunOutcome], [ShownFrames]) {
         let interruption = Interruption()
         let console = ConsoleObserver(messages) { try archive?.saveIfDue(store) }
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
-        var outcomes: [RunOutcome] = []
+        var (outcomes, frames): ([RunOutcome], [ShownFrames]) = ([], [])
         let compute = sweep.plan.run.compute
         // Joining shards computes no features, so it needs no GPU.
         try Compute.$current.withValue(part == .joined ? compute : compute.checked()) {
             for run in sweep.runs {
                 if sweep.runs.count > 1 { messages.note("\(run.name):") }
-                let outcome = try Runner(
+                let runner = try Runner(
                     run.resolved, store: store, videoRoot: folder.videos, part: part,
-                    interruption: interruption, observer: console
-                ).run()
+                    interruption: interruption, observer: console)
+                let outcome = try runner.run()
+                frames.append(runner.shown)
                 outcomes.append(outcome)
                 if outcome.isInterrupted { break }
             }
@@ -115,13 +116,15 @@ struct SweepSession {
         if let last = outcomes.last, last.isInterrupted {
             messages.note("\(Evaluation.Interrupted(outcome: last))\n")
         }
-        return outcomes
+        return (outcomes, frames)
     }
 
     /// Writes a report for every suite and prints what they say.
-    private func report(_ outcomes: [RunOutcome], _ store: Store, _ folder: SweepFolder) throws {
+    private func report(
+        _ outcomes: [RunOutcome], _ frames: [ShownFrames], _ store: Store, _ folder: SweepFolder
+    ) throws {
         var reports: [Report] = []
-        for (run, outcome) in zip(sweep.runs, outcomes) {
+        for (run, (outcome, decoded)) in zip(sweep.runs, zip(outcomes, frames)) {
             if let mixture = try store.engines(run: outcome.run).mixture { messages.note("note: \(mixture)") }
             let target = folder.report(run)
             try RunnerError.makeFolder(target.path)
@@ -130,7 +133,7 @@ struct SweepSession {
             reports.append(
                 try result.written(in: target, withPublished: withPublished)
                     ?? result.write(
-                        to: target, resolved: run.resolved, withPublished: withPublished,
+                        to: target, resolved: run.resolved, decoded: decoded, withPublished: withPublished,
                         observer: ConsoleObserver(messages)))
         }
         let runs = zip(sweep.runs, reports).map { ($0.name, $1, folder.report($0)) }

@@ -159,7 +159,7 @@ import Testing
         try folder.write("id,video\ns1,svd/1.mkv\n", to: "two.csv")
         let tables = ["one.csv", "two.csv"].map { "\(folder.path)/\($0)" }
         let joined = try VideoSet(systems: tables)
-        #expect(joined.systems.isEmpty && joined.counts.notes[0].contains("scored as one model"))
+        #expect(joined.isPlain && joined.counts.notes[0].contains("scored as one model"))
         #expect(try VideoSet(systems: ["A=\(tables[0])", "B=\(tables[1])"]).samples.map(\.id) == ["s1"])
     }
 
@@ -208,13 +208,13 @@ import Testing
 
     @Test func filesAndSingleFoldersAreOneSystem() throws {
         let paths = try videos(["mine": ["a", "b"]])
-        #expect(try VideoSet(systems: paths).systems.isEmpty)
+        #expect(try VideoSet(systems: paths).isPlain)
         #expect(
-            try VideoSet(systems: ["\(paths[0])/a.mkv", "\(paths[0])/b.mkv"]).systems.isEmpty)
+            try VideoSet(systems: ["\(paths[0])/a.mkv", "\(paths[0])/b.mkv"]).isPlain)
         for name in ["clip1/001.png", "clip1/002.png", "clip2/001.png", "clip2/002.png"] {
             try folder.image(name)
         }
         let clips = ["clip1", "clip2"].map { "\(folder.path)/\($0)" }
-        #expect(try VideoSet(systems: clips).systems.isEmpty)
+        #expect(try VideoSet(systems: clips).isPlain)
     }
 }
