@@ -70,3 +70,17 @@ extension Timing {
         set { stage = newValue }
     }
 }
+
+/// Lets programs read a stage's `peakMemory` as the `Int64` that it was; only a protocol can give one name two types.
+public protocol ReportStage {}
+
+extension Timing: ReportStage {}
+
+extension ReportStage where Self == Timing {
+    @available(*, deprecated, message: "it is an Int now")
+    @_disfavoredOverload
+    public var peakMemory: Int64? {
+        get { (peakMemory as Int?).map { Int64($0) } }
+        set { self[keyPath: \Timing.peakMemory as WritableKeyPath<Timing, Int?>] = newValue.map { Int($0) } }
+    }
+}

@@ -42,6 +42,8 @@ func members(_ store: Store, _ content: ReportContent, _ checkpoint: Checkpoint,
 @available(*, deprecated, message: "uses earlier names on purpose")
 func indirect(_ content: ReportContent, _ weights: any WeightSource) throws -> [Any] {
     var stage = ReportContent.Stage(name: "score", videos: 2, seconds: 1, peakMemory: Int64(1))
+    let peak: Int64? = stage.peakMemory
+    stage.peakMemory = peak
     stage.name += ".more"
     let (set, memory): (ReportContent.SetValue, Int64?) = (content.setValues[0], content.costs[0].peakMemory)
     let numbers: [Double?] = [
