@@ -1,0 +1,19 @@
+import Foundation
+import Reports
+import Testing
+
+@Suite("The manual's list of the fields of report.json")
+struct SchemaTests {
+    @Test func namesEveryPartOfTheContent() throws {
+        let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Reports/README.md")
+            .standardized
+        let blocks = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "```")
+        let list = try #require(blocks.first { $0.hasPrefix("\nformat, format_version") })
+        // Parts of the content are indented once, in the first column.
+        let listed = list.matches(of: /\n  (\S+(?: \S+)*)/).flatMap { $0.1.split(separator: ",") }
+            .map { String($0.filter(\.isLetter)) }
+        let fields = Mirror(reflecting: SampleContent.small).children.compactMap(\.label)
+            .map { $0 == "systems" ? "variants" : $0.lowercased() }
+        #expect(listed.sorted() == fields.sorted())
+    }
+}
