@@ -28,7 +28,7 @@ struct FolderScanTests {
                 "d/e/f/g/h/i/j/k/l/m", "extra/c", "train/cat/a", "train/dog/videos/b",
             ])
         #expect(set.samples.map(\.category) == ["l", "extra", "cat", "dog"])
-        #expect(set.counts.summary == "4 files seen, 4 videos used, 0 left out")
+        #expect((set.counts.seen, set.counts.used, set.counts.samples) == (4, 4, 4))
     }
 
     /// Scoring names what is wrong; the others are scored.
@@ -281,7 +281,7 @@ struct FolderScanTests {
         #expect(set.samples.map(\.id) == ["batch#0", "batch#1"])
         #expect(
             try VideoSet(paths: [folder.path + "/batch.npy"]).samples.map(\.id) == ["batch#0", "batch#1"])
-        #expect(set.counts.summary == "1 file seen, 2 videos used (from 1 file), 0 left out")
+        #expect((set.counts.seen, set.counts.used, set.counts.samples) == (1, 1, 2))
     }
 
     @Test func realClipsBesideGeneratedVideosAreNotAmongThem() throws {
@@ -290,7 +290,8 @@ struct FolderScanTests {
         }
         let set = try scanned()
         #expect(set.samples.map(\.id) == ["generated/a", "generated/b"])
-        #expect(set.counts.summary == "4 files seen, 2 videos used, 2 left out: 2 real clips (gt/)")
+        #expect((set.counts.seen, set.counts.used, set.counts.samples) == (4, 2, 2))
+        #expect(set.counts.leftOut.map(\.reason) == [.real] && set.counts.leftOut[0].places == ["gt/"])
         #expect(try scanned("gt").samples.map(\.id) == ["a", "b"])
         #expect(try VideoSet(references: [folder.path]).samples.count == 4)
     }

@@ -26,7 +26,7 @@ struct VideoSetTests {
         try folder.write("id,video,prompt\n" + rows.joined(), to: "often.csv")
         let set = try VideoSet(paths: [folder.path + "/often.csv"])
         #expect(set.samples.map(\.id) == ["s0", "s299"])
-        #expect(set.counts.summary == "1 file seen, 2 videos used (from 1 file), 0 left out")
+        #expect((set.counts.seen, set.counts.used, set.counts.samples) == (1, 1, 2))
     }
 
     @Test func aSingleFileHasTheSamePictureAsInItsFolder() throws {
