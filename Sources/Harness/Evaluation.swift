@@ -180,9 +180,11 @@ public struct Evaluation: Sendable {
         package init(outcome: RunOutcome) { self.outcome = outcome }
 
         public var description: String {
-            "interrupted: saved \(outcome.finishedVideos) of \(CountText.text(outcome.videos, "video")) and "
-                + "\(outcome.finishedScores) of \(CountText.text(outcome.scores, "score")); "
-                + "run the same command again to resume."
+            let scored = outcome.scoredVideos ?? 0
+            let waiting = outcome.finishedVideos - scored
+            return "interrupted: \(scored) of \(CountText.text(outcome.videos, "video")) scored"
+                + (waiting > 0 ? ", \(waiting) more ready to score" : "")
+                + "; run the same command again to resume."
         }
     }
 }

@@ -103,9 +103,10 @@ package struct NeededWeights: Sendable {
     /// `5 files, 1.2 GB, licences: Apache-2.0 | MIT`
     package var summary: String {
         let sizes = needs.compactMap(\.file.size)
+        let total = ByteText.text(sizes.reduce(0, +))
         let size =
             sizes.isEmpty
-            ? "" : ", \(ByteText.text(sizes.reduce(0, +)))\(sizes.count < needs.count ? " or more" : "")"
+            ? "" : sizes.count < needs.count ? ", at least \(total) (some sizes unknown)" : ", \(total)"
         let licences = Set(needs.map(\.file.licence)).sorted().joined(separator: " | ")
         return "\(CountText.text(needs.count, "file"))\(size), licences: \(licences)"
     }

@@ -15,7 +15,7 @@ extension PlanResolver {
         let systems = try Self.narrowed(all, to: configuration.onlySystems)
         let firstFrame = try firstFrames(of: samples, in: suite)
         var settings = suite.protocolSettings
-        // Also of rows that were dropped: what one system is compared with does not depend on the others being made.
+        // Take the size before rows are dropped, so that choosing rows changes no comparison.
         if let size = all.lazy.compactMap(\.size).first {
             (settings.frames, settings.width, settings.height) = size
         }

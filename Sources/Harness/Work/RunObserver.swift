@@ -53,6 +53,8 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     public var videos = 0
     /// Number of finished videos.
     public var finishedVideos = 0
+    /// Number of videos with every value that they can have; nil in outcomes of earlier versions.
+    package var scoredVideos: Int?
     /// Number of videos that could not be generated or read.
     public var failedVideos = 0
     /// Number of values that the plan needs and this machine can compute.

@@ -186,11 +186,12 @@ struct RecordedRun {
         outcome.failedVideos = units.count { $0.status == .failed }
         let scores = try store.countScores(run: id, videos: units.map(\.video))
         let settled = try store.settledMetrics(videos: units.map(\.video))
-        let open = units.reduce(0) { $0 + missing.metrics(for: member($1), $1, settled[$1.video]).count }
+        let open = units.map { missing.metrics(for: member($0), $0, settled[$0.video]).count }
+        outcome.scoredVideos = zip(units, open).count { $0.status == .finished && $1 == 0 }
         outcome.scores = units.count * resolved.metrics.count
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
-        outcome.skippedScores = outcome.scores - outcome.finishedScores - open
+        outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
         outcome.failedSets = try store.setFailures(run: id).count { !$0.isOmission }
         outcome.unopenedFiles = [resolved.plan.files, resolved.plan.reference?.counts]
             .reduce(0) { $0 + ($1?.unopened ?? 0) }

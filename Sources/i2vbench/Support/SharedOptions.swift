@@ -8,7 +8,7 @@ import Tensor
 struct ComputeOptions: ParsableArguments {
     @OptionGroup var workers: ThreadOption
 
-    @Option(help: "Device for the networks; cuda:1 is the second GPU.")
+    @Option(help: "Device for the networks; cuda:1 is the second GPU. GPUs are experimental.")
     var device = Device.cpu
 
     @Option(

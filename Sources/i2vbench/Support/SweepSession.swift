@@ -16,7 +16,10 @@ struct SweepOptions: ParsableArguments {
 
     @OptionGroup var workers: ThreadOption
 
-    @Option(help: "Device for the networks, instead of the plan's; cuda:1 is the second GPU.")
+    @Option(
+        help:
+            "Device for the networks, instead of the plan's; cuda:1 is the second GPU. GPUs are experimental."
+    )
     var device: Device?
 
     @OptionGroup var own: SuiteOptions
