@@ -102,7 +102,7 @@ extension Evaluation {
     }
 
     /// Says how to see the newest results of the store that the report has no place for: those of other videos, or of
-    /// the same ones with other prompts, images or reference videos.
+    /// the same ones with other weights, prompts, images or reference videos.
     func noteOthers(in store: Store, than report: RunReport, _ observer: any RunObserver) throws {
         guard FileManager.default.fileExists(atPath: folder.path + "/report.md") else { return }
         let reference = store.path.hasSuffix("/store.sqlite") ? String(store.path.dropLast(13)) : store.path
@@ -121,10 +121,10 @@ extension Evaluation {
             note(
                 systems == report.plan.systems.map(\.title)
                     ? "the earlier one over \(CountText.text(plan.videoCount, "video"))"
-                    : "that of \(systems.joined(separator: ", "))", other.id)
+                    : "the run of \(systems.joined(separator: ", "))", other.id)
         }
         if let other = report.others.unlike.first {
-            note("\(other.metrics.joined(separator: ", ")) with other inputs", other.run)
+            note("\(other.metrics.joined(separator: ", ")) with other weights or inputs", other.run)
         }
     }
 }

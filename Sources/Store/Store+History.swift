@@ -48,7 +48,9 @@ extension Store {
     }
 
     /// Other runs with at least half of this run's files, newest first.
-    package func runs(sharingFilesWith run: Int64) throws -> [Int64] {
+    ///
+    /// - Parameter orWithin: also runs that have half of their own files in this one.
+    package func runs(sharingFilesWith run: Int64, orWithin: Bool = false) throws -> [Int64] {
         try fetch(
             """
             WITH own AS MATERIALIZED (
@@ -57,9 +59,10 @@ extension Store {
             SELECT theirs.run FROM own JOIN video ON video.sha256 = own.sha256
             JOIN run_video AS theirs ON theirs.video = video.id
             WHERE theirs.run <> :run GROUP BY theirs.run
-            HAVING 2 * count(DISTINCT own.sha256) >= (SELECT count(*) FROM own)
+            HAVING 2 * count(DISTINCT own.sha256) >= (SELECT count(*) FROM own) OR :within AND 2 * count(*) >= (
+                SELECT count(sha256) FROM run_video JOIN video ON video.id = run_video.video WHERE run = theirs.run)
             ORDER BY theirs.run DESC
-            """, arguments: ["run": run]
+            """, arguments: ["run": run, "within": orWithin]
         ) { $0["run"] as Int64 }
     }
 

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Hashing
 import I2VBenchKit
 import Statistics
 import Store
@@ -157,6 +158,61 @@ struct EarlierRowTests {
             workspace.path("out"),
         ])
         #expect(try status().record.id == 2 && causes(of: "camera_motion") == [nil])
+    }
+
+    @Test func rowsStayWhenTheVideosMoreThanDouble() throws {
+        let first = try #require(try score(mine, "subject_consistency")["subject_consistency"]?["videos"])
+        let all = ["mine", "theirs", "real"].map(workspace.path)
+        #expect(try score(all, "temporal_flickering")["subject_consistency"] == ["mine": first])
+    }
+
+    @Test func aSmallTrialDoesNotDisplaceAWholeRow() throws {
+        let whole = try #require(try score(mine, "background_consistency")["background_consistency"])
+        _ = try score(mine + ["--limit", "1"], "background_consistency", weights: "synthetic")
+        #expect(
+            try score(mine, "temporal_flickering", weights: "synthetic")["background_consistency"] == whole)
+    }
+
+    @Test func aPromptInThePathIsStillAnotherPrompt() throws {
+        _ = try score(mine + prompts("a.mp4,a ball\nb.mp4,a ball\nc.mp4,a ball"), "clipsim")
+        let other = try prompts("a.mp4,mine\nb.mp4,mine\nc.mp4,mine")
+        #expect(try score(mine + other, "temporal_flickering")["clipsim"] == nil)
+    }
+
+    @Test func aRowBringsItsPromptInPlaceOfAFileName() throws {
+        let video = [try workspace.clip("mine/a boat on the sea-0.mp4")]
+        let given = try #require(
+            try score(video + prompts("a boat on the sea-0.mp4,a ball"), "clipsim")["clipsim"])
+        #expect(try score(video, "temporal_flickering")["clipsim"] == given)
+        #expect(try status().gallery.items.map(\.prompt) == ["a ball"])
+        #expect(try score(video, "overall_consistency")["clipsim"] == nil)
+    }
+
+    @Test func aRunByItsNumberShowsWhatItShowed() throws {
+        func table(_ folder: String) throws -> String {
+            try String(contentsOfFile: workspace.path("\(folder)/aggregates.csv"), encoding: .utf8)
+        }
+        _ = try score(mine, "background_consistency")
+        let shown = try table("out")
+        let trial = try Tool.run(
+            ["score"] + mine + [
+                "--metrics", "background_consistency,temporal_flickering", "--weights", "synthetic", "--out",
+                workspace.path("out"),
+            ])
+        #expect(trial.errors.contains("out:1"))
+        _ = try Tool.run(["report", workspace.path("out:1"), "--out", workspace.path("then")])
+        #expect(try table("then") == shown && table("out") != shown)
+    }
+
+    @Test func aReportIsWrittenAgainOnlyIfItWasChanged() throws {
+        let page = workspace.path("out/report.html")
+        _ = try score(mine, "temporal_flickering")
+        let (text, stamp) = (try String(contentsOfFile: page, encoding: .utf8), FileStamp(path: page))
+        _ = try score(mine, "temporal_flickering")
+        #expect(FileStamp(path: page) == stamp)
+        try workspace.write("junk", to: "out/report.html")
+        _ = try score(mine, "temporal_flickering")
+        #expect(try String(contentsOfFile: page, encoding: .utf8) == text)
     }
 
     @Test func aRowOfSeveralRunsIsReproducedByAllThatStillCanBe() throws {

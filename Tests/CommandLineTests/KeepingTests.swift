@@ -73,12 +73,13 @@ struct KeepingTests {
                 == ["psnr 1", "ssim 1", "temporal_flickering 1", place])
         try FileManager.default.moveItem(
             atPath: workspace.path("old/clips/b.mp4"), toPath: workspace.path("old/clips/c.mp4"))
-        #expect(try score(flicker) == both)
+        let all = ["psnr 2", "ssim 1", "temporal_flickering 2", place]
+        #expect(try score(flicker) == all)
         try FileManager.default.moveItem(atPath: workspace.path("old"), toPath: workspace.path("new"))
-        #expect(try score(flicker, in: "new") == both)
+        #expect(try score(flicker, in: "new") == all)
         _ = try workspace.clip("new/clips/d.mp4", start: 9)
         let grown = try score(["--metrics", "motion_smoothness", "--weights", "demo"], in: "new")
-        #expect(grown == ["motion_smoothness 3", "psnr 2", "temporal_flickering 2", place])
+        #expect(grown == ["motion_smoothness 3"] + all)
         let repeated = try tool(
             ["score", "clips", "--quiet", "--metrics", "motion_smoothness", "--weights", "demo"], in: "new")
         #expect(

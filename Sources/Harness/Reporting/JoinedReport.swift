@@ -130,7 +130,8 @@ extension JoinedReport {
             let trials = run.others.sources.values.filter { !run.plan.scoresAlike($0.plan) }
             let omitted = mixed.intersection(trials.flatMap(\.metrics))
             guard !omitted.isEmpty else { continue }
-            runs[place] = try RunReport(store: run.store, run: run.record.id, without: omitted)
+            runs[place] = try RunReport(
+                store: run.store, run: run.record.id, without: omitted, showsLaterRows: run.showsLaterRows)
             notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }
         }
         return notes

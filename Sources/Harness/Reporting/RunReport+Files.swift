@@ -37,27 +37,39 @@ extension RunReport {
     ///
     /// - Parameter withPublished: as for `write`.
     package func written(in folder: URL, withPublished: Bool = false) throws -> Report? {
-        func date(_ file: URL) -> Date? {
-            try? file.resolvingSymlinksInPath().resourceValues(forKeys: [.contentModificationDateKey])
-                .contentModificationDate
-        }
-        // In the order in which they are written.
-        let names = [
-            "scores.csv", "aggregates.csv", "scores.xlsx", "report.json", "report.tex", "report.md",
-            "report.html",
-        ]
-        let dates = names.compactMap { date(folder.appendingPathComponent($0)) }
-        let changes = [store.path, "/proc/self/exe"].compactMap { date(URL(fileURLWithPath: $0)) }
-        guard dates.count == names.count, dates == dates.sorted(), changes.allSatisfy({ $0 < dates[0] }),
+        let dates = Self.files(in: folder).map(Self.date)
+        let changes = [store.path, "/proc/self/exe"].compactMap { Self.date(URL(fileURLWithPath: $0)) }
+        guard Set(dates).count == 1, let date = dates[0], changes.allSatisfy({ $0 < date }),
             try Self.studies(store: store, run: record.id).isEmpty,
             let written = WrittenReport.read(in: folder), written.provenance == provenance,
             !written.pictures.isEmpty,
             written.publishedTables == published(all: withPublished)?.tables.map(\.id),
             (["tables"] + written.pictures.map(\.path)).allSatisfy({
-                date(folder.appendingPathComponent($0)) != nil
+                Self.date(folder.appendingPathComponent($0)) != nil
             })
         else { return nil }
         return try report(withPublished: withPublished, pictures: written.pictures)
+    }
+
+    /// Gives the files of a report one date, so that a change to any of them shows. Where that fails, the next run writes them again.
+    static func markWhole(_ folder: URL) {
+        guard let first = files(in: folder).compactMap(date).min() else { return }
+        for file in files(in: folder) {
+            try? FileManager.default.setAttributes([.modificationDate: first], ofItemAtPath: file.path)
+        }
+    }
+
+    private static func files(in folder: URL) -> [URL] {
+        [
+            "scores.csv", "aggregates.csv", "scores.xlsx", "report.json", "report.tex", "report.md",
+            "report.html",
+        ]
+        .map { folder.appendingPathComponent($0) }
+    }
+
+    private static func date(_ file: URL) -> Date? {
+        try? file.resolvingSymlinksInPath().resourceValues(forKeys: [.contentModificationDateKey])
+            .contentModificationDate
     }
 }
 

@@ -1,3 +1,4 @@
+import Benchmarks
 import Metrics
 import Store
 
@@ -9,11 +10,13 @@ struct OtherRows {
     var sources: [Int64: (plan: RunPlan, metrics: [String])] = [:]
     /// What videos lacked in those runs, by metric and the id of the report's video.
     var lacks: [String: [Int64: Reason]] = [:]
+    /// Samples whose prompt is only the name of their file, and that no row has read yet.
+    var promptsInNames: Set<String> = []
     /// Which rows stand in for metrics whose weights are missing.
     var notes: [String] = []
     /// All runs with some of the same videos, under the same system's name, that have nothing else to show.
     var runs: [Int64] = []
-    /// Rows that do not belong here because they were computed with other prompts, labels, images or reference videos.
+    /// Rows that do not belong here because they were computed with other weights, prompts, labels, images or reference videos.
     var unlike: [(run: Int64, metrics: [String])] = []
 }
 
@@ -33,23 +36,36 @@ extension RunReport {
         let scores: [Int64: ScoreRecord]
     }
 
-    /// Adds the metrics that other runs have computed for most of the same videos. The first run to complete a row decides its
-    /// weights and inputs; further ones add the videos that it lacks.
+    /// Adds the metrics that other runs have computed for the same videos: for most of this run's, or of a smaller one's. The first
+    /// run to complete a row decides its weights and inputs; further ones add the videos that it lacks.
     ///
     /// - Parameter omitted: metrics that are not added.
     mutating func addRows(without omitted: Set<String>) throws {
-        let runs = try store.runs(sharingFilesWith: record.id)
+        let runs = try store.runs(sharingFilesWith: record.id, orWithin: true).filter {
+            showsLaterRows || $0 < record.id
+        }
         guard !runs.isEmpty else { return }
         let own = units.filter { $0.file != nil }
         // A failure is never hidden behind an older value.
         let closed = omitted.union(scores.values.joined().lazy.filter { $0.status != .skipped }.map(\.metric))
+        if !plan.metrics.contains(where: { closed.contains($0.id) && $0.neededInputs.contains(.prompt) }) {
+            others.promptsInNames = Set(
+                own.filter { PromptName($0.file?.path ?? "")?.prompt == samplesByID[$0.sample]?.prompt ?? "" }
+                    .map(\.sample))
+        }
         var (parts, rows): ([String: [Part]], [MetricInfo]) = ([:], [])
         for run in try byPrecedence(runs) {
             let other = try RunReport(alone: run, in: store)
             let systems = counterparts(in: other)
             let videos = pairs(own, with: other, systems)
             var (added, unlike): ([MetricInfo], [String]) = ([], [])
-            for metric in other.plan.metrics where !closed.contains(metric.id) {
+            let total = min(own.count, other.units.count { $0.file != nil })
+            for metric in other.plan.metrics {
+                guard !closed.contains(metric.id) else {
+                    let isSame = plan.metrics.contains { $0.column == metric.column }
+                    if !isSame, !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
+                    continue
+                }
                 let row = rows.first { $0.id == metric.id }
                 guard let part = part(metric, of: other, systems, videos) else {
                     if row == nil, !other.scores(of: metric, videos).isEmpty { unlike.append(metric.id) }
@@ -58,7 +74,7 @@ extension RunReport {
                 guard (row ?? metric).column == metric.column else { continue }
                 let all = parts[metric.column, default: []] + [part]
                 parts[metric.column] = all
-                guard 2 * Set(all.flatMap { $0.videos.map(\.own.video) }).count > own.count else { continue }
+                guard 2 * Set(all.flatMap { $0.videos.map(\.own.video) }).count > total else { continue }
                 if row == nil { added.append(metric) }
                 for part in row == nil ? all : [part] { takeInputs(of: part) }
             }
@@ -74,11 +90,14 @@ extension RunReport {
         others.runs.removeAll(where: unshown.contains)
     }
 
-    /// Runs before this one go first, so that what it once showed stays; then those of its weights; then the newest.
+    /// Runs before this one go first, so that what it once showed stays; then those over most of its videos; then those of its weights;
+    /// then the newest.
     private func byPrecedence(_ runs: [Int64]) throws -> [Int64] {
         try runs.map { run in
-            (run < record.id ? 1 : 0, try plan.scoresAlike(store.run(run).decodedPlan()) ? 1 : 0, run)
-        }.sorted(by: >).map(\.2)
+            let other = try store.run(run).decodedPlan()
+            let isLarge = 2 * other.videoCount > plan.videoCount
+            return (run < record.id ? 1 : 0, isLarge ? 1 : 0, plan.scoresAlike(other) ? 1 : 0, run)
+        }.sorted(by: >).map(\.3)
     }
 
     /// nil where the other run has no value that was computed from this one's inputs.
@@ -152,7 +171,7 @@ extension RunReport {
         let shown = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         return own.compactMap { unit in
             places(unit, in: systems[unit.system]).lazy.compactMap { theirs[$0] }.first.map {
-                (unit, $0, sharedInputs(unit, shown[unit.sample], with: other, $0))
+                (unit, $0, sharedInputs(shown[unit.sample], with: other, $0))
             }
         }
     }
@@ -167,7 +186,7 @@ extension RunReport {
     }
 
     /// What metrics read beside a video, as far as this run has what the other had.
-    private func sharedInputs(_ unit: RunUnit, _ own: SampleRecord?, with other: RunReport, _ their: RunUnit)
+    private func sharedInputs(_ own: SampleRecord?, with other: RunReport, _ their: RunUnit)
         -> Set<MetricInput>
     {
         var shared = Set(MetricInput.allCases)
@@ -179,7 +198,7 @@ extension RunReport {
         // Without prompts of its own, or with those that the files' names are, the run takes the other's. Prompts that
         // could not be read are not the other's.
         let hasPrompt =
-            own.prompt.map { $0 == theirs.prompt || unit.file?.path.contains($0) == true }
+            own.prompt.map { $0 == theirs.prompt || others.promptsInNames.contains(own.id) }
             ?? (plan.promptIssues?[own.id] == nil)
         if !hasPrompt { shared.remove(.prompt) }
         func compare<Value: Equatable>(_ input: MetricInput, _ value: (SampleRecord) -> Value?) {
@@ -216,6 +235,9 @@ extension RunReport {
             var own = samples[place]
             for input in inputs {
                 switch input {
+                case .prompt where theirs.prompt != nil && others.promptsInNames.contains(own.id):
+                    own.sample.prompt = theirs.prompt
+                    others.promptsInNames.remove(own.id)
                 case .prompt, .cameraMovement: own.sample.prompt = own.prompt ?? theirs.prompt
                 case .firstFrame: own.imageHash = own.imageHash ?? theirs.imageHash
                 case .objectLabel: if own.objects.isEmpty { own.sample.objects = theirs.objects }

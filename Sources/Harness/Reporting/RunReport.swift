@@ -22,6 +22,8 @@ package struct RunReport {
     var setFailures: [SetFailure]
     /// What other runs have computed for the same videos.
     var others = OtherRows()
+    /// Whether those include later runs. They do unless this one is asked for by its number.
+    private(set) var showsLaterRows = true
     /// As the run itself was given them, which tells what they lack.
     var samplesByID: [String: SampleRecord]
     /// The run's own names of samples that have another one in a report of several runs, by the names there.
@@ -31,8 +33,11 @@ package struct RunReport {
     ///
     /// - Parameter omitted: metrics that are not taken from others.
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    package init(store: Store, run: Int64, without omitted: Set<String> = []) throws {
+    package init(store: Store, run: Int64, without omitted: Set<String> = [], showsLaterRows: Bool = true)
+        throws
+    {
         try self.init(alone: run, in: store)
+        self.showsLaterRows = showsLaterRows
         try addRows(without: omitted)
     }
 
@@ -142,6 +147,7 @@ package struct RunReport {
         let files = GalleryFiles(report: self, decoder: decoder, folder: folder)
         try files.writeInputs(resolved)
         try report.write(to: folder, gallery: try files.gallery(home: folder))
+        Self.markWhole(folder)
         observer.advance(.report, done: 1)
         return report
     }

@@ -59,7 +59,7 @@ struct CompareCommand: ExampleCommand {
     func run() throws {
         let runs = try [first, second].map { reference in
             let found = try reference.open(store: store)
-            return try RunReport(store: found.store, run: found.run)
+            return try found.report()
         }
         let (reports, matching) = try JoinedReport.united(runs)
         let pair = system.flatMap { system in

@@ -61,7 +61,7 @@ struct ReportCommand: ExampleCommand {
         let formats = try chosenFormats()
         let runs = try runs.map { run in
             let found = try run.open(store: store)
-            return (report: try RunReport(store: found.store, run: found.run), home: found.home)
+            return (report: try found.report(), home: found.home)
         }
         let own = runs.count == 1 && !paper ? runs[0].home : nil
         guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? own else {

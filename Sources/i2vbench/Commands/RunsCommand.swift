@@ -94,7 +94,7 @@ struct ShowCommand: ExampleCommand {
 
     func run() throws {
         let found = try reference.open(store: store)
-        let report = try RunReport(store: found.store, run: found.run).report()
+        let report = try found.report().report()
         if json { return print(try JSONRenderer().render(report)) }
         let tables = RunTables(report: report)
         if perVideo { print(tables.perVideo + "\n") }

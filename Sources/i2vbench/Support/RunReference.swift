@@ -34,6 +34,12 @@ struct RunReference: ExpressibleByArgument, Hashable {
         var folder: URL
         /// Where the run wrote its report: a sweep has a folder for each of its suites.
         var home: URL
+        var isNumbered: Bool
+
+        /// A run that is asked for by its number shows what it showed, without the rows of later ones.
+        func report() throws -> RunReport {
+            try RunReport(store: store, run: run, showsLaterRows: !isNumbered)
+        }
     }
 
     func open(store option: String?) throws -> Found {
@@ -65,7 +71,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
         let folder = URL(fileURLWithPath: file).deletingLastPathComponent()
         return Found(
             store: store, run: run, folder: folder,
-            home: reportFolder ?? name.map { folder.appendingPathComponent($0, isDirectory: true) } ?? folder)
+            home: reportFolder ?? name.map { folder.appendingPathComponent($0, isDirectory: true) } ?? folder,
+            isNumbered: self.number != nil)
     }
 
     /// The store of the results in a folder, and the run that the report there names if the store lies elsewhere.
