@@ -6,13 +6,17 @@ import Statistics
 public struct Report: Sendable {
     public private(set) var content: ReportContent
     public let aggregates: Aggregates
-    public let comparisons: Comparisons
+    public var comparisons: Comparisons { ranking?.comparisons ?? Comparisons() }
     public let curves: [MeanCurve]
     /// Makes the intervals.
     public let bootstrap: ClusterBootstrap
-    package let ranking: RankedSystems
-    /// By metric: the best systems, and why there are none.
-    package let leaders: [String: Leaders]
+    /// nil for a single system.
+    package let ranking: Ranking?
+    package let totals: [VBenchTotals]
+    let seedScatter: [SeedScatter]
+    let correlations: [MetricCorrelation]
+    /// Ids of the systems whose videos are behind the correlations.
+    let pooled: [String]
     /// Which numbers are bold.
     public var bold = Bold.best
 
@@ -30,14 +34,18 @@ public struct Report: Sendable {
     public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
         try content.validate()
         (self.content, self.bootstrap) = (content, bootstrap)
-        ranking = content.rankedSystems
+        ranking = Ranking(content, bootstrap)
         // A system that is alone stands against no other: its means are over all that it has.
-        let common = content.systems.count > 1 ? CommonSamples.all(in: content, ranked: ranking.ranked) : [:]
-        aggregates = Aggregates(content, common, bootstrap)
-        comparisons = Comparisons(content, aggregates)
-        leaders = Leaders.all(content, aggregates, comparisons)
+        aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
+        totals = VBenchTotals.all(in: content, aggregates)
+        seedScatter = SeedScatter.all(in: content, aggregates)
+        pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
+        correlations = MetricCorrelation.all(in: content, pooled: pooled)
     }
+
+    /// Ids of the ranked systems.
+    var ranked: [String] { ranking?.systems.ranked ?? [] }
 
     /// The level of the intervals, such as `95 %`.
     var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
@@ -97,7 +105,7 @@ public struct Report: Sendable {
         if formats.contains(.json) { try write(JSONRenderer().render(self), JSONRenderer().fileName) }
         try Self.write(document, to: folder, formats: formats.subtracting([.html]))
         if formats.contains(.html) {
-            let page = try HTMLRenderer(title: document.title, gallery: gallery, content: shown) { path in
+            let page = try HTMLRenderer(title: document.title, gallery: gallery, report: self) { path in
                 try? Data(contentsOf: folder.appendingPathComponent(path))
             }
             try write(page.render(document), page.fileName)

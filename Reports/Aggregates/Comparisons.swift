@@ -8,63 +8,60 @@ import Statistics
 /// its own: p values are corrected over the pairs of systems in one metric.
 public struct Comparisons: Sendable {
     /// Sorted by pair of systems, then by metric.
-    public let all: [Comparison]
-    private let places: [Comparison.Names: Int]
+    public private(set) var all: [Comparison] = []
+    /// Every row with each comparable row above it, real videos left out.
+    private(set) var pairs: [(system: String, baseline: String)] = []
+    private var byNames: [Comparison.Names: Comparison] = [:]
     /// Pairs of systems that are compared in one metric.
-    private let pairsPerMetric: Int
+    private var pairsPerMetric = 1
+
+    /// None, for a system that is alone.
+    init() {}
 
     public init(_ content: ReportContent, test: PairedPermutationTest = PairedPermutationTest()) {
-        self.init(content, Aggregates(content), test)
+        self.init(content.metrics, in: nil, content, Aggregates(content), test)
     }
 
+    /// - Parameter category: nil for all videos. Within a category, only ranked systems are compared.
     init(
-        _ content: ReportContent, _ aggregates: Aggregates,
+        _ metrics: [MetricInfo], in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
         _ test: PairedPermutationTest = PairedPermutationTest()
     ) {
-        let pairs = Self.pairs(content)
-        var families: [[Comparison]] = []
-        for metric in content.metrics.map(\.id) {
-            let common = aggregates.common[metric]
-            // Systems that are not ranked make no difference to those that are.
-            for areRanked in [true, false] {
+        let rows = content.systems.filter { $0.isReal != true }
+        pairs = rows.enumerated().flatMap { place, row in
+            rows[..<place].filter { Mismatch.all($0, row).isEmpty }.map { (row.id, $0.id) }
+        }
+        for metric in metrics.map(\.id) {
+            let ranked = aggregates.common[metric]?.systems ?? []
+            // Systems that are not ranked make no difference to those that are: their tests are corrected apart.
+            let families = Dictionary(grouping: pairs) {
+                ranked.contains($0.system) && ranked.contains($0.baseline)
+            }
+            for (areRanked, family) in families where areRanked || category == nil {
                 func source(_ id: String) -> MeanSource {
                     MeanSource(
-                        scores: areRanked ? aggregates.compared(id, metric) : aggregates.all(id, metric),
+                        scores: areRanked
+                            ? aggregates.compared(id, metric, category: category)
+                            : aggregates.all(id, metric),
                         set: content.set(id, metric))
                 }
-                let own = pairs.filter { pair in
-                    [pair.system, pair.baseline].allSatisfy { common?.systems.contains($0) == true }
-                        == areRanked
+                let tests = family.compactMap { system, baseline in
+                    source(system).test(
+                        against: source(baseline), .init(metric: metric, system: system, baseline: baseline),
+                        by: test)
                 }
-                families.append(Self.family(own, in: metric, by: test, source))
+                for comparison in Comparison.corrected(tests) { byNames[comparison.names] = comparison }
+                pairsPerMetric = max(pairsPerMetric, tests.count)
             }
         }
-        pairsPerMetric = max(1, families.map(\.count).max() ?? 1)
-        let found = Dictionary(uniqueKeysWithValues: families.joined().map { ($0.names, $0) })
         all = pairs.flatMap { system, baseline in
-            content.metrics.compactMap {
-                found[.init(metric: $0.id, system: system, baseline: baseline)]
-            }
+            metrics.compactMap { comparison(system, with: baseline, in: $0.id) }
         }
-        places = Dictionary(uniqueKeysWithValues: all.enumerated().map { ($1.names, $0) })
-    }
-
-    /// The tests of a metric between pairs of systems, corrected as one family.
-    static func family(
-        _ pairs: [(system: String, baseline: String)], in metric: String,
-        by test: PairedPermutationTest = PairedPermutationTest(), _ source: (String) -> MeanSource
-    ) -> [Comparison] {
-        Comparison.corrected(
-            pairs.compactMap { system, baseline in
-                source(system).test(
-                    against: source(baseline), .init(metric: metric, system: system, baseline: baseline),
-                    by: test)
-            })
     }
 
     /// The comparison of two systems in one metric, if any.
     public func comparison(_ system: String, with baseline: String, in metric: String) -> Comparison? {
-        places[.init(metric: metric, system: system, baseline: baseline)].map { all[$0] }
+        byNames[.init(metric: metric, system: system, baseline: baseline)]
     }
 
     /// The comparison of two rows, whichever comes first.
@@ -75,29 +72,21 @@ public struct Comparisons: Sendable {
     /// 1 where one system is significantly better than another, −1 where it is worse, 0 where neither is; nil without a
     /// test. Higher is better where the metric does not say.
     func verdict(_ one: String, _ other: String, in metric: MetricInfo) -> Int? {
-        between(one, other, in: metric.id)?
-            .verdict(on: one, metric.direction == .neither ? .higher : metric.direction)
+        guard let test = between(one, other, in: metric.id) else { return nil }
+        guard test.isSignificant, test.difference != 0 else { return 0 }
+        let isHigher = (test.difference > 0) == (one == test.system)
+        return isHigher == (metric.direction != .lower) ? 1 : -1
     }
 
     /// Fewest samples for which a difference could be significant among so many pairs.
     var fewestSamples: Int {
         (2...).first { pow(0.5, Double($0 - 1)) * Double(pairsPerMetric) < Comparison.level } ?? 2
     }
-
-    /// Every row with each row above it, real videos left out.
-    static func pairs(_ content: ReportContent) -> [(system: String, baseline: String)] {
-        let rows = content.systems.map { (id: $0.id, standing: SystemStanding($0)) }
-            .filter { !$0.standing.isReal }
-        return rows.indices.flatMap { index in
-            rows[..<index].filter { $0.standing.compares(with: rows[index].standing) }
-                .map { (rows[index].id, $0.id) }
-        }
-    }
 }
 
 /// What a mean is made from: scores of single videos, or the value of a set.
-struct MeanSource {
-    var scores: [ReportContent.Score] = []
+private struct MeanSource {
+    var scores: [ReportContent.Score]
     var set: ReportContent.SetValue?
 
     /// A comparison before its correction, with what p is at least, whatever the scores.
@@ -179,7 +168,7 @@ public struct Comparison: Sendable, Codable, Equatable {
     }
 
     /// The tests of one question, corrected as one family.
-    static func corrected(_ tests: [MeanSource.Test]) -> [Comparison] {
+    fileprivate static func corrected(_ tests: [MeanSource.Test]) -> [Comparison] {
         zip(tests, Holm.adjusted(tests.map(\.comparison.pValue))).map { test, adjusted in
             var comparison = test.comparison
             comparison.adjustedPValue = adjusted
@@ -188,12 +177,6 @@ public struct Comparison: Sendable, Codable, Equatable {
                 comparison.isSignificant || test.smallestPValue * Double(tests.count) < level
             return comparison
         }
-    }
-
-    /// How one of the two does in comparison with the other: 1 for significantly better, −1 for significantly worse.
-    func verdict(on one: String, _ direction: Direction) -> Int {
-        guard isSignificant, difference != 0, direction != .neither else { return 0 }
-        return ((difference > 0) == (direction == .higher)) == (one == system) ? 1 : -1
     }
 }
 

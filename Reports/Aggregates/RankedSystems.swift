@@ -25,48 +25,73 @@ public struct RankedSystems: Sendable, Codable, Equatable {
     public var pooled: [String]
 
     public init(_ content: ReportContent) {
-        let systems = content.systems
-        let standings = systems.map { SystemStanding($0) }
-        let alike = SystemStanding.ranked(standings)
+        // Where several groups are as large, the systems that belong to all of them; never a single one.
+        let groups = Self.largestGroups(content.systems.filter { $0.isReal != true })
+        let shared = (groups.first ?? []).filter { id in groups.allSatisfy { $0.contains(id) } }
+        let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
-        let samples = Dictionary(
-            uniqueKeysWithValues: alike.map { (systems[$0].id, scored[systems[$0].id] ?? []) })
-        let short = Shortage.all(samples)
-        let places = alike.filter { short[systems[$0].id] == nil }
-        let pool = SystemStanding.pooled(standings)
-        ranked = systems.indices.filter(places.contains).map { systems[$0].id }
-        pooled = systems.indices.filter(pool.contains).map { systems[$0].id }
-        let example = places.min().map { systems[$0] }
-        apart = systems.indices.filter { !places.contains($0) }.map { place in
-            let shortage = short[systems[place].id]
-            return Apart(
-                system: systems[place].id,
-                reason: shortage?.text ?? Self.reason(systems[place], unlike: example),
-                isShort: shortage != nil)
+        let short = Shortage.all(Dictionary(uniqueKeysWithValues: alike.map { ($0, scored[$0] ?? []) }))
+        let ranked = alike.filter { short[$0] == nil }
+        let example = content.systems.first { $0.id == ranked.first }
+        self.ranked = ranked
+        pooled = Self.largestGroups(content.systems).first ?? []
+        apart = content.systems.filter { !ranked.contains($0.id) }.map {
+            Apart(
+                system: $0.id, reason: short[$0.id]?.text ?? Mismatch.reason($0, unlike: example),
+                isShort: short[$0.id] != nil)
+        }
+    }
+
+    /// Ids of systems that share a protocol and have no mismatch, real videos apart; in the order of their first rows.
+    private static func largestGroups(_ systems: [System]) -> [[String]] {
+        let groups = systems.flatMap { system in
+            let alike = systems.filter {
+                ($0.isReal == true) == (system.isReal == true) && Mismatch.all($0, system).isEmpty
+            }
+            return system.protocolNames.sorted().map { name in
+                alike.filter { $0.protocolNames.contains(name) }.map(\.id)
+            }
+        }
+        let size = groups.map(\.count).max()
+        return groups.filter { $0.count == size }.uniqued()
+    }
+}
+
+/// What keeps two systems from being ranked or tested with each other, in one run or two.
+enum Mismatch: CaseIterable {
+    case weights, protocols
+
+    /// None for systems that may be compared.
+    static func all(_ one: System, _ other: System) -> [Mismatch] {
+        allCases.filter {
+            switch $0 {
+            case .weights: Provenance.warning([one.weights]) != Provenance.warning([other.weights])
+            case .protocols: !one.protocolNames.contains(where: other.protocolNames.contains)
+            }
+        }
+    }
+
+    func text(of system: System) -> String {
+        switch self {
+        case .weights: system.weights.map { "made with \($0.words)" } ?? "finished videos"
+        case .protocols:
+            system.protocolNames.contains(System.nativeProtocol)
+                ? "original size and length"
+                : "converted to the protocol \(system.protocolNames.joined(separator: ", "))"
         }
     }
 
     /// The weights and protocol of a system, as far as they differ from another one's.
     static func reason(_ system: System, unlike other: System?) -> String {
-        let standing = SystemStanding(system)
-        guard !standing.isReal else { return "real videos" }
-        let unlike = other.map { SystemStanding($0) }
-        let facts = [
-            unlike == nil || unlike?.weights != standing.weights ? weights(system) : nil,
-            unlike?.protocols.isDisjoint(with: standing.protocols) == false ? nil : protocols(system),
-        ].compactMap(\.self)
-        return facts.isEmpty ? protocols(system) : facts.joined(separator: ", ")
+        guard system.isReal != true else { return "real videos" }
+        let found = other.map { all(system, $0) } ?? allCases
+        return (found.isEmpty ? [.protocols] : found).map { $0.text(of: system) }.joined(separator: ", ")
     }
+}
 
-    static func weights(_ system: System) -> String {
-        system.weights.map { "made with \($0.words)" } ?? "finished videos"
-    }
-
-    static func protocols(_ system: System) -> String {
-        let protocols = system.protocols ?? [System.nativeProtocol]
-        return protocols.contains(System.nativeProtocol)
-            ? "original size and length" : "converted to the protocol \(protocols.joined(separator: ", "))"
-    }
+extension System {
+    /// Names under which the videos may be compared.
+    var protocolNames: [String] { protocols ?? [System.nativeProtocol] }
 }
 
 /// How many of the samples a system has that lacks more than a tenth of them.
@@ -126,11 +151,14 @@ public struct CommonSamples: Sendable {
     private(set) var short: [String: Shortage]
     private var categories: Set<String> = []
 
+    /// Whether the mean of a system is limited to the common samples.
+    package func limits(_ system: String) -> Bool { isPartial && systems.contains(system) }
+
     /// Whether a video counts in a mean.
     ///
     /// - Parameter category: nil for the mean over all. Where a category has no common sample, systems keep their own.
     package func includes(_ video: ReportContent.VideoKey, category: String?) -> Bool {
-        !isPartial || !systems.contains(video.system) || names.contains(video.sample)
+        !limits(video.system) || names.contains(video.sample)
             || category.map { !categories.contains($0) } == true
     }
 
@@ -164,53 +192,4 @@ public struct CommonSamples: Sendable {
 extension ReportContent {
     /// Which systems are ranked with each other.
     public var rankedSystems: RankedSystems { RankedSystems(self) }
-}
-
-/// Systems are comparable if they agree in this: the protocol of the videos and the kind of weights.
-struct SystemStanding: Hashable {
-    /// Names under which the videos may be compared.
-    var protocols: Set<String>
-    /// Demo or synthetic; nil where all is real.
-    var weights: Provenance?
-    var isReal: Bool
-
-    init(_ system: System) {
-        protocols = Set(system.protocols ?? [System.nativeProtocol])
-        weights = Provenance.warning([system.weights])
-        isReal = system.isReal == true
-    }
-
-    func compares(with other: SystemStanding) -> Bool {
-        weights == other.weights && isReal == other.isReal && !protocols.isDisjoint(with: other.protocols)
-    }
-
-    /// Places of the ranked systems: the largest group with the same protocol and weights; on a tie, those in all of them.
-    /// Never a single one, never real videos.
-    static func ranked(_ standings: [SystemStanding]) -> Set<Int> {
-        let largest = largestGroups(standings.map { $0.isReal ? nil : $0 })
-        let common = largest.dropFirst().reduce(largest.first ?? []) { $0.intersection($1) }
-        return common.count > 1 ? common : []
-    }
-
-    /// Places of the rows whose videos may be pooled: the largest group, the first of several.
-    static func pooled(_ standings: [SystemStanding]) -> Set<Int> {
-        largestGroups(standings).first ?? []
-    }
-
-    /// Rows that agree in everything, under one name of their protocols; by their first row.
-    private static func largestGroups(_ standings: [SystemStanding?]) -> [Set<Int>] {
-        var groups: [SystemStanding: Set<Int>] = [:]
-        for (place, standing) in standings.enumerated() {
-            for name in standing?.protocols ?? [] {
-                var key = standing
-                key?.protocols = [name]
-                if let key { groups[key, default: []].insert(place) }
-            }
-        }
-        let size = groups.values.map(\.count).max()
-        func place(_ group: (key: SystemStanding, value: Set<Int>)) -> (Int, String) {
-            (group.value.min() ?? 0, group.key.protocols.first ?? "")
-        }
-        return groups.filter { $0.value.count == size }.sorted { place($0) < place($1) }.map(\.value)
-    }
 }

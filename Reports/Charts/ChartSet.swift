@@ -20,6 +20,7 @@ struct ChartSet {
     private(set) var extrapolations: [String: Chart] = [:]
     /// Motion against consistency.
     private(set) var grids: [Chart] = []
+    let gridViews: [GridView]
 
     /// In the order of the report.
     var all: [Chart] {
@@ -33,10 +34,11 @@ struct ChartSet {
 
     init(_ report: Report) {
         (self.report, metrics) = (report, report.content.metrics)
+        gridViews = GridView.all(report.content, report.aggregates)
         overview = OverviewChart(report).map {
             Chart(path: names.path("overview"), svg: $0.svg, description: $0.description, caption: "")
         }
-        grids = GridView.all(report.content, report.aggregates).map { $0.chart(&names) }
+        grids = gridViews.map { $0.chart(&names) }
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         curves = report.curves.grouped(by: \.id).map { lines($0) }

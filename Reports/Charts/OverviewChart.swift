@@ -78,15 +78,16 @@ extension OverviewChart {
     ///
     /// - Returns: nil for fewer than two systems or metrics.
     init?(_ report: Report) {
-        let (content, ranked) = (report.content, report.ranking.ranked)
-        let noisy = content.metrics.filter { report.leaders[$0.id]?.isNoise == true }
+        let (content, ranked) = (report.content, report.ranked)
+        guard let ranking = report.ranking, ranked.count > 1 else { return nil }
+        let noisy = content.metrics.filter { ranking.leaders[$0.id]?.isNoise == true }
         families = MetricFamily.allCases.map { family -> (title: String, rows: [Row]) in
             let metrics = content.metrics.filter {
                 $0.family == family && $0.direction != .neither && !noisy.contains($0)
             }
             return (family.title, metrics.compactMap { Self.row($0, report) })
         }.filter { !$0.rows.isEmpty }
-        guard ranked.count > 1, families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
+        guard families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
         series = content.systems.map { ranked.contains($0.id) ? $0.title : "" }
         subtitle =
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
@@ -99,7 +100,7 @@ extension OverviewChart {
     private static func row(_ metric: MetricInfo, _ report: Report) -> Row? {
         let content = report.content
         var points = content.systems.enumerated().compactMap { place, system -> Point? in
-            guard report.ranking.ranked.contains(system.id),
+            guard report.ranked.contains(system.id),
                 let group = report.aggregates.group(system: system.id, metric: metric.id)
             else { return nil }
             let value = group.summary.mean

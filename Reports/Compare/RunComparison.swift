@@ -142,14 +142,10 @@ extension RunComparison {
     private static func obstacle(
         _ system: System, _ one: ReportContent, _ baseline: System, _ other: ReportContent
     ) -> String? {
-        let (standing, unlike) = (SystemStanding(system), SystemStanding(baseline))
-        if standing.weights != unlike.weights {
-            return "\(RankedSystems.weights(system)) here, \(RankedSystems.weights(baseline)) there"
+        if let mismatch = Mismatch.all(system, baseline).first {
+            return "\(mismatch.text(of: system)) here, \(mismatch.text(of: baseline)) there"
         }
-        let common = standing.protocols.intersection(unlike.protocols)
-        if common.isEmpty {
-            return "\(RankedSystems.protocols(system)) here, \(RankedSystems.protocols(baseline)) there"
-        }
+        let common = Set(system.protocolNames).intersection(baseline.protocolNames)
         guard common == [System.nativeProtocol], system.weights != nil, baseline.weights != nil else {
             return nil
         }

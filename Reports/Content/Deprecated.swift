@@ -42,7 +42,8 @@ extension Report {
     }
 
     public func standings(in metrics: [MetricInfo]) -> Standings {
-        Standings(
+        let leaders = ranking?.leaders ?? [:]
+        return Standings(
             leaders: metrics.reduce(into: [:]) { $0[$1.id] = Set(leaders[$1.id]?.systems ?? []) },
             undecided: metrics.compactMap { metric in
                 leaders[metric.id]?.undecided.map { "No best system for \(metric.title): \($0.text)." }

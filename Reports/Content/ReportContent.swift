@@ -226,7 +226,7 @@ extension ReportContent.SetValue: Codable {
 extension ReportContent {
     func title(of system: String) -> String { systems.first { $0.id == system }?.title ?? system }
 
-    func set(_ system: String, _ metric: String) -> SetValue? {
+    package func set(_ system: String, _ metric: String) -> SetValue? {
         setValues.first { $0.system == system && $0.metric == metric }
     }
 

@@ -54,7 +54,8 @@ public struct Gallery: Sendable, Equatable {
 extension Gallery {
     /// What the page's script reads: names once, then one short entry a sample. It cannot end the script element that it
     /// stands in.
-    func json(_ content: ReportContent) throws -> String {
+    func json(_ report: Report) throws -> String {
+        let content = report.shown
         let systems = content.systems
         let scores = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.video)
         let scored = Set(scores.values.joined().map(\.metric))
@@ -96,7 +97,7 @@ extension Gallery {
             ]
         }
         // Only these systems compare with each other, so that a mean may hold their values.
-        let ranked = Set(content.rankedSystems.ranked)
+        let ranked = Set(report.ranked)
         let runs = content.runs.map(ShellText.quoted).joined(separator: " ")
         let record: JSONObject = [
             "systems": systems.map { ["title": $0.title] },

@@ -116,11 +116,7 @@ extension PaperTable {
             measured.map { $0.member.place == main?.place } ?? false
         }
         let metric = found.first(where: isRanked)??.metric
-        let leaders = main.flatMap { main in
-            metric.flatMap { metric in
-                category.map { Leaders(metric, in: $0, main.run) } ?? main.run.leaders[metric.id]
-            }
-        }
+        let leaders = metric.flatMap { main?.run.ranking?.leaders(of: $0, in: category) }
         func text(_ system: String) -> String? {
             found.first { isRanked($0) && $0?.member.system.id == system }??.text
         }
@@ -146,7 +142,7 @@ extension PaperTable {
         let apart = measured.filter { place in
             !columns.contains { found in
                 guard let main = Self.main(found), let member = found[place]?.member else { return false }
-                return member.place == main.place && main.run.ranking.ranked.contains(member.system.id)
+                return member.place == main.place && main.run.ranked.contains(member.system.id)
             }
         }
         guard measured.count > 1, !apart.isEmpty else { return [] }
@@ -161,13 +157,13 @@ extension PaperTable {
 
     private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
         guard let member = row.members.first else { return Table.Cell(NumberFormat.missing) }
+        let totals = member.run.totals.first { $0.system == member.system.id }
         let value: Double? =
             switch column.cost {
             case .seconds: member.cost?.secondsPerVideo
             case .memory: member.cost?.peakMemory.map { Double($0) / 1_048_576 }
             case .tflop: member.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
-            case nil:
-                column.total.flatMap { VBenchTotals(member.system.id, member.run.aggregates)[$0]?.value }
+            case nil: column.total.flatMap { totals?[$0]?.value }
             }
         return Table.Cell(
             NumberFormat.fixed(value, decimals: column.decimals ?? 2, scale: column.scale ?? 1))
@@ -290,11 +286,11 @@ struct PaperRow {
         /// What is particular about a row that is not ranked with others.
         var standing: String {
             let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
-            let reason = run.ranking.apart.first { $0.system == system.id }?.reason
+            let facts = ([Mismatch.weights.text(of: system)] + settings).joined(separator: ", ")
             // Of a system that is alone in its run, other runs differ in these.
-            let isAlone = run.ranking.ranked.isEmpty && system.isReal != true && !settings.isEmpty
-            return isAlone || reason == nil
-                ? ([RankedSystems.weights(system)] + settings).joined(separator: ", ") : reason ?? ""
+            if run.ranked.isEmpty, system.isReal != true, !settings.isEmpty { return facts }
+            guard let ranking = run.ranking else { return Mismatch.reason(system, unlike: nil) }
+            return ranking.systems.apart.first { $0.system == system.id }?.reason ?? facts
         }
     }
 

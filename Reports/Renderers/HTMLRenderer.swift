@@ -13,16 +13,16 @@ package struct HTMLRenderer: DocumentRenderer {
 
     /// - Parameters:
     ///   - anchors: the page that links to sections lead to, if it is another one.
-    ///   - gallery: the videos to show, with the content that their scores are in.
+    ///   - gallery: the videos to show, with the report that their scores are in.
     ///   - picture: the bytes of a picture by its path in the document; nil leaves a link.
     package init(
-        title: String, anchors: String = "", gallery: Gallery? = nil, content: ReportContent? = nil,
+        title: String, anchors: String = "", gallery: Gallery? = nil, report: Report? = nil,
         picture: @escaping @Sendable (String) -> Data? = { _ in nil }
     ) throws {
         (self.title, self.anchors) = (title, anchors)
         self.picture = picture
         self.gallery = try gallery.flatMap { gallery in
-            try content.map { try gallery.json($0) }
+            try report.map { try gallery.json($0) }
         }
     }
 

@@ -34,19 +34,17 @@ package struct JSONRenderer: Sendable {
 
     /// Everything but the values of single videos.
     package func summary(of report: Report) -> Record {
-        let totals = VBenchTotals.all(in: report.content, report.aggregates)
+        let ranking = report.ranking?.systems
         var short = report.content
         (short.scores, short.curves) = ([], [])
         return Record(
             content: short, aggregates: report.aggregates.all, comparisons: report.comparisons.all,
-            meanCurves: report.curves,
-            correlations: MetricCorrelation.all(in: report.content, pooled: report.ranking.pooled),
-            seedScatter: SeedScatter.all(in: report.content, report.aggregates),
+            meanCurves: report.curves, correlations: report.correlations, seedScatter: report.seedScatter,
             bootstrap: Bootstrap(
                 resamples: report.bootstrap.resamples, level: report.bootstrap.level,
                 seed: report.bootstrap.seed),
-            ranking: report.ranking.apart.isEmpty || report.content.systems.count < 2 ? nil : report.ranking,
-            vbenchTotals: totals.isEmpty ? nil : totals)
+            ranking: ranking?.apart.isEmpty == false ? ranking : nil,
+            vbenchTotals: report.totals.isEmpty ? nil : report.totals)
     }
 
     package func render(_ report: Report) throws -> String {

@@ -49,7 +49,7 @@ extension ReportSections {
         if found.isEmpty { return Array(scoredMetrics.prefix(6)) }
         guard found.allSatisfy({ leaders[$0.id]?.isNoise == true }) else { return found }
         let others = scoredMetrics.filter { leaders[$0.id]?.systems.isEmpty == false && !found.contains($0) }
-        let telling = others.filter { (leaders[$0.id]?.systems.count ?? 0) < ranking.ranked.count }
+        let telling = others.filter { (leaders[$0.id]?.systems.count ?? 0) < report.ranked.count }
         return found + (telling.isEmpty ? others : telling).prefix(3)
     }
 

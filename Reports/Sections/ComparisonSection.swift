@@ -7,7 +7,7 @@ extension ReportSections {
     /// Whether systems differ: one column for each pair, one row for each metric.
     var differences: [Block] {
         guard !comparisons.all.isEmpty else { return [] }
-        let all = Comparisons.pairs(content)
+        let all = comparisons.pairs
         let pairs =
             all.count > Self.printedPairs ? all.filter { $0.baseline == all[0].baseline } : all
         let omitted =

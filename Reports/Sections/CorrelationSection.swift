@@ -3,12 +3,12 @@ import Statistics
 extension ReportSections {
     /// Whether metrics say the same about videos: a matrix of all pairs.
     var correlations: [Block] {
-        let found = MetricCorrelation.all(in: content, pooled: ranking.pooled)
+        let found = report.correlations
         guard !found.isEmpty else { return [] }
         let metrics = content.metrics.filter { metric in
             found.contains { $0.metric == metric.id || $0.other == metric.id }
         }
-        let systems = content.systems.filter { ranking.pooled.contains($0.id) }
+        let systems = content.systems.filter { report.pooled.contains($0.id) }
         func cell(_ row: Int, _ column: Int) -> Table.Cell {
             guard row != column else { return "·" }
             let pair = found.first {
@@ -48,7 +48,7 @@ extension ReportSections {
 
     /// Whether values differ because samples differ or because seeds do.
     var seedScatter: [Block] {
-        let rows = SeedScatter.all(in: content, aggregates).compactMap { scatter -> [Table.Cell]? in
+        let rows = report.seedScatter.compactMap { scatter -> [Table.Cell]? in
             guard let metric = content.metrics.first(where: { $0.id == scatter.metric }),
                 let system = content.systems.first(where: { $0.id == scatter.system })
             else { return nil }

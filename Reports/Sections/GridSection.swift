@@ -4,7 +4,7 @@ extension ReportSections {
     var grid: [Block] {
         let systems = content.systems.filter { $0.gridPoint != nil }
         guard systems.count > 1 else { return [] }
-        let views = GridView.all(content, aggregates)
+        let views = charts.gridViews
         let motion = GridView.motionMetrics.reversed().compactMap { id in scoredMetrics.first { $0.id == id }
         }
         let metrics = motion + scoredMetrics.filter { metric in !motion.contains { $0.id == metric.id } }

@@ -3,7 +3,7 @@ import Statistics
 extension ReportSections {
     /// The result in a few sentences: which system is significantly best in which metrics, and by how much.
     var headline: [Block] {
-        let systems = ranking.ranked.compactMap { id in content.systems.first { $0.id == id } }
+        let systems = content.systems.filter { report.ranked.contains($0.id) }
         let metrics = scoredMetrics.filter { metric in
             metric.direction != .neither && systems.count { mean(metric, $0) != nil } > 1
         }

@@ -8,11 +8,12 @@ struct ReportSections {
     let charts: ChartSet
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
+    /// By system: the N of captions.
+    private var videoCounts: [String: Int] = [:]
 
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
-    var leaders: [String: Leaders] { report.leaders }
-    var ranking: RankedSystems { report.ranking }
+    var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
     /// - Parameter report: with the names that tables show.
     init(_ report: Report) {
@@ -22,6 +23,7 @@ struct ReportSections {
                 report.aggregates.group(system: $0.id, metric: metric.id) != nil
             }
         }
+        for system in content.systems { videoCounts[system.id] = videos(of: system) }
     }
 
     /// The result, the details, then folded sections.
@@ -54,9 +56,7 @@ struct ReportSections {
 extension ReportSections {
     /// Whether means of a system leave out samples that others lack; nil for any metric.
     func comparesCommonSamples(_ system: System, _ metric: MetricInfo? = nil) -> Bool {
-        aggregates.common.contains {
-            $1.isPartial && (metric == nil || metric?.id == $0) && $1.systems.contains(system.id)
-        }
+        aggregates.common.contains { (metric == nil || metric?.id == $0) && $1.limits(system.id) }
     }
 
     /// Imported videos: the number scored; generated ones: the number planned.
@@ -76,12 +76,12 @@ extension ReportSections {
         let sets = content.setValues.filter { $0.metric == metric.id }.map(\.videos)
         if let most = sets.max() { return group.summary.count < most }
         return category == nil && comparesCommonSamples(system)
-            ? group.summary.count < videos(of: system) : !group.isComplete
+            ? group.summary.count < videoCounts[system.id] ?? 0 : !group.isComplete
     }
 
     /// `N = 32 videos per system`.
     var countPhrase: String {
-        let counts = Set(content.systems.map(videos)).sorted()
+        let counts = Set(videoCounts.values).sorted()
         let number = counts.count > 1 ? "\(counts[0]) to \(counts[counts.count - 1])" : "\(counts.first ?? 0)"
         return "N = \(number) \(counts == [1] ? "video" : "videos") per system"
     }
@@ -102,11 +102,19 @@ extension ReportSections {
 // MARK: - Cells
 
 extension ReportSections {
-    func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
+    /// - Parameter decimals: nil for those of the metric.
+    func cell(_ metric: MetricInfo, _ system: System, category: String? = nil, decimals: Int? = nil)
+        -> Table.Cell
+    {
         guard let group = group(system, metric, category) else { return Table.Cell(NumberFormat.missing) }
-        var cell = number(
-            NumberFormat.cell(group.summary.mean, of: metric), metric, system, category: category)
-        if category == nil { cell.emphasis = emphasis(system, metric) }
+        func text(_ system: String) -> String {
+            let mean = aggregates.group(system: system, metric: metric.id, category: category)?.summary.mean
+            return NumberFormat.cell(mean, of: metric, decimals: decimals)
+        }
+        var cell = number(text(system.id), metric, system, category: category)
+        if category == nil, let leaders = leaders[metric.id] {
+            cell.emphasis = leaders.emphasis(system.id, report.bold, printed: text)
+        }
         cell.remarks.end = rangeEnd(metric, category: category)
         if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
         return cell
@@ -121,14 +129,6 @@ extension ReportSections {
             category.map { address("categories", system, metric, "/\($0)") }
             ?? address("summary", system, metric)
         return cell
-    }
-
-    /// How a system's number stands out in the row or column of a metric.
-    func emphasis(_ system: System, _ metric: MetricInfo, decimals: Int? = nil) -> Table.Emphasis {
-        leaders[metric.id]?.emphasis(system.id, report.bold) { id in
-            NumberFormat.cell(
-                aggregates.group(system: id, metric: metric.id)?.summary.mean, of: metric, decimals: decimals)
-        } ?? .none
     }
 
     /// The end of the range that all systems are stuck at, unless they differ significantly.
@@ -182,6 +182,7 @@ extension ReportSections {
     ///   - rows: the systems that the table shows; nil for all.
     ///   - explainsScope: whether it says which samples the numbers of systems are about that lack some.
     func rankingNote(_ rows: [System]? = nil, explainsScope: Bool = false) -> [Span] {
+        guard let ranking = report.ranking?.systems else { return [] }
         let shown = Set((rows ?? content.systems).map(\.id))
         let apart = ranking.apart.filter { shown.contains($0.system) }
         guard shown.count > 1, !apart.isEmpty else { return [] }

@@ -79,16 +79,12 @@ extension ReportSections {
     private var means: Table? {
         let metrics = scoredMetrics
         guard !metrics.isEmpty else { return nil }
-        let unranked = Leaders.unranked(leaders)
+        let unranked = report.ranking?.unranked ?? [:]
         let isPartial = metrics.contains { aggregates.common[$0.id]?.isPartial == true }
         var table = bySystem(
             metrics, count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
         ) { metric, system in
-            var cell = cell(metric, system)
-            guard let group = group(system, metric) else { return cell }
-            let decimals = decimals(metric)
-            cell.spans = [.text(NumberFormat.cell(group.summary.mean, of: metric, decimals: decimals))]
-            cell.emphasis = emphasis(system, metric, decimals: decimals)
+            var cell = cell(metric, system, decimals: decimals(metric))
             cell.remarks.margin = margin(metric, system)
             // The column N tells it.
             if comparesCommonSamples(system, metric) { cell.remarks.count = nil }
@@ -111,7 +107,7 @@ extension ReportSections {
         ]
         let notes: [[Span]] = [
             [.text(String(table.explainRemarks().drop { $0 == " " }))], rankingNote(explainsScope: true),
-            [.text(shortNote(metrics))], [.text(Leaders.shortage(in: report) ?? "")],
+            [.text(shortNote(metrics))], [.text(report.ranking?.shortage ?? "")],
         ]
         table.note = Array(notes.filter { $0.contains { !$0.plain.isEmpty } }.joined(separator: [" "]))
         return table

@@ -3,7 +3,7 @@ import Statistics
 extension ReportSections {
     /// VBench-I2V's totals, where most of its dimensions were measured.
     var totals: [Block] {
-        let found = VBenchTotals.all(in: content, aggregates)
+        let found = report.totals
         guard !found.isEmpty else { return [] }
         func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
         let dimensions = Set(VBenchTotals.dimensions.map(\.metric))

@@ -223,7 +223,7 @@ extension LiveView {
         )
         let document = status.report.document
         return try HTMLRenderer(
-            title: document.title, gallery: status.gallery, content: status.report.shown
+            title: document.title, gallery: status.gallery, report: status.report
         ) { charts[$0] }.render(document)
     }
 

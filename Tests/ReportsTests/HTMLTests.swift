@@ -21,7 +21,7 @@ import Testing
 
     private func page(_ content: ReportContent, gallery: Gallery? = nil) throws -> String {
         let report = try Report(content)
-        return try HTMLRenderer(title: content.title, gallery: gallery, content: content) {
+        return try HTMLRenderer(title: content.title, gallery: gallery, report: report) {
             $0.hasSuffix(".svg") ? Data("<svg/>".utf8) : nil
         }.render(report.document)
     }

@@ -199,6 +199,14 @@ import Testing
         #expect(try pValue(content(["B": better]), content(["A": values])) == both)
     }
 
+    @Test func aSingleSystemHasMeansAndNoRanking() throws {
+        let report = try Report(content(["A": [0.25, 0.75]]))
+        #expect(report.ranking == nil)
+        #expect(report.comparisons.all.isEmpty && report.aggregates.common.isEmpty)
+        #expect(report.aggregates.group(system: "A", metric: "clipsim")?.summary.mean == 0.5)
+        #expect(try cells(report).map(\.emphasis) == [.none])
+    }
+
     /// Each has all of its samples, and none is told to lack the other's.
     @Test func systemsWithSamplesOfTheirOwnStandSideBySide() throws {
         var apart = content(["A": [0.5, 0.6, 0.7], "B": [0.8, 0.9]])
@@ -209,7 +217,8 @@ import Testing
         let report = try Report(apart)
         #expect(firstParagraph(report) == "The systems have different videos and are not ranked.")
         #expect(try cells(report).map { $0.suffix.contains("n=") || $0.emphasis != .none } == [false, false])
-        #expect(report.ranking.apart.isEmpty && report.aggregates.all.map(\.isComplete).allSatisfy(\.self))
+        #expect(report.ranking?.systems.apart == [])
+        #expect(report.aggregates.all.allSatisfy { $0.isComplete })
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("(different videos)") && !text.contains(" of 5 samples"))
         // Beside two that share theirs, a third has other ones.

@@ -65,7 +65,7 @@ extension Report {
     /// there is none.
     private func value(of metric: MetricInfo, _ system: System) -> JSONObject {
         if let group = aggregates.group(system: system.id, metric: metric.id) {
-            let set = content.setValues.first { $0.system == system.id && $0.metric == metric.id }
+            let set = content.set(system.id, metric.id)
             let error =
                 set == nil
                 ? aggregates.standardError(system: system.id, metric: metric.id) : set?.standardError

@@ -4,17 +4,19 @@ import Reports
 import Statistics
 
 struct RunTables {
-    let report: Report
-    /// Whether every failed video is named, not the first few for each reason.
-    var listsFailures = false
+    private let report: Report
+    private let content: ReportContent
+    private let listsFailures: Bool
 
-    private var content: ReportContent { report.shown }
+    /// - Parameter listsFailures: whether every failed video is named, not the first few for each reason.
+    init(report: Report, listsFailures: Bool = false) {
+        (self.report, content, self.listsFailures) = (report, report.shown, listsFailures)
+    }
 
     /// One line for every metric, one column for every system: means over videos, the number of videos behind them, and
     /// what to know about them.
     var summary: String {
-        let content = content
-        let unranked = Leaders.unranked(report.leaders)
+        let unranked = report.ranking?.unranked ?? [:]
         var table = ConsoleTable(
             ["metric", "better"],
             numbers: (content.systems.count == 1 ? ["value"] : content.systems.map(\.title)) + ["videos"],
@@ -24,7 +26,7 @@ struct RunTables {
         for metric in content.metrics.filter({ unranked[$0.id] == nil }) + last {
             let cells = content.systems.map { system in
                 cell(group(system, metric)?.summary.mean, of: metric, system: system)
-                    + mark(system, metric) + shortage(system, metric)
+                    + standing(system, metric)
             }
             table.rows.append(
                 [metric.id, metric.direction.arrow.trimmingCharacters(in: .whitespaces)] + cells
@@ -37,41 +39,36 @@ struct RunTables {
         report.aggregates.group(system: system.id, metric: metric.id)
     }
 
-    private func mark(_ system: System, _ metric: MetricInfo) -> String {
-        switch report.leaders[metric.id]?.emphasis(system.id) {
-        case .best: "*"
-        case .second: "≈"
-        default: ""
+    /// The mark of the best, and ` (n=3)` where a system has a mean of its own, of fewer videos than it should have.
+    private func standing(_ system: System, _ metric: MetricInfo) -> String {
+        guard let leaders = report.ranking?.leaders[metric.id], let group = group(system, metric) else {
+            return ""
         }
-    }
-
-    /// ` (n=3)` where a system has a mean of its own, of fewer videos than it should have.
-    private func shortage(_ system: System, _ metric: MetricInfo) -> String {
-        let common = report.aggregates.common[metric.id]
-        let isCompared = common?.isPartial == true && common?.systems.contains(system.id) == true
-        guard report.content.systems.count > 1, !isCompared, let group = group(system, metric),
-            !group.isComplete
-        else { return "" }
-        return " (n=\(group.summary.count))"
+        let mark =
+            switch leaders.emphasis(system.id) {
+            case .best: "*"
+            case .second: "≈"
+            case .none: ""
+            }
+        let isCompared = report.aggregates.common[metric.id]?.limits(system.id) == true
+        return mark + (isCompared || group.isComplete ? "" : " (n=\(group.summary.count))")
     }
 
     /// Numbers of videos: of the ranked systems, where there are some, since the others say their own.
     private func videos(_ metric: MetricInfo) -> String {
         let ranked = report.aggregates.common[metric.id]?.systems ?? []
-        let systems = report.content.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
+        let systems = content.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
         let counts = Set(systems.compactMap { group($0, metric)?.summary.count }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
     private var legend: [String] {
-        let hasMarks = report.content.metrics.contains { metric in
-            report.content.systems.contains { mark($0, metric) != "" }
-        }
-        let apart = report.ranking.apart.filter(\.isShort).map {
+        guard let ranking = report.ranking else { return [] }
+        let apart = ranking.systems.apart.filter(\.isShort).map {
             "\($0.system) is not ranked with the others: it has only \($0.reason)"
         }
         return [
-            hasMarks ? "* best, ≈ not significantly worse" : nil, Leaders.shortage(in: report),
+            ranking.hasLeaders ? "* best, ≈ not significantly worse" : nil, ranking.shortage,
             report.aggregates.common.values.contains(where: \.isPartial)
                 ? "Means are over the samples that all ranked systems have." : nil,
         ].compactMap(\.self) + apart
@@ -79,7 +76,7 @@ struct RunTables {
 
     /// VBench-I2V's totals, a line for each system.
     private var totals: [String] {
-        VBenchTotals.all(in: content, report.aggregates).map { totals in
+        report.totals.map { totals in
             func text(_ value: Double?) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
             let name = content.systems.count > 1 ? " of \(totals.system)" : ""
             guard let total = totals.total else {
@@ -93,7 +90,6 @@ struct RunTables {
     }
 
     var perVideo: String {
-        let content = content
         let several = content.systems.count > 1
         let seeded = content.systems.contains { !$0.seeds.isEmpty }
         var table = ConsoleTable(
