@@ -34,10 +34,10 @@ extension RunComparison {
         let names =
             pair.system == pair.baseline ? ["First run", "Second run"] : [pair.system, pair.baseline]
         func table(
-            _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
+            csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
             let table = Table(
-                title, "",
+                pair.names(csv: csv), title, "",
                 Table.texts(first)
                     + Table.numbers(names + ["Difference", "Interval", "d", "Higher in, %", "p", "Pairs"]),
                 rows.map { [Table.Cell($0)] + cells($1, $2) })
@@ -48,6 +48,7 @@ extension RunComparison {
             return found.isEmpty
                 ? nil
                 : table(
+                    csv: metric.fileName + "-by-category",
                     ReportSections.titleWithUnit(metric) + " by category.", "Category",
                     found.map { ($0.category ?? "", $0, metric) })
         }
@@ -58,7 +59,7 @@ extension RunComparison {
         return [
             .heading(
                 2, pair.system == pair.baseline ? pair.system : "\(pair.system) and \(pair.baseline)"),
-            table("All videos.", "Metric", all),
+            table(csv: "all-videos", "All videos.", "Metric", all),
         ] + totals(pair, names) + byCategory
     }
 
@@ -69,7 +70,7 @@ extension RunComparison {
         return [
             .table(
                 Table(
-                    "VBench-I2V totals (×100).",
+                    pair.names(csv: "vbench-i2v-totals-100"), "VBench-I2V totals (×100).",
                     "Intervals: 95 %, from the spread between samples, which are paired.",
                     Table.texts("Total") + Table.numbers(names + ["Difference", "Interval"]),
                     own.map { total in
@@ -131,6 +132,12 @@ extension RunComparison {
                     ]), .literal(facts.command),
                 ]
             }
+    }
+}
+
+extension RunComparison.Pair {
+    fileprivate func names(csv: String) -> Table.Names {
+        Table.Names(latex: system == baseline ? system : "\(system)-and-\(baseline)", csv: csv)
     }
 }
 

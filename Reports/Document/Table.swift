@@ -68,6 +68,21 @@ public struct Table: Sendable, Equatable {
         var above: String
     }
 
+    /// What the table is called in `tables/`, without number and ending. Papers and scripts refer to these files, so they
+    /// keep their names when a heading or caption is reworded.
+    package struct Names: Sendable, Equatable {
+        /// Further tables with the same name get `-2`, `-3`, …
+        let latex: String
+        let csv: String
+
+        /// Names of metrics, systems and categories in them may have any characters.
+        package init(latex: String, csv: String) {
+            self.latex = FileSlug.text(latex, fallback: "table")
+            self.csv = FileSlug.text(csv, fallback: "table")
+        }
+    }
+
+    let names: Names
     /// The first sentence of the caption.
     package var title: [Span]
     /// The rest, from the space on: says N and what the marks mean.
@@ -82,24 +97,24 @@ public struct Table: Sendable, Equatable {
     package var note: [Span]
 
     package init(
-        title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]], groupStarts: [Int] = [],
-        note: [Span] = []
+        _ names: Names, title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]],
+        groupStarts: [Int] = [], note: [Span] = []
     ) {
         precondition(rows.allSatisfy { $0.count == columns.count }, "a cell for every column")
         (self.title, self.explanation, self.columns, self.rows) = (title, explanation, columns, rows)
-        (self.groupStarts, self.note) = (groupStarts, note)
+        (self.names, self.groupStarts, self.note) = (names, groupStarts, note)
     }
 
     /// - Parameters:
     ///   - title: the caption's first sentence, in bold.
     ///   - text: the rest of the caption.
     init(
-        _ title: String, _ text: String = "", _ columns: [Column], _ rows: [[Cell]],
+        _ names: Names, _ title: String, _ text: String = "", _ columns: [Column], _ rows: [[Cell]],
         groupStarts: [Int] = [], note: [Span] = []
     ) {
         self.init(
-            title: [.strong(title)], explanation: text.isEmpty ? [] : [.text(" " + text)], columns: columns,
-            rows: rows, groupStarts: groupStarts, note: note)
+            names, title: [.strong(title)], explanation: text.isEmpty ? [] : [.text(" " + text)],
+            columns: columns, rows: rows, groupStarts: groupStarts, note: note)
     }
 
     static func texts(_ titles: String...) -> [Column] { titles.map { Column($0) } }

@@ -24,7 +24,8 @@ package struct PaperDocument: Sendable {
             results.relevant(toSuite: run.content.suite.id, metrics: Set(run.aggregates.all.map(\.metric)))
         }
         return results.tables.filter { relevant.contains($0.id) }.sorted { place($0) < place($1) }
-            .map { PaperTable($0, of: results, runs: runs) }.filter { !$0.rows.isEmpty }.map(\.block)
+            .map { PaperTable($0, of: results, runs: runs, latexName: "tables-of-papers") }
+            .filter { !$0.rows.isEmpty }.map(\.block)
     }
 
     private func description(_ run: Report) -> [Span] {

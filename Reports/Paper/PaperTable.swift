@@ -11,8 +11,10 @@ struct PaperTable {
     /// Whether our rows are of other suites than the paper's; they are printed where columns mean the same on any.
     let isGuest: Bool
     private let bold: Report.Bold
+    private let fileNames: Table.Names
 
-    init(_ table: PublishedTable, of results: PublishedResults, runs: [Report]) {
+    init(_ table: PublishedTable, of results: PublishedResults, runs: [Report], latexName: String) {
+        fileNames = Table.Names(latex: latexName, csv: table.title)
         (self.table, self.results, bold) = (table, results, runs.first?.bold ?? .best)
         let home = runs.filter { table.suites.isEmpty || table.suites.contains($0.content.suite.id) }
         let isGuest = home.isEmpty && table.suite != nil && table.metric == nil
@@ -62,7 +64,7 @@ extension PaperTable {
         }
         let ours = rows.indices.map { place in [Table.Cell(rows[place].title)] + cells.map { $0[place] } }
         return Table(
-            title: [.strong(table.title + ".")],
+            fileNames, title: [.strong(table.title + ".")],
             explanation: explanation(columns, subject: "Rows", by: "column"),
             columns: Table.texts("Model")
                 + table.columns.map {
@@ -202,7 +204,7 @@ extension PaperTable {
         }
         let direction = table.columns.first?.direction
         return Table(
-            title: [.strong(table.title + ".")],
+            fileNames, title: [.strong(table.title + ".")],
             explanation: explanation(found, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { ReportSections.published($0.title) }),

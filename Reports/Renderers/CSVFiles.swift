@@ -48,8 +48,7 @@ package struct TablesCSV: Sendable {
     package func files(_ document: Document) -> [File] {
         document.tables.enumerated().map { place, table in
             let number = (place < 9 ? "0" : "") + String(place + 1)
-            let title = FileSlug.text(table.caption.first?.plain ?? "", fallback: "table")
-            return File(path: "tables/\(number)-\(title).csv", text: render(table))
+            return File(path: "tables/\(number)-\(table.names.csv).csv", text: render(table))
         }
     }
 
@@ -78,6 +77,13 @@ package struct TablesCSV: Sendable {
                 ].map { $0.map(NumberFormat.exact) ?? "" }
         }
         return CSVText.lines([columns] + rows)
+    }
+}
+
+extension MetricInfo {
+    /// Name, unit and scale, as the names of CSV tables have them.
+    var fileName: String {
+        "\(title)-\(unit == "1" ? "" : unit)-\(scale == 1 ? "" : NumberFormat.short(scale))"
     }
 }
 

@@ -22,16 +22,13 @@ package struct LaTeXRenderer: DocumentRenderer {
             .joined(separator: "\n\n") + "\n"
     }
 
-    /// One file per table, named after its section, such as `tables/summary.tex`. They need only `booktabs`.
+    /// One file per table, such as `tables/summary.tex`. They need only `booktabs`.
     package func tableFiles(_ document: Document) -> [TablesCSV.File] {
-        var section = "table"
-        var names: [String: Int] = [:]
-        return document.unfolded.compactMap { block in
-            if case .heading(_, let text) = block { section = FileSlug.text(text, fallback: "table") }
-            guard case .table(let table) = block else { return nil }
-            let number = (names[section] ?? 0) + 1
-            names[section] = number
-            let name = number == 1 ? section : "\(section)-\(number)"
+        var counts: [String: Int] = [:]
+        return document.tables.map { table in
+            let number = (counts[table.names.latex] ?? 0) + 1
+            counts[table.names.latex] = number
+            let name = table.names.latex + (number == 1 ? "" : "-\(number)")
             let text =
                 "\(LaTeXTable.mark) needs \\usepackage{booktabs}.\n\(LaTeXTable(table, label: name).text)\n"
             return .init(path: "tables/\(name).tex", text: LaTeXText.withoutPackages(text))

@@ -62,8 +62,11 @@ extension ReportSections {
         -> Table
     {
         let hasQuality = !metrics.isEmpty
+        let names = Table.Names(
+            latex: isAblation(systems) ? "ablation" : "cost",
+            csv: hasQuality ? "parts-of-the-generator-disabled-one-by-one" : "cost")
         return Table(
-            hasQuality ? "Parts of the generator disabled one by one." : "Cost.",
+            names, hasQuality ? "Parts of the generator disabled one by one." : "Cost.",
             "F.I.: FrameInit, T.Cond.: temporal first-frame conditioning, S.Cond.: spatial first-frame "
                 + "conditioning.\(hasQuality ? " \(countPhrase)." : "")",
             Table.texts("System") + ["F.I.", "T.Cond.", "S.Cond."].map { .init($0, .centre) }

@@ -23,7 +23,7 @@ extension ReportSections {
         }
         let names = made.map { "\(letter($0.id)): “\($0.title)”" }.joined(separator: "; ")
         let table = Table(
-            "Paired differences.",
+            .init(latex: "differences-between-systems", csv: "paired-differences"), "Paired differences.",
             "\(names). Tests: \(tests). p values are two-sided, with Holm's correction over the pairs of systems; "
                 + "n.s.: not significant at \(NumberFormat.exact(Comparison.level)).\(tooFew)\(omitted)",
             Table.texts("Metric")

@@ -27,6 +27,7 @@ extension ReportSections {
             .heading(2, "Correlation of metrics"),
             .table(
                 Table(
+                    .init(latex: "correlation-of-metrics", csv: "correlations-over-videos"),
                     "Correlations over videos.",
                     "Spearman's ρ above the diagonal, Pearson's r below, after subtracting each system's mean; "
                         + "N = \(range) videos. Metrics with ρ near 1 measure nearly the same.",
@@ -71,6 +72,7 @@ extension ReportSections {
             .heading(2, "Variance between samples and seeds"),
             .table(
                 Table(
+                    .init(latex: "variance-between-samples-and-seeds", csv: "sources-of-variance"),
                     "Sources of variance.",
                     "Standard deviations between samples and between seeds (one-way random-effects analysis of "
                         + "variance), the share of the variance between samples, and how much the mean would change "

@@ -14,6 +14,7 @@ extension ReportSections {
                     Table.Cell([.strong("All")]), Table.Cell([.strong("\(content.suite.samples)")]),
                 ]
                 let table = Table(
+                    .init(latex: metric.title, csv: metric.fileName),
                     title: [Self.name(metric), " by category."],
                     explanation: [.text(" “All” is the mean over videos. \(countPhrase).")],
                     columns: Table.texts("Category") + Table.numbers("Samples")
@@ -79,6 +80,7 @@ extension ReportSections {
             content.set(system.id, metric.id).map { (system, $0) }
         }
         let table = Table(
+            .init(latex: metric.title, csv: metric.fileName),
             title: [.strong(Self.titleWithUnit(metric)), " per system."],
             explanation: [" N: videos, with feature vectors in brackets."],
             columns: Table.texts("System")
@@ -145,6 +147,7 @@ extension ReportSections {
             .heading(2, "Video by video"),
             .table(
                 Table(
+                    .init(latex: "video-by-video", csv: "scores-of-single-videos"),
                     "Scores of single videos.", "",
                     Table.texts("Sample", "Category") + (systems.count > 1 ? Table.texts("System") : [])
                         + (hasSeeds ? Table.numbers("Seed") : []) + scoredMetrics.map(Self.heading), rows

@@ -9,7 +9,7 @@ extension ReportSections {
         }
         let metrics = motion + scoredMetrics.filter { metric in !motion.contains { $0.id == metric.id } }
         let table = Table(
-            "Motion against consistency.",
+            .init(latex: "frameinit-grid", csv: "motion-against-consistency"), "Motion against consistency.",
             "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and "
                 + "time. ✓: on the Pareto front, no other setting has both more motion and more consistency. "
                 + "\(countPhrase), with the same prompts, first frames and noise.",

@@ -26,15 +26,23 @@ package struct PeopleSection {
             people.form == .scale
                 ? NumberFormat.fixed(value, decimals: 2) : NumberFormat.fixed(value, decimals: 1, scale: 100)
         }
-        let measure =
+        let equal = text(1 / Double(max(1, systems.count)))
+        let (name, measure) =
             switch people.form {
-            case .best: "Share of samples where a system was among the best, %"
+            case .best:
+                (
+                    "share-of-samples-where-a-system-was-among-the-best",
+                    "Share of samples where a system was among the best, %"
+                )
             case .pairs:
-                "Bradley-Terry strength, % (equal systems: \(text(1 / Double(max(1, systems.count)))))"
-            case .scale: "Mean rating, 1 to 5"
+                (
+                    "bradley-terry-strength-equal-systems-\(equal)",
+                    "Bradley-Terry strength, % (equal systems: \(equal))"
+                )
+            case .scale: ("mean-rating-1-to-5", "Mean rating, 1 to 5")
             }
         return Table(
-            "\(measure).",
+            .init(latex: "people-s-judgement", csv: name), "\(measure).",
             "\(CountText.text(people.answers, "answer")) of \(CountText.text(people.raters, "person", "people")) about "
                 + "\(CountText.text(people.samples, "sample")); system names were hidden. Brackets: 95 % "
                 + "intervals (bootstrap over raters and samples). Bold: best, or not clearly "
@@ -108,8 +116,11 @@ package struct PeopleSection {
             )
         }.filter { $1.contains { $0 != nil } }
             .sorted { ($0.1[0]?.value ?? -2) > ($1.1[0]?.value ?? -2) }
+        let names = Table.Names(
+            latex: category == nil ? "which-metrics-agree-with-people" : "agreement-with-people-by-category",
+            csv: category ?? "rank-correlation-of-each-metric-with-people")
         return Table(
-            category.map { "\($0)." } ?? "Rank correlation of each metric with people.",
+            names, category.map { "\($0)." } ?? "Rank correlation of each metric with people.",
             category != nil
                 ? ""
                 : "Spearman’s ρ between videos of the same samples: 1, people prefer what the metric prefers; 0, the "
@@ -143,6 +154,9 @@ package struct PeopleSection {
                 [
                     .table(
                         Table(
+                            .init(
+                                latex: "published-study",
+                                csv: "published-share-of-samples-where-a-system-was-among-the-best"),
                             "Published: share of samples where a system was among the best, %.",
                             "\(published.citation(of: table)); \(table.setting). Other samples and raters: compare "
                                 + "the order, not the numbers.",

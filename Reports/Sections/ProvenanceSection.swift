@@ -26,7 +26,8 @@ extension ReportSections {
 
     private var weights: Table {
         Table(
-            "Weights.", "", Table.texts("Network", "Kind", "Name", "SHA-256"),
+            .init(latex: "provenance", csv: "weights"), "Weights.", "",
+            Table.texts("Network", "Kind", "Name", "SHA-256"),
             content.provenance.weights.map {
                 [
                     Table.Cell([.code($0.component)]), "\($0.weightClass.rawValue)\($0.weightClass.mark)",
@@ -37,7 +38,7 @@ extension ReportSections {
 
     private var metricSources: Table {
         Table(
-            "Metrics.", "",
+            .init(latex: "provenance", csv: "metrics"), "Metrics.", "",
             Table.texts("Metric", "Id") + Table.numbers("Version")
                 + Table.texts("Better", "Weights", "Source"),
             content.metrics.map {
@@ -113,7 +114,7 @@ extension ReportSections {
             Self.stageTitles.filter { found.contains($0.key) }
             + found.subtracting(Self.stageTitles.map(\.key)).sorted().map { (key: $0, value: $0) }
         return Table(
-            "Generation time.",
+            .init(latex: "runtime", csv: "generation-time"), "Generation time.",
             "Mean wall-clock seconds per stage. TFLOP: operations of all stages (two per multiply-add, without text "
                 + "encoding); GFLOP/s: operations divided by the measured time.",
             Table.texts("Generator") + Table.numbers("Videos")
@@ -145,7 +146,8 @@ extension ReportSections {
 
     private var scoringTime: Table {
         Table(
-            "Scoring time.", "Mean wall-clock seconds per video: decoding, network features and metrics.",
+            .init(latex: "runtime", csv: "scoring-time"), "Scoring time.",
+            "Mean wall-clock seconds per video: decoding, network features and metrics.",
             Table.texts("Stage") + Table.numbers("Videos", "Seconds per video", "Peak memory, GiB"),
             content.scoringStages.map { stage in
                 [

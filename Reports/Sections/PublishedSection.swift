@@ -9,8 +9,9 @@ extension ReportSections {
             table.id != PublishedResults.TableID.ablation || table.suites.contains(content.suite.id)
         }
         guard !tables.isEmpty else { return [] }
+        let name = "comparison-with-published-results"
         return [.heading(2, "Comparison with published results")]
-            + tables.map { .table(PaperTable($0, of: published, runs: [report]).block) }
+            + tables.map { .table(PaperTable($0, of: published, runs: [report], latexName: name).block) }
     }
 
     static func published(_ name: String) -> String { "\(name) (published)" }

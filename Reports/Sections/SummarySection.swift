@@ -81,8 +81,10 @@ extension ReportSections {
         guard !metrics.isEmpty else { return nil }
         let unranked = report.ranking?.unranked ?? [:]
         let isPartial = metrics.contains { aggregates.common[$0.id]?.isPartial == true }
+        let sets = content.setValues.isEmpty ? "" : "-set-metrics-have-one-value-per-system"
         var table = bySystem(
-            metrics, count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
+            .init(latex: "summary", csv: "means-over-videos" + sets), metrics,
+            count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
         ) { metric, system in
             var cell = cell(metric, system, decimals: decimals(metric))
             cell.remarks.margin = margin(metric, system)
@@ -183,7 +185,10 @@ extension ReportSections {
         }
         guard hasIntervals else { return [] }
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
-        var table = bySystem(metrics) { metric, system in
+        let level = NumberFormat.short(bootstrap.level * 100)
+        let names = Table.Names(
+            latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
+        var table = bySystem(names, metrics) { metric, system in
             guard let group = group(system, metric) else { return Table.Cell(NumberFormat.missing) }
             func text(_ value: Double) -> String { NumberFormat.cell(value, of: metric) }
             var cell = number(text(group.summary.mean), metric, system)
@@ -207,7 +212,8 @@ extension ReportSections {
             content.systems.contains { group($0, metric)?.termWeightedMean != nil }
         }
         guard !metrics.isEmpty else { return [] }
-        var table = bySystem(metrics) { metric, system in
+        let names = Table.Names(latex: "confidence-intervals", csv: "means-over-frames")
+        var table = bySystem(names, metrics) { metric, system in
             let mean = group(system, metric)?.termWeightedMean
             return mean.map {
                 Table.Cell(NumberFormat.cell($0, of: metric), weights: [system.weights, metric.weights])
@@ -229,8 +235,8 @@ extension ReportSections {
     ///   - count: N of a metric, where rows differ in it.
     ///   - unranked: metrics that stand last, with the reason.
     private func bySystem(
-        _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil, unranked: [String: String] = [:],
-        cell: (MetricInfo, System) -> Table.Cell
+        _ names: Table.Names, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
+        unranked: [String: String] = [:], cell: (MetricInfo, System) -> Table.Cell
     ) -> Table {
         let ranked = Dictionary(grouping: metrics.filter { unranked[$0.id] == nil }, by: \.family)
         let families: [MetricFamily?] = MetricFamily.allCases + [nil]
@@ -238,7 +244,7 @@ extension ReportSections {
             (families.map { ($0?.title ?? "Others", ranked[$0] ?? []) }
             + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { !$0.1.isEmpty }
         var table = Table(
-            title: [],
+            names, title: [],
             columns: Table.texts("Metric") + Table.numbers(content.systems.map(\.title))
                 + (count == nil ? [] : Table.numbers("N")), rows: [])
         for (title, members) in groups {

@@ -10,6 +10,7 @@ extension ReportSections {
         let weights = content.metrics.filter { dimensions.contains($0.id) }.map(\.weights)
         let isOwn = content.suite.id == PublishedResults.TableID.vbenchSuite
         let table = Table(
+            .init(latex: "vbench-i2v-totals", csv: "weighted-means-of-the-nine-dimensions-100"),
             "Weighted means of the nine dimensions (×100).",
             "With VBench's limits and weights; the total is the mean of both scores. Brackets: 95 % intervals."
                 + (isOwn

@@ -98,7 +98,8 @@ import Testing
 
     @Test func tablesKeepEmphasisLinksAndGroups() throws {
         let table = Table(
-            title: ["c"], columns: [.init("A", link: "#a"), .init("B", .trailing)],
+            .init(latex: "t", csv: "t"), title: ["c"],
+            columns: [.init("A", link: "#a"), .init("B", .trailing)],
             rows: [
                 ["x", Table.Cell("1", emphasis: .best, suffix: "†")],
                 ["y", Table.Cell("2", emphasis: .second)],

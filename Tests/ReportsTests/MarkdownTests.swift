@@ -8,7 +8,8 @@ import Testing
     }
 
     private func cell(_ spans: [Span]) -> String {
-        let table = Table(title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
+        let table = Table(
+            .init(latex: "t", csv: "t"), title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
         return render(.table(table)).components(separatedBy: "\n")[4]
     }
 

@@ -66,14 +66,15 @@ import Testing
         #expect(scores.hasPrefix("suite,suite_version,"))
         #expect(scores.contains(",'\(formula),") && !scores.contains(",\(formula),"))
         let table = Table(
-            title: ["T"], columns: [.init("A")],
+            .init(latex: "t", csv: "t"), title: ["T"], columns: [.init("A")],
             rows: [["-0.5"], ["+0.5 n.s."], ["-cat"], ["@x"], ["+(1)"]])
         #expect(TablesCSV().render(table) == "A\r\n-0.5\r\n+0.5 n.s.\r\n'-cat\r\n'@x\r\n'+(1)\r\n")
     }
 
     @Test func aTitleIsNotCutAtAnAbbreviation() {
         let table = Table(
-            title: ["Without T.Cond. by category."], explanation: [" Means."], columns: [.init("A")],
+            .init(latex: "t", csv: "t"), title: ["Without T.Cond. by category."], explanation: [" Means."],
+            columns: [.init("A")],
             rows: [["a"]])
         let text = LaTeXRenderer().tableFiles(Document([.heading(2, "T"), .table(table)]))[0].text
         #expect(text.contains(#"\caption{Without T.Cond. by category.}"#) && text.contains("Means.}"))
@@ -81,7 +82,8 @@ import Testing
 
     @Test func aRuleSeparatesGroups() {
         let table = Table(
-            title: [.strong("T.")], explanation: ["x"], columns: [.init("A"), .init("B", .trailing)],
+            .init(latex: "t", csv: "t"), title: [.strong("T.")], explanation: ["x"],
+            columns: [.init("A"), .init("B", .trailing)],
             rows: [["a", Table.Cell("1.0", emphasis: .best, suffix: " [0, 2]")], ["b", "–"]], groupStarts: [1]
         )
         let text = LaTeXRenderer().tableFiles(Document([.heading(2, "T & x"), .table(table)]))[0].text
@@ -97,6 +99,15 @@ import Testing
                     \\bottomrule
                 """))
         #expect(TablesCSV().render(table) == "A,B\r\na,\"1.0 [0, 2]\"\r\nb,–\r\n")
+    }
+
+    @Test func headingsAndCaptionsNameNoFile() {
+        let table = Table(
+            .init(latex: "../My model", csv: "雪"), title: ["Caption."], columns: [.init("A")], rows: [["a"]])
+        let document = Document([.heading(2, "One"), .table(table), .details("Two", [.table(table)])])
+        let files = LaTeXRenderer().tableFiles(document) + TablesCSV().files(document)
+        let names = ["my-model.tex", "my-model-2.tex", "01-table.csv", "02-table.csv"]
+        #expect(files.map(\.path) == names.map { "tables/\($0)" })
     }
 
     /// Papers `\input` these files, so a reworded heading or caption must not rename them.
