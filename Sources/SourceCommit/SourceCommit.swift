@@ -3,7 +3,7 @@ import Foundation
 /// Which sources the program was built from.
 package enum SourceCommit {
     /// Such as `6d212d4f3a`, or `6d212d4f3a, modified 1b2c3d4e` with a hash of the changes; `sources 1b2c3d4e5f` where
-    /// the build knew no commit, ``unknown`` where the program's resources are missing.
+    /// the build knew no commit, `unknown commit` where the program's resources are missing.
     package static let text: String = {
         // Beside the program, also where that was started through a link.
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
@@ -16,5 +16,9 @@ package enum SourceCommit {
         return texts.first?.trimmingCharacters(in: .whitespacesAndNewlines) ?? unknown
     }()
 
-    package static let unknown = "unknown commit"
+    /// Stores hold this as part of the version's name, so it cannot be reworded.
+    private static let unknown = "unknown commit"
+
+    /// Whether two builds with this version may have had different sources.
+    package static func isUnknown(in version: String) -> Bool { version.contains(unknown) }
 }

@@ -23,8 +23,10 @@ public struct ShardMerge {
     private struct Run {
         var plan: RunPlan
         /// Every version that has made a part of it, not only the last.
-        var versions: String
+        var versions: Set<String>
         var isInterrupted: Bool
+
+        var versionText: String { versions.sorted().joined(separator: ", ") }
     }
 
     /// - Parameters:
@@ -62,20 +64,20 @@ public struct ShardMerge {
             for (run, other) in zip(part.runs, first.runs) where run.versions != other.versions {
                 throw RunnerError.unlike(
                     first.folder.path, part.folder.path, what: "the version of i2vbench",
-                    first: other.versions, second: run.versions)
+                    first: other.versionText, second: run.versionText)
             }
             try requireSame(first.runs.map(\.plan), first.folder.path, part)
         }
         for part in parts {
-            if let run = part.runs.first(where: { $0.versions.contains(SourceCommit.unknown) }) {
+            if let run = part.runs.first(where: { $0.versions.contains(where: SourceCommit.isUnknown) }) {
                 throw RunnerError.shards(
-                    "unknown version of i2vbench in \(part.folder.path): \(run.versions)",
+                    "unknown version of i2vbench in \(part.folder.path): \(run.versionText)",
                     advice: "Run the shard again with an i2vbench that has its resource files beside it.")
             }
-            if let codeVersion, let run = part.runs.first(where: { $0.versions != codeVersion }) {
+            if let codeVersion, let run = part.runs.first(where: { $0.versions != [codeVersion] }) {
                 throw RunnerError.unlike(
                     planFile, part.folder.path, what: "the version of i2vbench", first: codeVersion,
-                    second: run.versions)
+                    second: run.versionText)
             }
             try requireSame(plans, planFile, part)
         }
@@ -102,8 +104,9 @@ public struct ShardMerge {
                     second: known.reversed().map(\.1.suite.id).uniqued().joined(separator: ", "))
             }
             let (record, found) = known[place]
+            let versions = Set(try store.engines(run: record.id).map(\.code))
             return Run(
-                plan: found, versions: try store.engines(run: record.id).codes(orElse: record.codeVersion),
+                plan: found, versions: versions.isEmpty ? [record.codeVersion] : versions,
                 isInterrupted: record.state == .interrupted)
         }
         return Part(folder: folder, shard: shard, runs: runs)

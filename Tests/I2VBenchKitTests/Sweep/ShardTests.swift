@@ -237,6 +237,13 @@ struct ShardTests {
         try Self.merge(shards, into: try Self.bench(), version: "0.0.9")
     }
 
+    @Test("Shards that have stored no commit are refused, although their versions are equal")
+    func unknownVersion() throws {
+        let shards = try Self.shards(2) { $1.codeVersion = "0.2.0 (unknown commit)" }
+        let error = #expect(throws: RunnerError.self) { try Self.merge(shards, into: try Self.bench()) }
+        #expect(error?.description.contains("unknown version of i2vbench") == true)
+    }
+
     @Test("Shards that agree among each other and not with the plan are refused too")
     func otherPlan() throws {
         let shards = try Self.shards(2)
