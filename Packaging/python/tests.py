@@ -42,6 +42,16 @@ class PackageTests(unittest.TestCase):
         self.assertRegex(shown.getvalue(), "(?m)^failed: 2024/05")
         self.assertNotIn("scoring video", shown.getvalue())
 
+    def test_only_records_are_progress_or_errors(self) -> None:
+        messages, display = i2vbench._program.Messages(), mock.Mock()
+        progress = '{"kind": "progress", "text": "any: words", "done": 1, "total": 2}'
+        messages.read(io.StringIO(f"clip 3/4\nerror: of a library\nhalf\x1e{progress}\nname\x1e7\n"), display)
+        display.advance.assert_called_once_with("any: words", 1, 2)
+        self.assertEqual(display.note.call_count, 4)
+        self.assertEqual(messages.error, "clip 3/4\nerror: of a library\nhalf\nname7")
+        messages.read(io.StringIO('\x1e{"kind": "error", "text": "one\\nUsage: two"}\n'), display)
+        self.assertEqual(messages.error, "one\nUsage: two")
+
     def test_values(self) -> None:
         result = self.score("videos/balls", metrics=["temporal_flickering", "fvd"], reference="videos/fish")
         value = result["temporal_flickering"]

@@ -54,14 +54,17 @@ struct I2VBench: AsyncParsableCommand {
             }
             requireOutput()
         } catch let error as any UserFacingError {
-            printToStandardError("error: \(error)")
+            printError("\(error)")
             Foundation.exit(error.exitCode)
         } catch is CancellationError {
             Foundation.exit(ExitStatus.interrupted.rawValue)
         } catch {
             Examples.print(for: Array(CommandLine.arguments.dropFirst()), after: error)
             requireOutput()
-            exit(withError: error)
+            let (status, text) = (exitCode(for: error), message(for: error))
+            guard MessageRecord.isWanted, status != .success, !text.isEmpty else { exit(withError: error) }
+            printError(text)
+            Foundation.exit(status.rawValue)
         }
     }
 
@@ -79,7 +82,7 @@ struct I2VBench: AsyncParsableCommand {
     private static func requireOutput() {
         let code = cprocess_flush_output()
         guard code != 0 else { return }
-        printToStandardError("error: the output could not be written: \(String(cString: strerror(code)))")
+        printError("the output could not be written: \(String(cString: strerror(code)))")
         Foundation.exit(ExitStatus.failure.rawValue)
     }
 }

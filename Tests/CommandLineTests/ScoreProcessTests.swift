@@ -17,6 +17,34 @@ struct ScoreProcessTests {
             environment: ["I2VBENCH_CACHE": workspace.path("no weights")])
     }
 
+    @Test("Programs get progress and errors as records")
+    func records() throws {
+        struct Record: Decodable {
+            var kind: String
+            var text: String
+            var done: Int?
+            var total: Int?
+        }
+        func run(_ options: [String], status: Int) throws -> [Record] {
+            let result = try Tool.run(
+                ["score", workspace.path("clip.mp4"), "--out", workspace.path("out")] + options,
+                environment: ["I2VBENCH_MESSAGES": "json"])
+            #expect(result.status == status)
+            return try result.errors.split(separator: "\n").filter { $0.first == "\u{1E}" }.map {
+                try JSONDecoder().decode(Record.self, from: Data($0.dropFirst().utf8))
+            }
+        }
+        _ = try workspace.clip("clip.mp4")
+        let progress = try run(["--metrics", "temporal_flickering"], status: 0)
+        #expect(progress.contains { $0.kind == "progress" && $0.done == 1 && $0.total == 1 })
+        // An error of ours, and one of the argument parser.
+        for options in [["--metrics", "nonsense"], ["--nonsense"]] {
+            let errors = try run(options, status: 64)
+            #expect(errors.map(\.kind) == ["error"])
+            #expect(errors.allSatisfy { $0.text.contains("nonsense") && !$0.text.contains("Usage:") })
+        }
+    }
+
     @Test("A metric without weights is named with the remedy, the others are computed, the status is partial")
     func unavailable() throws {
         let clip = try workspace.clip("clip.mp4")

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import os
-import re
 import signal
 import subprocess
 import threading
+from collections import deque
 from importlib import metadata
-from typing import IO, List, Sequence, Tuple
+from typing import IO, Deque, List, Sequence, Tuple
 
 from ._progress import Progress
 
@@ -50,7 +51,7 @@ def start(arguments: Sequence[str], stdin: int = subprocess.DEVNULL) -> subproce
         encoding="utf-8",
         errors="replace",
         start_new_session=True,
-        env={**os.environ, "I2VBENCH_PROGRESS_SECONDS": "0.5"},
+        env={**os.environ, "I2VBENCH_MESSAGES": "json", "I2VBENCH_PROGRESS_SECONDS": "0.5"},
     )
 
 
@@ -61,9 +62,9 @@ def execute(arguments: Sequence[str], *, progress: bool = True) -> Tuple[str, bo
     """
     process = start(arguments)
     assert process.stdout is not None and process.stderr is not None
-    messages: List[str] = []
+    messages = Messages()
     display = Progress(progress)
-    reader = threading.Thread(target=_read, args=(process.stderr, messages, display), daemon=True)
+    reader = threading.Thread(target=messages.read, args=(process.stderr, display), daemon=True)
     reader.start()
     try:
         output = process.stdout.read()
@@ -77,18 +78,8 @@ def execute(arguments: Sequence[str], *, progress: bool = True) -> Tuple[str, bo
         process.stdout.close()
         process.stderr.close()
     if status not in (0, 2):
-        raise I2VBenchError(error_text(messages), status)
+        raise I2VBenchError(messages.error, status)
     return output, status == 0
-
-
-def _read(lines: IO[str], messages: List[str], display: Progress) -> None:
-    is_error = False
-    for line in lines:
-        messages.append(line.rstrip("\n"))
-        # The caller gets it as an exception.
-        is_error = is_error or line.lower().startswith("error: ")
-        if not is_error:
-            display.show(messages[-1])
 
 
 def _stop(process: subprocess.Popen[str]) -> None:
@@ -100,9 +91,32 @@ def _stop(process: subprocess.Popen[str]) -> None:
         process.wait()
 
 
-def error_text(messages: Sequence[str]) -> str:
-    """The program's error without the usage text below it."""
-    found = re.search(
-        r"^error: (.*?)(?=^(?:Usage:|  See )|\Z)", "\n".join(messages), re.IGNORECASE | re.MULTILINE | re.DOTALL
-    )
-    return found[1].strip() if found else "\n".join(messages[-5:]) or "the program ended without a message"
+class Messages:
+    """What the program writes to standard error: records of progress and errors, and notes as plain text."""
+
+    def __init__(self) -> None:
+        self._errors: List[str] = []
+        # Enough to explain a crash; a training loop may go on for weeks.
+        self._notes: Deque[str] = deque(maxlen=5)
+
+    def read(self, lines: IO[str], display: Progress) -> None:
+        """Shows everything but errors, which the caller gets as an exception."""
+        for line in lines:
+            # A library may have left its line unfinished.
+            note, _, fields = line.rstrip("\n").partition("\x1e")
+            try:
+                record = json.loads(fields)
+                if record["kind"] == "progress":
+                    display.advance(record["text"], record["done"], record["total"])
+                else:
+                    self._errors.append(record["text"])
+            except (ValueError, KeyError, TypeError):
+                note += fields
+            if note:
+                self._notes.append(note)
+                display.note(note)
+
+    @property
+    def error(self) -> str:
+        """The program's errors, or its last notes if it ended without one."""
+        return "\n".join(self._errors or self._notes) or "the program ended without a message"

@@ -8,9 +8,6 @@ import re
 import sys
 from typing import Any
 
-# Notes and failures have a colon before any name of the user's, which may look like a count: "failed: 2024/05".
-_PROGRESS = re.compile(r"[^:]+? (?P<done>\d+)/(?P<total>\d+)")
-
 
 class Progress:
     """Takes the program's lines; those about progress replace each other, all others stay."""
@@ -24,17 +21,16 @@ class Progress:
         if type(shell).__name__ == "ZMQInteractiveShell":
             self._bar = importlib.import_module("IPython.display").display(_Markup(""), display_id=True)
 
-    def show(self, line: str) -> None:
-        if not self._is_wanted or not line:
-            return
-        found = _PROGRESS.match(line)
-        if found is None:
+    def note(self, line: str) -> None:
+        if self._is_wanted and line:
             self._clear()
             print(line, file=sys.stderr if self._bar is None else sys.stdout, flush=True)
-        elif self._bar is not None:
-            bar = f'<progress value="{found["done"]}" max="{found["total"]}" style="width: 16em"></progress>'
+
+    def advance(self, line: str, done: int, total: int) -> None:
+        if self._bar is not None:
+            bar = f'<progress value="{done}" max="{total}" style="width: 16em"></progress>'
             self._bar.update(_Markup(f"{bar} {html.escape(line)}"))
-        elif sys.stderr.isatty():
+        elif self._is_wanted and sys.stderr.isatty():
             sys.stderr.write("\r" + line.ljust(self._width))
             sys.stderr.flush()
             self._width = len(line)

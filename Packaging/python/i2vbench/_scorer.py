@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 import subprocess
 import threading
-from collections import deque
-from typing import Any, Deque, Dict, Optional, Sequence
+from typing import Any, Dict, Optional, Sequence
 
 from ._commands import Options, command_options
-from ._program import I2VBenchError, error_text, start
+from ._program import I2VBenchError, Messages, start
+from ._progress import Progress
 from ._results import Result
 from ._videos import Inputs, PathLike, Prompts, Videos
 
@@ -39,8 +39,7 @@ class Scorer:
             words += ["--reference", *self._inputs.videos(reference)]
         words += command_options(options, metrics=metrics, weights=weights, device=device)
         self._process = start(words, stdin=subprocess.PIPE)
-        # Enough for an error; a training loop may go on for weeks.
-        self._messages: Deque[str] = deque(maxlen=50)
+        self._messages = Messages()
         self._reader = threading.Thread(target=self._read_messages, daemon=True)
         self._reader.start()
 
@@ -93,10 +92,10 @@ class Scorer:
         if not answer:
             status = self._process.wait()
             self._reader.join()
-            raise I2VBenchError(error_text([*self._messages]), status)
+            raise I2VBenchError(self._messages.error, status)
         return answer
 
     def _read_messages(self) -> None:
         assert self._process.stderr is not None
         with self._process.stderr as lines:
-            self._messages.extend(line.rstrip("\n") for line in lines)
+            self._messages.read(lines, Progress(False))

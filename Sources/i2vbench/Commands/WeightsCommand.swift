@@ -147,8 +147,8 @@ struct WeightsVerifyCommand: ExampleCommand {
         }
         let wrong = found.filter { $0.problem != nil }
         for file in wrong {
-            printToStandardError(
-                "error: \(file.path): \(file.problem ?? ""). Download it again with `i2vbench weights fetch"
+            printError(
+                "\(file.path): \(file.problem ?? ""). Download it again with `i2vbench weights fetch"
                     + " --again \(file.id)`, or delete it if it is your own copy.")
         }
         if !wrong.isEmpty { throw ExitStatus.badData.exit }

@@ -81,7 +81,7 @@ struct WeightsFetchCommand: ExampleCommand {
             }
         }
         if messages.json { print(try jsonText(rows)) }
-        for failure in failures { printToStandardError("error: \(failure)") }
+        for failure in failures { printError("\(failure)") }
         if failures.count == files.count, let failure = failures.first { throw ExitCode(failure.exitCode) }
         if !failures.isEmpty { throw ExitStatus.partial.exit }
     }
@@ -199,7 +199,7 @@ struct WeightsAddCommand: ExampleCommand {
             do {
                 return try addition.add(file)
             } catch let error as CheckpointError where files.count > 1 {
-                printToStandardError("error: \(error)")
+                printError("\(error)")
                 failures += 1
                 return []
             }

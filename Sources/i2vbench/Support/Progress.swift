@@ -22,7 +22,7 @@ final class ProgressReporter: @unchecked Sendable {
     /// - Parameter doneAtStart: units finished by an earlier run; they count as done, not into the speed.
     init(_ title: String, total: Int, doneAtStart: Int, isQuiet: Bool) {
         (self.title, self.total, self.doneAtStart) = (title, total, doneAtStart)
-        style = isQuiet ? .silent : Self.redraws ? .bar : .lines
+        style = isQuiet ? .silent : Self.redraws && !MessageRecord.isWanted ? .bar : .lines
     }
 
     /// Whatever ends the work, an error's text has a line of its own.
@@ -41,7 +41,6 @@ final class ProgressReporter: @unchecked Sendable {
             guard style != .silent, isDue(done: done) else { return }
             (lastShown, lastDone) = (.now, done)
             let left = done < self.total ? remainingSeconds(done: done) : nil
-            // The Python package reads this form for its progress bars.
             let text =
                 "\(title) \(done)/\(self.total)" + (note.isEmpty ? "" : " " + note)
                 + (left.map { ", \(Self.duration($0)) left" } ?? "")
@@ -49,7 +48,10 @@ final class ProgressReporter: @unchecked Sendable {
                 write("\r\u{1B}[2K" + bar(done: done) + " " + text)
                 barIsOnScreen = true
             } else {
-                write(text + "\n")
+                let record: JSONObject = [
+                    "kind": "progress", "text": text, "done": done, "total": self.total,
+                ]
+                write((MessageRecord.line(record) ?? text) + "\n")
             }
         }
     }

@@ -152,6 +152,20 @@ func printToStandardError(_ line: String) {
     FileHandle.standardError.write(Data((line + "\n").utf8))
 }
 
+func printError(_ text: String) {
+    printToStandardError(MessageRecord.line(["kind": "error", "text": text]) ?? "error: \(text)")
+}
+
+/// Progress and errors for programs that show them in their own way, such as the Python package.
+enum MessageRecord {
+    static let isWanted = ProcessInfo.processInfo.environment["I2VBENCH_MESSAGES"] == "json"
+
+    /// JSON behind a record separator, which tells it from notes and from what libraries print; nil where text is wanted.
+    static func line(_ fields: JSONObject) -> String? {
+        isWanted ? try? "\u{1E}" + CanonicalJSON.text(fields) : nil
+    }
+}
+
 enum OpenFiles {
     /// A run has about a dozen open; with fewer, system libraries end the process without a word.
     private static let fewest = 32
