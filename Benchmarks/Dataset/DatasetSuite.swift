@@ -184,9 +184,11 @@ package struct SampleDraw: Sendable {
         let members = definition.categories.map { groups[$0.id] ?? [] }
         let shares = count.map { Self.shares(of: $0, among: members.map(\.count)) } ?? members.map(\.count)
         return zip(members, shares).flatMap { entries, share in
-            entries.map { (key: SampleSeed.derive(planSeed: seed, sampleID: "draw/\($0.id)"), entry: $0) }
-                .sorted { $0.key != $1.key ? $0.key < $1.key : Self.precedes($0.entry.id, $1.entry.id) }
-                .prefix(share).map(\.entry).sorted { Self.precedes($0.id, $1.id) }
+            var drawn = entries.map {
+                (key: SampleSeed.derive(planSeed: seed, sampleID: "draw/\($0.id)"), entry: $0)
+            }
+            drawn.sort { $0.key != $1.key ? $0.key < $1.key : Self.precedes($0.entry.id, $1.entry.id) }
+            return drawn.prefix(share).map(\.entry).sorted { Self.precedes($0.id, $1.id) }
         }
     }
 

@@ -113,8 +113,8 @@ struct Shortage: Hashable, Sendable {
     /// system with more than the others does not make them incomplete. Systems without common samples lack none.
     static func all(_ samples: [String: Set<String>]) -> [String: Shortage] {
         func all(_ kept: [String: Set<String>]) -> [String: Shortage] {
-            let expected = Dictionary(kept.values.joined().map { ($0, 1) }, uniquingKeysWith: +)
-                .filter { 2 * $0.value >= kept.count }
+            let counts = [String: Int](kept.values.joined().map { ($0, 1) }, uniquingKeysWith: +)
+            let expected = counts.filter { 2 * $0.value >= kept.count }
             let found = kept.compactMapValues { own in
                 Shortage(own.count { expected[$0] != nil }, of: expected.count)
             }

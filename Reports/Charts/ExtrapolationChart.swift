@@ -67,10 +67,13 @@ package struct ExtrapolationChart: Sendable {
             names: series.map { ($0.place, "\($0.title): \(limit($0)) at N → ∞") })
         let vertical = plot.drawVerticalAxis(
             axisTitle,
-            covering: series.flatMap { series in
-                let error = series.interceptError ?? 0
-                return series.points.flatMap { [$0.value - ($0.spread ?? 0), $0.value + ($0.spread ?? 0)] }
-                    + [series.intercept - error, series.intercept + error, series.value(at: smallest)]
+            covering: series.flatMap { series -> [Double] in
+                func ends(_ value: Double, _ error: Double?) -> [Double] {
+                    let error = error ?? 0
+                    return [value - error, value + error]
+                }
+                let points = series.points.flatMap { ends($0.value, $0.spread) }
+                return points + ends(series.intercept, series.interceptError) + [series.value(at: smallest)]
             })
         plot.drawLeader(at: Self.infinity)
         plot.drawTick("∞", at: Self.infinity)

@@ -136,7 +136,8 @@ struct Scale {
     /// 1, 2, 2.5 or 5 times a power of ten, at least `rough`.
     private static func roundStep(_ rough: Double) -> Double {
         let power = pow(10, log10(rough).rounded(.down))
-        let factor = [1, 2, 2.5, 5, 10].first { $0 * power >= rough * (1 - 1e-9) } ?? 10
+        let least = rough * (1 - 1e-9)
+        let factor = [1, 2, 2.5, 5, 10].first { $0 * power >= least } ?? 10
         return factor * power
     }
 

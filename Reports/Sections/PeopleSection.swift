@@ -107,15 +107,18 @@ package struct PeopleSection {
     }
 
     private func correlations(_ category: String?) -> Table {
-        let rows = content.metrics.map { metric in
-            (
-                metric,
-                people.questions.map { question in
-                    question.correlations.first { $0.metric == metric.id && $0.category == category }
-                }
-            )
-        }.filter { $1.contains { $0 != nil } }
-            .sorted { ($0.1[0]?.value ?? -2) > ($1.1[0]?.value ?? -2) }
+        let all = content.metrics.map { metric in
+            let found = people.questions.map { question in
+                question.correlations.first { $0.metric == metric.id && $0.category == category }
+            }
+            return (metric, found)
+        }
+        let belowAll = -2.0
+        var rows = all.filter { _, found in found.contains { $0 != nil } }
+        rows.sort { one, other in
+            let first: Double = one.1[0]?.value ?? belowAll
+            return first > other.1[0]?.value ?? belowAll
+        }
         let names = Table.Names(
             latex: category == nil ? "which-metrics-agree-with-people" : "agreement-with-people-by-category",
             csv: category ?? "rank-correlation-of-each-metric-with-people")

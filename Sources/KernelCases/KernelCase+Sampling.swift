@@ -159,8 +159,9 @@ extension KernelCase {
                 func places(from start: Float, to end: Float, bin: Int) -> [Double] {
                     let extent = (end - start) / Float(bins)
                     let count = Double(extent.rounded(.up))
-                    return (0..<Int(count)).map {
-                        Double(start) + Double(extent) * (Double(bin) + (Double($0) + 0.5) / count)
+                    return (0..<Int(count)).map { (point: Int) -> Double in
+                        let within: Double = (Double(point) + 0.5) / count
+                        return Double(start) + Double(extent) * (Double(bin) + within)
                     }
                 }
                 let down = places(from: box.y, to: box.w, bin: at[1])

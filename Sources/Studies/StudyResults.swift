@@ -225,8 +225,9 @@ package struct StudyResults {
         }
         let strengths = BradleyTerry(counts, tolerance: 1e-6).strengths
         return strengths.indices.map { one in
-            let isJudged = strengths.indices.contains {
-                counts.wins[one][$0] + counts.wins[$0][one] + counts.ties[one][$0] > 0
+            let isJudged = strengths.indices.contains { (other: Int) in
+                let decided = counts.wins[one][other] + counts.wins[other][one]
+                return decided + counts.ties[one][other] > 0
             }
             return isJudged ? strengths[one] : .nan
         }

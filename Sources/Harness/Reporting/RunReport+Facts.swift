@@ -8,9 +8,8 @@ extension RunReport {
     func files() throws -> [ReportContent.Files]? {
         let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
         // What one set cannot use, another may.
-        let unread =
-            sets.compactMap { $0.details.unreadReferences.map { Set($0) } }
-            .reduce(nil) { ($0 ?? $1).intersection($1) } ?? []
+        let lists: [[String]] = sets.compactMap(\.details.unreadReferences)
+        let unread = lists.reduce(into: Set<String>(lists.first ?? [])) { $0.formIntersection($1) }
         let found = [
             try plan.files.map { counts in
                 var counts = counts

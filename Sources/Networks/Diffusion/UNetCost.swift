@@ -59,9 +59,8 @@ package struct UNetCost: Sendable {
         (self.frames, self.tokens) = (Double(frames), Double(tokens))
         let (widths, deepest) = (config.blockOutChannels, config.blockOutChannels.count - 1)
         // Every step down halves and rounds up.
-        let pixels = widths.indices.map {
-            Double(((size.height - 1) >> $0 + 1) * ((size.width - 1) >> $0 + 1))
-        }
+        func side(_ full: Int, at level: Int) -> Int { (full - 1) >> level + 1 }
+        let pixels = widths.indices.map { Double(side(size.height, at: $0) * side(size.width, at: $0)) }
         let embedding = config.embeddingWidth
         reference = 2 * Double((conditioning == nil ? 1 : 2) * embedding * (widths[0] + embedding))
         elementwise = Double(2 * embedding) + 6 * self.frames * pixels[0] * Double(widths[0])

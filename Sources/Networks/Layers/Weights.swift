@@ -118,7 +118,10 @@ extension WeightScope {
         ignore("num_batches_tracked")
         let factors = zip(scale, variance).map { $0 / ($1 + epsilon).squareRoot() }
         let before = bias?.doubles ?? Array(repeating: 0, count: channels)
-        let shift = (0..<channels).map { Float((before[$0] - mean[$0]) * factors[$0] + term[$0]) }
+        let shift = (0..<channels).map { (channel: Int) -> Float in
+            let centred: Double = before[channel] - mean[channel]
+            return Float(centred * factors[channel] + term[channel])
+        }
         return (weight.scalingEntries(by: factors), Tensor([channels], shift))
     }
 }

@@ -117,10 +117,11 @@ struct RunTables {
 
     private var notes: [String] {
         let classes = content.metrics.map(\.weights) + content.systems.map(\.weights)
-        return (classes.contains(.synthetic) ? ["† synthetic weights: the number is meaningless"] : [])
+        let marks: [String] =
+            (classes.contains(.synthetic) ? ["† synthetic weights: the number is meaningless"] : [])
             + (classes.contains(.demo) ? ["‡ demo weights"] : [])
-            + (content.files ?? []).flatMap { ["\($0.subject): \($0.summary)"] + $0.notes }
-            + content.notes.map { "note: \($0)" } + unavailable + skips
+        let files: [String] = (content.files ?? []).flatMap { ["\($0.subject): \($0.summary)"] + $0.notes }
+        return marks + files + content.notes.map { "note: \($0)" } + unavailable + skips
             // A line for each reason, with the metrics that it holds for and the first videos.
             + FailureGroup.all(of: content.allFailures).map { group in
                 "failed: \(group.stages.joined(separator: ", ")) of \(described(group)): \(group.reason)"
