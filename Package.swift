@@ -18,10 +18,10 @@ func quick(_ flags: String...) -> [SwiftSetting] {
 
 /// Modules with loops over pixels and numbers ask for the optimiser, with a flag that comes after `-Onone`.
 let optimised = quick("-Xfrontend", "-O")
-let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Samples", "Statistics", "Tensor", "Tokenizers"]
+let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Statistics", "Tensor", "Tokenizers"]
 /// Modules that nothing else can be compiled beside are compiled in two halves.
 let halved = quick("-no-whole-module-optimization", "-enable-batch-mode")
-let lastModules: Set = ["Checkpoints", "Experiments", "Generators", "Harness"]
+let lastModules: Set = ["Experiments", "Harness"]
 
 /// Documentation that lives beside the sources it describes.
 func cards(in folder: String) -> [String] {
