@@ -15,6 +15,8 @@ public struct Aggregates: Sendable {
     private let scores: [Place: [ReportContent.Score]]
     /// Where those of each category are among them: every video may have a category of its own.
     private let categories: [Place: [String: [Int]]]
+    /// How many videos no run has scored yet.
+    private let unscored: [Place: Int]
     private let bootstrap: ClusterBootstrap
 
     private struct Place: Hashable {
@@ -33,6 +35,10 @@ public struct Aggregates: Sendable {
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
+        unscored = content.scores.reduce(into: [:]) { counts, score in
+            guard case .unscored? = score.cause else { return }
+            counts[Place(system: score.video.system, metric: score.metric), default: 0] += 1
+        }
         categories = scores.mapValues { all in Dictionary(grouping: all.indices) { all[$0].video.category } }
         for system in content.systems {
             for metric in content.metrics {
@@ -98,6 +104,11 @@ public struct Aggregates: Sendable {
         }
         let samples = Double(clusters.count)
         return (samples / (samples - 1) * squares).squareRoot() / Double(clusters.reduce(0) { $0 + $1.count })
+    }
+
+    /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
+    func isTrial(_ system: String, _ metric: String) -> Bool {
+        unscored[Place(system: system, metric: metric)].map { $0 >= all(system, metric).count } ?? false
     }
 
     /// The scores behind a mean.

@@ -30,7 +30,11 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let shared = (groups.first ?? []).filter { id in groups.allSatisfy { $0.contains(id) } }
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
-        let short = Shortage.all(Dictionary(uniqueKeysWithValues: alike.map { ($0, scored[$0] ?? []) }))
+        // Of a system with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
+        let counted = alike.filter { id in
+            scored[id] != nil || !content.setValues.contains { $0.system == id }
+        }
+        let short = Shortage.all(Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) }))
         let ranked = alike.filter { short[$0] == nil }
         let example = content.systems.first { $0.id == ranked.first }
         self.ranked = ranked

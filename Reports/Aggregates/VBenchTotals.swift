@@ -60,7 +60,7 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
 
     /// Id of the system.
     public var system: String
-    /// Ids of the dimensions without a value. If there are any, there are no totals.
+    /// Ids of the dimensions without a value, or with that of a trial on few videos. If there are any, there are no totals.
     public var missing: [String]
     public var i2v: Value?
     public var quality: Value?
@@ -112,7 +112,7 @@ private struct DimensionScores {
 
     /// Videos weigh as many frames as they have where VBench does it so.
     init(_ system: String, _ aggregates: Aggregates) {
-        for metric in VBenchTotals.dimensions.map(\.metric) {
+        for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(system, metric) {
             let scores = aggregates.compared(system, metric)
             let isWeighted = VBenchFiles.frameWeighted.contains(metric)
             let weights = scores.map { isWeighted ? Double($0.terms ?? 1) : 1 }

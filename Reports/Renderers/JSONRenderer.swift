@@ -59,7 +59,10 @@ package struct JSONRenderer: Sendable {
 package struct WrittenReport: Decodable {
     package var provenance: ReportContent.Provenance
     package var pictures: [ReportContent.Picture]
+    package var metrics: [Row]
     private var published: Published?
+
+    package struct Row: Decodable { package var id: String }
 
     private struct Published: Decodable {
         struct Table: Decodable { var id: String }

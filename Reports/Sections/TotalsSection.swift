@@ -30,7 +30,7 @@ extension ReportSections {
             },
             note: found.filter { !$0.missing.isEmpty }.map { totals in
                 .text(
-                    "“\(content.title(of: totals.system))” has no value of \(totals.missing.joined(separator: ", ")). "
+                    "“\(content.title(of: totals.system))” lacks values of \(totals.missing.joined(separator: ", ")). "
                         + "Its total lies between \(percent(totals.lowest)) and \(percent(totals.highest)). ")
             })
         return [.heading(2, "VBench-I2V totals"), .table(table.explained(nil))]

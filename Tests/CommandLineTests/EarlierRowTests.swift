@@ -173,6 +173,21 @@ struct EarlierRowTests {
             try score(mine, "temporal_flickering", weights: "synthetic")["background_consistency"] == whole)
     }
 
+    @Test func aLaterWholeRowReplacesThatOfATrial() throws {
+        _ = try score(mine + ["--limit", "1"], "background_consistency", weights: "synthetic")
+        _ = try score(mine, "temporal_flickering")
+        _ = try score(mine, "background_consistency")
+        let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
+        let scores = try RunStatus(store: store, run: 2).report.content.scores
+        #expect(scores.count { $0.metric == "background_consistency" && $0.value != nil } == 3)
+    }
+
+    @Test func aRowOfOneSystemLeavesTheSetsOfAllRanked() throws {
+        _ = try score(mine, "subject_consistency")
+        #expect(try score(named("A", "B"), "fid@inception-2015")["subject_consistency"]?.count == 1)
+        #expect(try status().report.content.rankedSystems.ranked == ["A", "B"])
+    }
+
     @Test func aPromptInThePathIsStillAnotherPrompt() throws {
         _ = try score(mine + prompts("a.mp4,a ball\nb.mp4,a ball\nc.mp4,a ball"), "clipsim")
         let other = try prompts("a.mp4,mine\nb.mp4,mine\nc.mp4,mine")
@@ -202,6 +217,10 @@ struct EarlierRowTests {
         #expect(trial.errors.contains("out:1"))
         _ = try Tool.run(["report", workspace.path("out:1"), "--out", workspace.path("then")])
         #expect(try table("then") == shown && table("out") != shown)
+        // Repeated now, the first command has the later row, too.
+        _ = try score(mine, "background_consistency")
+        _ = try Tool.run(["report", workspace.path("out:1"), "--out", workspace.path("now")])
+        #expect(try table("now") == table("out") && table("now") != shown)
     }
 
     @Test func aReportIsWrittenAgainOnlyIfItWasChanged() throws {

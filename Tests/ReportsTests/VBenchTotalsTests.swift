@@ -61,7 +61,20 @@ import Testing
         #expect(totals.missing == ["camera_motion"] && totals.total == nil && totals.i2v == nil)
         #expect(abs(totals.highest - totals.lowest - 0.1 / 2.1 / 2) < 1e-12)
         let text = MarkdownRenderer().render(report.document)
-        #expect(text.contains("has no value of camera") && text.contains("Its total lies between"))
+        #expect(text.contains("lacks values of camera") && text.contains("Its total lies between"))
+    }
+
+    @Test func aTrialOnFewVideosMakesNoTotal() throws {
+        var content = try report().content
+        let tried = content.scores[0].video.sample
+        content.scores = content.scores.map { score in
+            guard score.metric == "dynamic_degree", score.video.sample != tried else { return score }
+            return .init(
+                video: score.video, metric: score.metric, status: .skipped,
+                cause: .unscored(metric: score.metric))
+        }
+        let totals = try #require(try Report(content).totals.first)
+        #expect(totals.missing == ["dynamic_degree"] && totals.total == nil)
     }
 
     /// The difference of a system to itself is 0 in every sample, so its interval is empty.

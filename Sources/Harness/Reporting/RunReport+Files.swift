@@ -51,6 +51,14 @@ extension RunReport {
         return try report(withPublished: withPublished, pictures: written.pictures)
     }
 
+    /// Whether a folder has a report of the same run with further metrics.
+    package func lacksRows(writtenIn folder: URL) -> Bool {
+        guard let written = WrittenReport.read(in: folder), written.provenance.run == String(record.id) else {
+            return false
+        }
+        return !Set(written.metrics.map(\.id)).isSubset(of: plan.metrics.map(\.id))
+    }
+
     /// Gives the files of a report one date, so that a change to any of them shows. Where that fails, the next run writes them again.
     static func markWhole(_ folder: URL) {
         guard let first = files(in: folder).compactMap(date).min() else { return }

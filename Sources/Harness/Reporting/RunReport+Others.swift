@@ -90,13 +90,13 @@ extension RunReport {
         others.runs.removeAll(where: unshown.contains)
     }
 
-    /// Runs before this one go first, so that what it once showed stays; then those over most of its videos; then those of its weights;
-    /// then the newest.
+    /// Runs over most of this one's videos go first; among them earlier ones, so that what it once showed stays; then those of its
+    /// weights; then the newest.
     private func byPrecedence(_ runs: [Int64]) throws -> [Int64] {
         try runs.map { run in
             let other = try store.run(run).decodedPlan()
             let isLarge = 2 * other.videoCount > plan.videoCount
-            return (run < record.id ? 1 : 0, isLarge ? 1 : 0, plan.scoresAlike(other) ? 1 : 0, run)
+            return (isLarge ? 1 : 0, run < record.id ? 1 : 0, plan.scoresAlike(other) ? 1 : 0, run)
         }.sorted(by: >).map(\.3)
     }
 

@@ -36,9 +36,11 @@ struct RunReference: ExpressibleByArgument, Hashable {
         var home: URL
         var isNumbered: Bool
 
-        /// A run that is asked for by its number shows what it showed, without the rows of later ones.
+        /// A run that is asked for by its number shows what it showed: no rows of later runs, unless its command was repeated after
+        /// them and its folder has that report.
         func report() throws -> RunReport {
-            try RunReport(store: store, run: run, showsLaterRows: !isNumbered)
+            let own = try RunReport(store: store, run: run, showsLaterRows: !isNumbered)
+            return try isNumbered && own.lacksRows(writtenIn: home) ? RunReport(store: store, run: run) : own
         }
     }
 
