@@ -28,12 +28,17 @@ struct ReportSections {
 
     /// The result, the details, then folded sections.
     var document: Document {
-        Document(
+        let first: [Block] =
             opening + summary + totals + subject + people + samples + ablation + grid + publishedTables
-                + notComputed + failures
+            + notComputed + failures + Self.folded(differences)
+        let intervals = intervals
+        let means = intervals + termWeightedMeans(continuing: intervals.isEmpty ? first : [])
+        return Document(
+            first
                 + [
-                    differences, intervals + termWeightedMeans, distributions, categories, curveFigures,
-                    seedScatter, correlations, videos, runtime, metricNotes, provenance,
+                    means, distributions, categories, curveFigures, seedScatter, correlations, videos,
+                    runtime,
+                    metricNotes, provenance,
                 ].flatMap(Self.folded))
     }
 

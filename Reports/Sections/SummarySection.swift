@@ -207,12 +207,16 @@ extension ReportSections {
     }
 
     /// Means over frames where videos differ in length; VBench's own aggregate of some metrics.
-    var termWeightedMeans: [Block] {
+    ///
+    /// - Parameter before: what precedes it where there are no intervals. Papers know its file by the name of that last section.
+    func termWeightedMeans(continuing before: [Block]) -> [Block] {
         let metrics = videoMetrics.filter { metric in
             content.systems.contains { group($0, metric)?.termWeightedMean != nil }
         }
         guard !metrics.isEmpty else { return [] }
-        let names = Table.Names(latex: "confidence-intervals", csv: "means-over-frames")
+        var section = "confidence-intervals"
+        for case .heading(_, let title) in Document(before).unfolded { section = title }
+        let names = Table.Names(latex: section, csv: "means-over-frames")
         var table = bySystem(names, metrics) { metric, system in
             let mean = group(system, metric)?.termWeightedMean
             return mean.map {

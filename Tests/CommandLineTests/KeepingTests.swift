@@ -44,6 +44,17 @@ struct KeepingTests {
         #expect(try store.runs().count == 1)
     }
 
+    @Test("Means over the frames of one sample keep the name of their file")
+    func meansWithoutIntervals() throws {
+        let videos = try [6, 9].map { try workspace.clip("lake_seed\($0).mp4", frames: $0) }
+        _ = try Tool.run(
+            ["score"] + videos + [
+                "--metrics", "subject_consistency", "--weights", "demo", "--out", workspace.path("out"),
+            ])
+        let table = try String(contentsOfFile: workspace.path("out/tables/samples.tex"), encoding: .utf8)
+        #expect(table.contains("Means over frames"))
+    }
+
     @Test("Rows stay when videos are left out, renamed or added, and when a project is moved")
     func rows() throws {
         for folder in ["old/clips", "old/real"] {
