@@ -60,7 +60,7 @@ public struct CellExplainer {
             return .measured(
                 try explanation(
                     system, metric, address: name, category: category,
-                    isCommon: common?.isPartial == true && common?.systems.contains(system) == true,
+                    isCommon: common?.limits(system) == true,
                     videos))
         case .video(let system, let metric, let sample, let seed):
             let videos = try videos(system, metric, checksFiles) { $0.sample == sample && $0.seed == seed }
@@ -80,7 +80,7 @@ public struct CellExplainer {
             preconditionFailure("an address names metrics of its report")
         }
         let group = report.aggregates.group(system: system, metric: metric, category: category)
-        let isSet = report.content.setValues.contains { $0.system == system && $0.metric == metric }
+        let isSet = report.content.set(system, metric) != nil
         // In the report's order, so that the sum is the same to the last bit.
         let values = videos.sorted {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)

@@ -32,10 +32,10 @@ struct VideoPlace: Hashable, Sendable {
 
 /// The real clips that videos continue or should have. They are matched once, when the plan is made.
 struct RealClips: Sendable {
-    /// The videos that have a file, in the plan's order.
-    private var places: [VideoPlace] = []
     private var files: [VideoPlace: String] = [:]
-    /// The parts of the reasons why others have none, by sample and `VideoPlace.video`.
+    /// What the files hold, as far as they can be read, in the plan's order.
+    private var pairs: [(sample: String, content: String)] = []
+    /// The parts of the reasons why videos have no clip, by sample and `VideoPlace.video`.
     private(set) var gaps: [String: [String: [String]]] = [:]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
@@ -59,8 +59,10 @@ struct RealClips: Sendable {
             guard let sample = chosen[place.sample] else { continue }
             var reason: Reason?
             if let file = (try? matched[place]?.get()) ?? sample.reference {
-                places.append(place)
                 files[place] = file
+                if let content = try? FileHash.of(file) {
+                    pairs.append((sample.id, String(content.prefix(16))))
+                }
             } else if case .failure(let doubt)? = matched[place] {
                 reason = doubt
             } else if !areRendered {
@@ -124,13 +126,6 @@ struct RealClips: Sendable {
         }
         notes += [MatchReport.joined(reports)?.text].compactMap(\.self)
         return matched
-    }
-
-    /// What the files hold, as far as they can be read.
-    private var pairs: [(sample: String, content: String)] {
-        places.compactMap { place in
-            (try? files[place].map(FileHash.of)).map { (place.sample, String($0.prefix(16))) }
-        }
     }
 
     /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
