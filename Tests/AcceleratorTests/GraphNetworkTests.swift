@@ -70,31 +70,30 @@ import Testing
     }
 
     @Test func raft() throws {
-        let golden = try Self.fixture("raft_padded.safetensors")
+        let golden = try GoldenFile(parity: "drawn/raft_things.safetensors")
         func frame(_ name: String) -> NamedTensors.Value {
-            .integer(shape: golden.shape(name), values: golden.tensor(name).values.map { Int64($0) })
+            let image = golden.tensor("input." + name)
+            return .integer(shape: image.shape, values: image.values.map { Int64($0) })
         }
         try compare(
             "raft_things", weights: ScaledWeights.raft,
             ["image1": frame("image1"), "image2": frame("image2")],
-            golden, ["flow_low": 2e-4])
+            golden, ["flow_low": golden.tensor("tolerance.flow_low").values[0]])
     }
 
     @Test func amt() throws {
-        let golden = try Self.fixture("amt_pair.safetensors")
+        let golden = try GoldenFile(parity: "drawn/amt_s.safetensors")
         func frame(_ name: String) -> NamedTensors.Value {
-            .real(golden.tensor(name).reshaped([1, 128, 128, 3]).transposed([0, 3, 1, 2]))
+            .real(golden.tensor("input." + name).reshaped([1, 128, 128, 3]).transposed([0, 3, 1, 2]))
         }
         let outputs = try GraphDevice.use {
             try NetworkRegistry.network("amt_s").extract(
                 weights: ScaledWeights.amt,
                 inputs: NamedTensors(["image0": frame("image0"), "image1": frame("image1")]))
         }
-        // The golden holds the middle of the frame.
-        let middle = try #require(outputs["imgt_pred"]).transposed([0, 2, 3, 1])
-            .cropped(Padding2D(top: 40, left: 40, bottom: 40, right: 40)).transposed([0, 3, 1, 2])
         let closeness = Closeness(
-            "amt_s", middle.reshaped([3, 48, 48]), golden.tensor("imgt_pred"), tolerance: 8e-5)
+            "amt_s", try #require(outputs["imgt_pred"]), golden.tensor("imgt_pred"),
+            tolerance: golden.tensor("tolerance.imgt_pred").values[0])
         #expect(closeness.holds, "\(closeness)")
     }
 
@@ -170,10 +169,8 @@ import Testing
     }
 }
 
-/// The same with goldens that are too large for the repository.
-@Suite(
-    .enabled(if: GraphDevice.isAvailable, GraphDevice.reason),
-    .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+/// The same for networks of the published size.
+@Suite(.enabled(if: GraphDevice.isAvailable, GraphDevice.reason))
 struct LargeGraphNetworkTests {
     private func expect(_ name: String, _ found: Tensor?, _ golden: Tensor, _ tolerance: Float) throws {
         let found = try #require(found)
@@ -182,7 +179,7 @@ struct LargeGraphNetworkTests {
     }
 
     @Test func inception() throws {
-        let golden = try GoldenFile(shared: "parity/inception_v3_fid/inc_b.safetensors")
+        let golden = try GoldenFile(parity: "inception_v3_fid/inc_b.safetensors")
         let image = SyntheticWeights.unit("input:inc_b/image", shape: [2, 3, 180, 240])
         let outputs = try GraphDevice.use {
             try NetworkRegistry.network("inception_v3_fid").extract(
@@ -197,7 +194,7 @@ struct LargeGraphNetworkTests {
     }
 
     @Test func i3d() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_a.safetensors")
+        let golden = try GoldenFile(parity: "i3d/i3d_a.safetensors")
         let outputs = try GraphDevice.use {
             try NetworkRegistry.network("i3d_k400").extract(
                 weights: SyntheticWeights(),
@@ -210,7 +207,7 @@ struct LargeGraphNetworkTests {
     }
 
     @Test func c3d() throws {
-        let golden = try GoldenFile(shared: "parity/c3d_ucf101/c3d_a.safetensors")
+        let golden = try GoldenFile(parity: "c3d_ucf101/c3d_a.safetensors")
         let mean = SyntheticWeights.unit("input:c3d_a/mean", shape: [3, 16, 128, 171]).mapped { 96 + 24 * $0 }
         let outputs = try GraphDevice.use {
             try NetworkRegistry.network("c3d_ucf101").extract(
@@ -238,7 +235,7 @@ struct LargeGraphNetworkTests {
     }
 
     @Test func detector() throws {
-        let golden = try GoldenFile(shared: "parity/grit_b/grit_a.safetensors")
+        let golden = try GoldenFile(parity: "grit_b/grit_a.safetensors")
         let image = SyntheticWeights.unit("input:grit_a/image", shape: [3, 150, 200])
         let outputs = try GraphDevice.use {
             try NetworkRegistry.network("grit_b").extract(

@@ -8,9 +8,8 @@ import Testing
 struct FuzzTests {
     private static func files() throws -> [String] {
         let fixtures = try (Fixtures.names() + Fixtures.names(in: "hostile")).map { try Fixtures.path($0) }
-        guard SharedParity.isAvailable else { return fixtures }
         let goldens = try ["checkpoints", "checkpoint_formats", "checkpoints/bad"].flatMap { folder in
-            let path = SharedParity.path("parity/" + folder)
+            let path = Parity.path(folder)
             return try FileManager.default.contentsOfDirectory(atPath: path).sorted()
                 .filter { !$0.hasSuffix(".json") && $0 != "bad" }.map { "\(path)/\($0)" }
         }

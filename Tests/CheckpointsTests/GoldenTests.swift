@@ -4,12 +4,10 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite(
-    "Golden checkpoint files",
-    .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite("Golden checkpoint files")
 struct GoldenTests {
     @Test func everyGoodFileHoldsWhatTheListSays() throws {
-        let folder = SharedParity.path("parity/checkpoints")
+        let folder = Parity.path("checkpoints")
         let golden = try Golden.read(folder + "/expected.json")
         #expect(golden.files.count == 21)
         for file in golden.files {
@@ -21,7 +19,7 @@ struct GoldenTests {
     }
 
     @Test func everyHostileFileIsRefusedOrSurvived() throws {
-        let folder = SharedParity.path("parity/checkpoints")
+        let folder = Parity.path("checkpoints")
         let golden = try Golden.read(folder + "/bad/expected.json")
         #expect(golden.files.count == 56)
         for file in golden.files {
@@ -49,7 +47,7 @@ struct GoldenTests {
     )
         throws
     {
-        let folder = SharedParity.path("parity/checkpoint_formats") + "/"
+        let folder = Parity.path("checkpoint_formats") + "/"
         let checkpoint = try Checkpoint.open(folder + file)
         #expect(checkpoint.container.rawValue == container)
         #expect(checkpoint.wrapper == wrapper)

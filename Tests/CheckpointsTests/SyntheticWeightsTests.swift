@@ -2,7 +2,7 @@ import Checkpoints
 import Tensor
 import Testing
 
-/// Numbers printed by `python parity/synthetic.py` and by its functions, with nine digits.
+/// Numbers from the functions of `Tests/Parity/synthetic.py`, with nine digits.
 @Suite("Synthetic weights")
 struct SyntheticWeightsTests {
     @Test func unitFollowsTheGenerator() {

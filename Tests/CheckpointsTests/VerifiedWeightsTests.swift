@@ -56,9 +56,8 @@ struct VerifiedWeightsTests {
         #expect(OfficialFile.all.filter { $0.downloadSize == nil }.map(\.id) == [])
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the shared folder"))
-    func aStateDictMadeWithTypingOrderedDictLoads() throws {
-        let tensors = try readEverything(SharedParity.path("cases/mocks/typing-ordered-dict.pth"))
+    @Test func aStateDictMadeWithTypingOrderedDictLoads() throws {
+        let tensors = try readEverything(Parity.path("typing_ordered_dict.pth"))
         #expect(tensors.values.map(\.shape) == [[2, 3]])
     }
 

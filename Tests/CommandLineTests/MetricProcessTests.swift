@@ -12,7 +12,7 @@ struct MetricProcessTests {
 
     @Test(
         "Twelve real clips: one decode a clip, one forward for every input and network, none the second time",
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+        .needsThirdPartyFiles)
     func sharedWork() throws {
         let arguments = [
             "score", SharedParity.path("data/consisti2v_samples"), "--weights", "demo", "--verbose",

@@ -5,7 +5,7 @@ import Testing
 /// Real videos with published weights, against values that PyTorch computed.
 @Suite(
     "Published scores", .enabled(if: PublishedWeights.isAvailable, PublishedWeights.reason),
-    .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+    .needsThirdPartyFiles, .slow)
 struct PublishedScoreTests {
     private struct Manifest: Decodable {
         struct Item: Decodable { let video, caption: String }

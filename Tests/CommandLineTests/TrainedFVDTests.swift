@@ -10,7 +10,7 @@ import Testing
 @Suite(
     "FVD with trained weights",
     .enabled(if: PublishedWeights.trainedI3D != nil, PublishedWeights.trainedI3DReason),
-    .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+    .needsThirdPartyFiles, .slow)
 struct TrainedFVDTests {
     private struct Summary: Decodable {
         struct Value: Decodable { let value: Double }

@@ -23,8 +23,7 @@ import Testing
                 == "37a0501a0eeae8a561608979fcb96350d32055e6f846a6fb5c55cff284f22c6f")
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func everyFrameOfEveryClip() throws {
+    @Test(.needsThirdPartyFiles) func everyFrameOfEveryClip() throws {
         let text = try Data(
             contentsOf: URL(fileURLWithPath: SharedParity.path("parity/preprocess/frame_hashes.json")))
         let hashes = try JSONDecoder().decode(Hashes.self, from: text)
@@ -60,8 +59,7 @@ import Testing
 
     struct Manifest: Decodable { let items: [Clip] }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func clipsOfOtherCodecs() throws {
+    @Test(.needsThirdPartyFiles) func clipsOfOtherCodecs() throws {
         let folder = SharedParity.path("data/clips") + "/"
         let manifest = try JSONDecoder().decode(
             Manifest.self, from: Data(contentsOf: URL(fileURLWithPath: folder + "manifest.json")))

@@ -20,12 +20,8 @@ import Testing
         let sampling_interval_for_8fps: [[Double]]
         let dynamic_degree: [Moving]
     }
-    struct Goldens: Decodable { let logic: Logic }
 
-    func logic() throws -> Logic {
-        let file = URL(fileURLWithPath: SharedParity.path("parity/metrics_vbench.json"))
-        return try JSONDecoder().decode(Goldens.self, from: Data(contentsOf: file)).logic
-    }
+    func logic() throws -> Logic { try Parity.json("metrics/vbench.json", as: Logic.self) }
 
     @Test func storedDisplacementsTellTheMovements() {
         let parts = ["displacements": [8.0, 0, 8, 0, 8, 0, 8, 0]]
@@ -33,8 +29,7 @@ import Testing
         #expect(CameraMotionMetric.movements(["per_frame": [1]], height: 256, width: 320) == nil)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func framesAreChosenLikeTheReference() throws {
+    @Test func framesAreChosenLikeTheReference() throws {
         for (frames, indices) in try logic().frame_indices_middle8 {
             #expect(MiddleFrames.indices(8, of: try #require(Int(frames))) == indices, "\(frames) frames")
         }
@@ -45,14 +40,12 @@ import Testing
             }
             let frame_indices: [Indices]
         }
-        let file = URL(fileURLWithPath: SharedParity.path("parity/decoding/vbench_scoring.json"))
-        for golden in try JSONDecoder().decode(Scoring.self, from: Data(contentsOf: file)).frame_indices {
+        for golden in try Parity.json("metrics/frame_indices.json", as: Scoring.self).frame_indices {
             #expect(MiddleFrames.indices(golden.take, of: golden.frames) == golden.indices)
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func motionIsDecidedLikeTheReference() throws {
+    @Test func motionIsDecidedLikeTheReference() throws {
         for pair in try logic().sampling_interval_for_8fps {
             #expect(DynamicDegree.interval(framesPerSecond: pair[0]) == Int(pair[1]), "\(pair)")
         }

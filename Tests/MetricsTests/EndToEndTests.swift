@@ -41,8 +41,7 @@ import Testing
         ISIM(.average), ISIM(.decay),
     ]
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func scoresOfRealClipsMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
         let path = SharedParity.path("parity/metrics_vbench.json")
         let goldens = try JSONDecoder().decode(
             Goldens.self, from: Data(contentsOf: URL(fileURLWithPath: path)))

@@ -42,8 +42,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func scoresOfRealClipsMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
         let goldens = try JSONDecoder().decode(
             Goldens.self,
             from: Data(contentsOf: URL(fileURLWithPath: SharedParity.path("parity/metrics_vbench.json"))))

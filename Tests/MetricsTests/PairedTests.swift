@@ -23,12 +23,15 @@ import Testing
             var generated, real: Side
             var psnr, ssim: Values
         }
+        var pairs: [String: Pair]
+    }
+
+    private struct ImageGoldens: Decodable {
         struct Single: Decodable {
             var height, width: Int
             var generated, real: String
             var psnr, ssim: Double
         }
-        var pairs: [String: Pair]
         var images: [String: Single]
     }
 
@@ -52,8 +55,7 @@ import Testing
         return ClipFeatures(sampleID: "pair", metadata: metadata, frames: found.features)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func videosMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func videosMatchTheReference() throws {
         for (name, pair) in try Self.goldens.pairs {
             let frames = try zip(Self.frames(pair.generated), Self.frames(pair.real)).map { ($0, $1) }
             let clip = try clip(frames, [.pairedPSNR, .pairedSSIM])
@@ -68,9 +70,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func singleImagesMatchTheReference() throws {
-        for (name, image) in try Self.goldens.images {
+    @Test func singleImagesMatchTheReference() throws {
+        for (name, image) in try Parity.json("metrics/psnr_ssim.json", as: ImageGoldens.self).images {
             let (width, height) = (image.width, image.height)
             let one = try #require(Self.picture(image.generated, width, height), "\(name)")
             let other = try #require(Self.picture(image.real, width, height), "\(name)")
@@ -82,8 +83,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func perceptualDistancesMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func perceptualDistancesMatchTheReference() throws {
         for (measure, key, file) in [
             (PairedMetric.Measure.lpipsAlex, FeatureKey.pairedLPIPSAlex, "alex_odd"),
             (.lpipsVGG, .pairedLPIPSVGG, "vgg_odd"),

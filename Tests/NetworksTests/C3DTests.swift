@@ -16,9 +16,8 @@ import Testing
     static let mean = SyntheticWeights.unit("input:c3d_a/mean", shape: [3, 16, 128, 171])
         .mapped { 96 + 24 * $0 }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func thePublishedNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/c3d_ucf101/c3d_a.safetensors")
+    @Test func thePublishedNetworkMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "c3d_ucf101/c3d_a.safetensors")
         let outputs = try NetworkRegistry.network("c3d_ucf101").extract(
             weights: SyntheticWeights(),
             inputs: NamedTensors([
@@ -87,9 +86,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func namesAreThePublishedOnes() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/c3d_ucf101.json"))
+    @Test func namesAreThePublishedOnes() throws {
+        let table = try KeyTable(Parity.path("keys/c3d_ucf101.json"))
         _ = try C3D.load(C3DConfig(), from: table)
         #expect(try NetworkRegistry.network("c3d_ucf101").parameters == table.parameterCount)
     }

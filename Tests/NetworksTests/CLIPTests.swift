@@ -30,9 +30,8 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/clip_vit_b32/full.safetensors")
+    @Test func fullNetworkMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "clip_vit_b32/full.safetensors")
         let tokens = NamedTensors.Value.integer(
             shape: golden.shape("tokens"), values: golden.integers("tokens").map(Int64.init))
         let outputs = try NetworkRegistry.network("clip_vit_b32").extract(
@@ -56,9 +55,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theShortLastLayerMatchesTheGolden() throws {
-        let golden = try GoldenFile(shared: "parity/clip_vit_b32/full.safetensors")
+    @Test func theShortLastLayerMatchesTheGolden() throws {
+        let golden = try GoldenFile(parity: "clip_vit_b32/full.safetensors")
         let outputs = try NetworkRegistry.network("clip_vit_b32").extract(
             weights: SyntheticWeights(),
             inputs: NamedTensors(["image": .real(syntheticInput("clip_vit_b32/image", [2, 3, 224, 224]))]))

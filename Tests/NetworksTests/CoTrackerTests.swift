@@ -10,7 +10,7 @@ import Testing
 ///
 /// Displacements reach the transformer multiplied by up to 968.75, so these inputs are damped; raw weights would amplify
 /// rounding errors to several pixels. The two tables are not synthetic: the network computes them.
-private struct CoTrackerWeights: WeightSource {
+struct CoTrackerWeights: WeightSource {
     let base: ScaledWeights
 
     /// - Parameter visibility: factor of the visibility's weights.
@@ -65,8 +65,7 @@ private struct CoTrackerWeights: WeightSource {
         ])
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theCompleteNetworkMatchesItsGolden() throws {
+    @Test(.needsThirdPartyFiles) func theCompleteNetworkMatchesItsGolden() throws {
         let golden = try GoldenFile(shared: "parity/cotracker2/full.safetensors")
         let outputs = try NetworkRegistry.network("cotracker2").extract(
             weights: CoTrackerWeights(visibility: -0.5), inputs: Self.inputs(golden), trace: true)
@@ -112,8 +111,7 @@ private struct CoTrackerWeights: WeightSource {
         Self.expect("visibility", try output("visibility"), golden, 6e-6)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func windowsHandOverWhatTheyFound() throws {
+    @Test(.needsThirdPartyFiles) func windowsHandOverWhatTheyFound() throws {
         let golden = try GoldenFile(shared: "parity/cotracker2/sliding.safetensors")
         let outputs = try NetworkRegistry.network("cotracker2").extract(
             configJSON: JSONEncoder().encode(Self.reduced), weights: CoTrackerWeights(visibility: 0.5),
@@ -130,8 +128,7 @@ private struct CoTrackerWeights: WeightSource {
         Self.expect("queries", CoTracker.grid(side: 3, height: 128, width: 96), golden, 2e-4)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func aClipIsTrackedAndLabelledAsByVBench() throws {
+    @Test(.needsThirdPartyFiles) func aClipIsTrackedAndLabelledAsByVBench() throws {
         let golden = try GoldenFile(shared: "parity/cotracker2/clip.safetensors")
         let video = try VideoReader(path: SharedParity.path("data/consisti2v_samples/05.mp4"))
         let rows = Padding2D(top: 38, left: 0, bottom: 38, right: 0)
@@ -173,16 +170,15 @@ private struct CoTrackerWeights: WeightSource {
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func stateDictHasThePublishedNamesShapesAndCount() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/cotracker2.json"))
+    @Test func stateDictHasThePublishedNamesShapesAndCount() throws {
+        let table = try KeyTable(Parity.path("keys/cotracker2.json"))
         #expect(try NetworkRegistry.network("cotracker2").parameters == table.parameterCount)
         _ = try CoTracker.load(CoTrackerConfig(), from: table)
     }
 }
 
 @Suite(.slow) struct CameraMotionTests {
-    /// The official decisions, as the shared folder has them.
+    /// The decisions of VBench's code.
     private struct Decisions: Decodable {
         struct Case: Decodable {
             let name: String
@@ -197,11 +193,9 @@ private struct CoTrackerWeights: WeightSource {
         let types: [[String?]]
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func decisionsAreTheOfficialOnes() throws {
-        let golden = try GoldenFile(shared: "parity/cotracker2/classification.safetensors")
-        let file = URL(fileURLWithPath: SharedParity.path("parity/cotracker2/classification.json"))
-        let decisions = try JSONDecoder().decode(Decisions.self, from: Data(contentsOf: file))
+    @Test func decisionsAreTheOfficialOnes() throws {
+        let golden = try GoldenFile(parity: "cotracker2/classification.safetensors")
+        let decisions = try Parity.json("cotracker2/classification.json", as: Decisions.self)
         let (first, last) = (golden.tensor("first"), golden.tensor("last"))
         #expect(decisions.cases.count == first.shape[0])
         for (index, item) in decisions.cases.enumerated() {

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// Single modules of the tiny U-Net against `blocks.safetensors`.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+@Suite(.slow)
 struct ConsistI2VBlockTests {
     let goldens: ConsistI2VGoldens
     let config: ConsistI2VConfig
@@ -159,8 +159,7 @@ struct ConsistI2VBlockTests {
 }
 
 /// Rotary positions against `rope_window.safetensors`.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-struct RotaryTests {
+@Suite struct RotaryTests {
     @Test(arguments: [16, 64])
     func rotation(width: Int) throws {
         let goldens = try ConsistI2VGoldens("rope_window.safetensors")

@@ -5,7 +5,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+@Suite(.slow)
 struct ConsistI2VUNetTests {
     static func tiny(_ change: (inout ConsistI2VConfig) -> Void = { _ in }) throws -> ConsistI2VUNet {
         var config = try JSONDecoder().decode(
@@ -93,7 +93,7 @@ struct ConsistI2VUNetTests {
     }
 
     @Test func publishedConfigurationAsksForExactlyThePublishedTensors() throws {
-        let keys = try KeyTable(SharedParity.path("specs/consisti2v_unet_keys.json"))
+        let keys = try KeyTable(Parity.path("keys/consisti2v_unet.json"))
         _ = try loadWeights("consisti2v_unet", from: keys) {
             try ConsistI2VUNet(ConsistI2VConfig(), weights: $0)
         }

@@ -25,9 +25,8 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/dino_vitb16/full.safetensors")
+    @Test func fullNetworkMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "dino_vitb16/full.safetensors")
         let outputs = try NetworkRegistry.network("dino_vitb16").extract(
             weights: SyntheticWeights(),
             inputs: NamedTensors([
@@ -47,9 +46,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theShortLastLayerMatchesTheGolden() throws {
-        let golden = try GoldenFile(shared: "parity/dino_vitb16/full.safetensors")
+    @Test func theShortLastLayerMatchesTheGolden() throws {
+        let golden = try GoldenFile(parity: "dino_vitb16/full.safetensors")
         let outputs = try NetworkRegistry.network("dino_vitb16").extract(
             weights: SyntheticWeights(),
             inputs: NamedTensors(["image": .real(syntheticInput("dino_vitb16/image", [2, 3, 224, 224]))]))

@@ -11,8 +11,7 @@ import Testing
         {"img_size": 32, "patch_size": 16, "embed_dim": 32, "depth": 2, "num_heads": 2, "proj_dim": 16}
         """
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func fullNetworkMatchesItsGolden() throws {
+    @Test(.needsThirdPartyFiles) func fullNetworkMatchesItsGolden() throws {
         let golden = try GoldenFile(shared: "parity/dreamsim/ensemble.safetensors")
         let images = golden.tensor("images")
         let outputs = try NetworkRegistry.network("dreamsim").extract(
@@ -70,9 +69,8 @@ import Testing
         #expect { try archive.write() } throws: { "\($0)".contains("weights fetch dino_vitb16") }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theStateDictHasThePublishedNamesAndShapes() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/dreamsim_ensemble.json"))
+    @Test func theStateDictHasThePublishedNamesAndShapes() throws {
+        let table = try KeyTable(Parity.path("keys/dreamsim_ensemble.json"))
         #expect(try NetworkRegistry.network("dreamsim").parameters == table.parameterCount)
         var config = DreamSimConfig()
         config.adapters = LowRankAdapters(rank: 16, alpha: 8)

@@ -48,18 +48,16 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func aPublishedClipMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_a.safetensors")
+    @Test func aPublishedClipMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "i3d/i3d_a.safetensors")
         let outputs = try Self.extract("i3d_a", [1, 3, 16, 224, 224], trace: true)
         check("logits", try #require(outputs["logits"]), golden.tensor("logits"))
         check("avg_pool", try #require(outputs["avg_pool"]).reshaped([1024, 1]), golden.tensor("avg_pool"))
         try checkStages(outputs, golden)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func epsilonIsPartOfTheVariant() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_a_tfeps.safetensors")
+    @Test func epsilonIsPartOfTheVariant() throws {
+        let golden = try GoldenFile(parity: "i3d/i3d_a_tfeps.safetensors")
         let outputs = try Self.extract("i3d_a", [1, 3, 16, 224, 224], config: #"{"bn_eps": 0.001}"#)
         check("logits, TensorFlow epsilon", try #require(outputs["logits"]), golden.tensor("logits"))
         check(
@@ -68,27 +66,24 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func clipsTooSmallForThePoolHaveStages() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_b.safetensors")
+    @Test func clipsTooSmallForThePoolHaveStages() throws {
+        let golden = try GoldenFile(parity: "i3d/i3d_b.safetensors")
         let outputs = try Self.extract("i3d_b", [1, 3, 10, 128, 128], trace: true)
         check("pre_pool", try #require(outputs["pre_pool"]), golden.tensor("pre_pool"))
         try checkStages(outputs, golden)
         #expect(outputs["logits"] == nil)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func oddLengthsAndBatchesMatchTheirGolden() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_c.safetensors")
+    @Test func oddLengthsAndBatchesMatchTheirGolden() throws {
+        let golden = try GoldenFile(parity: "i3d/i3d_c.safetensors")
         let outputs = try Self.extract("i3d_c", [2, 3, 13, 224, 224])
         check("logits, 13 frames", try #require(outputs["logits"]), golden.tensor("logits"))
         let pooled = try #require(outputs["avg_pool"])
         check("avg_pool, 13 frames", pooled[0..<1].reshaped([1024, 1]), golden.tensor("avg_pool"))
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func preprocessingMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/i3d/i3d_pre.safetensors")
+    @Test func preprocessingMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "i3d/i3d_pre.safetensors")
         let frames = SyntheticWeights.unit("input:i3d_pre/video", shape: [1, 2, 40, 56, 3])
         let images = (0..<2).map { index in
             let frame = frames.reshaped([2, 40 * 56 * 3])[index..<index + 1]
@@ -122,9 +117,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func namesAreThePublishedOnes() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/i3d_k400.json"))
+    @Test func namesAreThePublishedOnes() throws {
+        let table = try KeyTable(Parity.path("keys/i3d_k400.json"))
         _ = try I3D.load(I3DConfig(), from: table)
         // The published file carries no counters; loading must not ask for them.
         _ = try I3D.load(

@@ -23,13 +23,12 @@ import Testing
     }
 
     @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
         arguments: [
             ("inc_a", [1, 3, 299, 299], Float(5e-5)), ("inc_b", [2, 3, 180, 240], 5e-5),
             ("inc_c", [1, 3, 512, 331], 1e-4),
         ])
     func everyVariantMatchesItsGolden(_ name: String, _ shape: [Int], _ tolerance: Float) throws {
-        let golden = try GoldenFile(shared: "parity/inception_v3_fid/\(name).safetensors")
+        let golden = try GoldenFile(parity: "inception_v3_fid/\(name).safetensors")
         let images = Self.bytes(name, shape).transposed([0, 2, 3, 1])
         let frames = (0..<shape[0]).map { index in
             RGBImage(
@@ -63,9 +62,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func extractPreparesBytesAsTorchFidelityDoes() throws {
-        let golden = try GoldenFile(shared: "parity/inception_v3_fid/inc_b.safetensors")
+    @Test func extractPreparesBytesAsTorchFidelityDoes() throws {
+        let golden = try GoldenFile(parity: "inception_v3_fid/inc_b.safetensors")
         let image = Self.bytes("inc_b", [2, 3, 180, 240])
         let outputs = try NetworkRegistry.network("inception_v3_fid").extract(
             weights: SyntheticWeights(),
@@ -97,9 +95,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func namesAreThePublishedOnes() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/inception_v3_fid.json"))
+    @Test func namesAreThePublishedOnes() throws {
+        let table = try KeyTable(Parity.path("keys/inception_v3_fid.json"))
         _ = try InceptionV3.load(InceptionV3Config(), from: table)
         let counters = 94
         #expect(try NetworkRegistry.network("inception_v3_fid").parameters == table.parameterCount - counters)

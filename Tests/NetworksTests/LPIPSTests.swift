@@ -8,7 +8,7 @@ import Testing
 /// LPIPS and the image towers of CLIP ViT-L/14.
 @Suite(.slow) struct LPIPSTests {
     @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
+        .needsThirdPartyFiles,
         arguments: ["alex", "vgg"], ["pair", "odd", "smallest"])
     func distancesMatchTheReference(_ backbone: String, _ name: String) throws {
         let golden = try GoldenFile(shared: "parity/lpips/\(backbone)_\(name).safetensors")
@@ -29,11 +29,9 @@ import Testing
 }
 
 @Suite(.slow) struct CLIPLargeTests {
-    @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
-        arguments: [("clip_vit_l14", 2, 224, 5e-5 as Float), ("clip_vit_l14_336", 1, 336, 4e-5)])
+    @Test(arguments: [("clip_vit_l14", 2, 224, 5e-5 as Float), ("clip_vit_l14_336", 1, 336, 4e-5)])
     func featuresMatchTheReference(_ id: String, _ count: Int, _ side: Int, _ tolerance: Float) throws {
-        let golden = try GoldenFile(shared: "parity/\(id)/full.safetensors")
+        let golden = try GoldenFile(parity: "\(id)/full.safetensors")
         let outputs = try NetworkRegistry.network(id).extract(
             weights: SyntheticWeights(),
             inputs: NamedTensors(["image": .real(syntheticInput("\(id)/image", [count, 3, side, side]))]))

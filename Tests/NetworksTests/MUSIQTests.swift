@@ -50,7 +50,7 @@ import Testing
     ]
 
     @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
+        .needsThirdPartyFiles,
         arguments: cases)
     func stagesMatchTheirGoldens(_ example: Case) throws {
         let golden = try GoldenFile(shared: "parity/musiq_spaq/\(example.name).safetensors")
@@ -96,12 +96,6 @@ import Testing
 
     /// Sizes and positions of the reference, without a network.
     private struct Goldens: Decodable {
-        struct Logic: Decodable {
-            let hashed_position: [Grid]
-            let imaging_resize: [Reduction]
-            let musiq_scales: [Pyramid]
-        }
-
         struct Grid: Decodable {
             let rows, columns: Int
             let index: [Int]
@@ -118,13 +112,13 @@ import Testing
             let patches: [Int]
         }
 
-        let logic: Logic
+        let hashed_position: [Grid]
+        let imaging_resize: [Reduction]
+        let musiq_scales: [Pyramid]
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func sizesAndPositionsAreThoseOfTheReference() throws {
-        let file = URL(fileURLWithPath: SharedParity.path("parity/metrics_vbench_i2v.json"))
-        let logic = try JSONDecoder().decode(Goldens.self, from: Data(contentsOf: file)).logic
+    @Test func sizesAndPositionsAreThoseOfTheReference() throws {
+        let logic = try Parity.json("metrics/musiq_sizes.json", as: Goldens.self)
         for grid in logic.hashed_position {
             #expect(MultiscalePatches.positions(rows: grid.rows, columns: grid.columns) == grid.index)
         }
@@ -158,9 +152,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theStateDictHasThePublishedNamesAndShapes() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/musiq_spaq.json"))
+    @Test func theStateDictHasThePublishedNamesAndShapes() throws {
+        let table = try KeyTable(Parity.path("keys/musiq_spaq.json"))
         #expect(try NetworkRegistry.network("musiq_spaq").parameters == table.parameterCount)
         _ = try MUSIQ.load(MUSIQConfig(), from: table)
     }

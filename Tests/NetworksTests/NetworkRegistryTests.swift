@@ -23,11 +23,9 @@ import Testing
         }
     }
 
-    @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
-        arguments: ["clip_vit_b32", "dino_vitb16"])
+    @Test(arguments: ["clip_vit_b32", "dino_vitb16"])
     func stateDictsHaveThePublishedNamesShapesAndCount(id: String) throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/\(id).json"))
+        let table = try KeyTable(Parity.path("keys/\(id).json"))
         let network = try NetworkRegistry.network(id)
         #expect(network.parameters == table.parameterCount)
         let image = Tensor([1, 3, 224, 224], filledWith: 0)

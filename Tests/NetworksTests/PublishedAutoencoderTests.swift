@@ -8,7 +8,7 @@ import Testing
 /// The published VAE on a photograph, there and back, against diffusers' AutoencoderKL.
 @Suite(
     .enabled(if: PublishedWeights.isAvailable, PublishedWeights.reason),
-    .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+    .needsThirdPartyFiles, .slow)
 struct PublishedAutoencoderTests {
     /// The middle of the first frame of a gallery clip, `[1, 3, 128, 128]` in [-1, 1].
     private static func photograph() throws -> Tensor {

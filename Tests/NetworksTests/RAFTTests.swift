@@ -41,8 +41,7 @@ import Testing
         #expect(closeness.holds, "\(closeness)", sourceLocation: location)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func pairMatchesItsGolden() throws {
+    @Test(.needsThirdPartyFiles) func pairMatchesItsGolden() throws {
         let golden = try GoldenFile(shared: "parity/raft_things/pair.safetensors")
         let outputs = try Self.outputs(golden, trace: true)
         func channels(_ name: String, _ wanted: some Sequence<Int>) throws -> Tensor {
@@ -75,8 +74,7 @@ import Testing
         #expect(outputs["flow_low"]!.values == outputs["flow_low.iter20"]!.values)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func lookupsAlongAFlowMatchTheGolden() throws {
+    @Test(.needsThirdPartyFiles) func lookupsAlongAFlowMatchTheGolden() throws {
         let golden = try GoldenFile(shared: "parity/raft_things/pair.safetensors")
         let outputs = try Self.outputs(golden, trace: true)
         func maps(_ name: String) throws -> Tensor { try #require(outputs[name]).transposed([0, 2, 3, 1]) }
@@ -87,8 +85,8 @@ import Testing
         Self.expect("lookup.shift", .stacked([0, 107, 319].map { rows[$0..<$0 + 1] }), golden, 3e-5)
     }
 
-    @Test func paddedPairMatchesItsGolden() throws {
-        let golden = try GoldenFile(path: fixturePath("raft_padded.safetensors"))
+    @Test(.needsThirdPartyFiles) func paddedPairMatchesItsGolden() throws {
+        let golden = try GoldenFile(shared: "parity/raft_things/padded.safetensors")
         let outputs = try Self.outputs(golden, trace: false)
         Self.expect("flow_low", try #require(outputs["flow_low"]), golden, 2e-4)
         let fine = try #require(outputs["flow_up"])
@@ -154,9 +152,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func stateDictHasThePublishedNamesShapesAndCount() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/raft_things.json"))
+    @Test func stateDictHasThePublishedNamesShapesAndCount() throws {
+        let table = try KeyTable(Parity.path("keys/raft_things.json"))
         let counters = table.names!.count { $0.hasSuffix("num_batches_tracked") }
         #expect(try NetworkRegistry.network("raft_things").parameters == table.parameterCount - counters)
         _ = try RAFT.load(RAFTConfig(), from: table)

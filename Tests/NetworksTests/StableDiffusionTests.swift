@@ -5,7 +5,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+@Suite(.slow)
 struct AutoencoderTests {
     let goldens: ConsistI2VGoldens
     let config: AutoencoderConfig
@@ -62,7 +62,7 @@ struct AutoencoderTests {
     }
 
     @Test func publishedConfigurationAsksForExactlyThePublishedTensors() throws {
-        let keys = try KeyTable(SharedParity.path("specs/vae_keys.json"))
+        let keys = try KeyTable(Parity.path("keys/consisti2v_vae.json"))
         _ = try loadWeights("vae", from: keys) {
             try StableDiffusionAutoencoder(AutoencoderConfig(), weights: $0)
         }
@@ -71,7 +71,7 @@ struct AutoencoderTests {
 
     @Test func namesOfOlderFilesAreRead() throws {
         let renamed = ["to_q": "query", "to_k": "key", "to_v": "value", "to_out.0": "proj_attn"]
-        let keys = try KeyTable(SharedParity.path("specs/vae_keys.json")).renaming { name, shape in
+        let keys = try KeyTable(Parity.path("keys/consisti2v_vae.json")).renaming { name, shape in
             guard name.contains("attentions.0.to_") else { return (name, shape) }
             let (newer, older) = renamed.first { name.contains($0.key + ".") }!
             return (
@@ -84,7 +84,7 @@ struct AutoencoderTests {
     }
 }
 
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+@Suite(.slow)
 struct StableDiffusionTextEncoderTests {
     @Test func lastHiddenState() throws {
         let goldens = try ConsistI2VGoldens("text_encoder.safetensors")
@@ -103,7 +103,7 @@ struct StableDiffusionTextEncoderTests {
     }
 
     @Test func publishedConfigurationAsksForExactlyThePublishedTensors() throws {
-        let keys = try KeyTable(SharedParity.path("specs/text_encoder_keys.json"))
+        let keys = try KeyTable(Parity.path("keys/consisti2v_text_encoder.json"))
         _ = try loadWeights("sd_text_encoder", from: keys) {
             try StableDiffusionTextEncoder(TextEncoderConfig(), weights: $0)
         }

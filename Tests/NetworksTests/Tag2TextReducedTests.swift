@@ -153,9 +153,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theNamesAndShapesOfThePublishedFileAreTaken() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/tag2text_swinb.json"))
+    @Test func theNamesAndShapesOfThePublishedFileAreTaken() throws {
+        let table = try KeyTable(Parity.path("keys/tag2text_swinb.json"))
         func load(_ source: KeyTable) -> String {
             do {
                 _ = try Tag2Text.load(Tag2TextConfig(), from: source)

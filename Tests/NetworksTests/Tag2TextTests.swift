@@ -24,9 +24,8 @@ extension Tensor {
         return RGBImage(width: side, height: side, pixels: bytes)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/tag2text/t2t_a.safetensors")
+    @Test func fullNetworkMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "tag2text/t2t_a.safetensors")
         let network = try Tag2Text.load(Tag2TextConfig(), from: loudTags)
         let captioner = try ImageCaptioner(network: network)
         func check(_ name: String, _ actual: Tensor, _ tolerance: Float) {

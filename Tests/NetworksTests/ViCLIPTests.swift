@@ -42,9 +42,8 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(shared: "parity/viclip_l14/full.safetensors")
+    @Test func fullNetworkMatchesItsGolden() throws {
+        let golden = try GoldenFile(parity: "viclip_l14/full.safetensors")
         let tokens = try Self.tokens()
         #expect(tokens.flatMap { $0.map { Int($0) } } == golden.integers("tokens"))
         let outputs = try NetworkRegistry.network("viclip_l14").extract(
@@ -125,9 +124,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func stateDictHasThePublishedNamesShapesAndCount() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/viclip_l14.json"))
+    @Test func stateDictHasThePublishedNamesShapesAndCount() throws {
+        let table = try KeyTable(Parity.path("keys/viclip_l14.json"))
         let network = try NetworkRegistry.network("viclip_l14")
         #expect(network.parameters == table.parameterCount)
         #expect {

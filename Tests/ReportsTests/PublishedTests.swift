@@ -127,8 +127,7 @@ import Testing
     }
 
     /// Every number of the collection that the tables were made from is in one of them.
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func nothingIsLost() throws {
+    @Test(.needsThirdPartyFiles) func nothingIsLost() throws {
         let file = URL(fileURLWithPath: SharedParity.path("specs/published-results.json"))
         let collection = try JSONSerialization.jsonObject(with: Data(contentsOf: file))
         var wanted: [String: Int] = [:]

@@ -70,13 +70,11 @@ import Testing
     }
 
     /// Files of every layout that VBench writes: ours have the same shape, entry by entry.
-    @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the files in VBench's layouts"),
-        arguments: ["own", "i2v", "standard"])
+    @Test(arguments: ["own", "i2v", "standard"])
     func everyEntryHasTheKeysOfVBench(_ name: String) throws {
         func read(_ kind: String) throws -> Any {
             // Python writes numbers that JSON does not have.
-            let path = SharedParity.path("parity/drop-in/vbench/\(name)_\(kind).json")
+            let path = Parity.path("vbench_files/\(name)_\(kind).json")
             let text = try String(contentsOfFile: path, encoding: .utf8)
             return try JSONSerialization.jsonObject(with: Data(text.replacing("NaN", with: "null").utf8))
         }

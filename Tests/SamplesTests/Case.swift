@@ -44,16 +44,15 @@ struct Case: Sendable, CustomTestStringConvertible {
         (rule, error) = (row["rule"] as? String, row["error"] as? [String])
     }
 
-    /// The table beside the checkout; empty where there is none.
+    /// The rows of `Tests/Parity/matching/matching.json`. `theTableIsComplete` fails if it cannot be read.
     static var rows: [[String: Any]] {
-        let file = URL(fileURLWithPath: SharedParity.path("parity/matching/matching.json"))
-        let rows = (try? Data(contentsOf: file)).flatMap { try? JSONSerialization.jsonObject(with: $0) }
+        let rows = try? JSONSerialization.jsonObject(with: Parity.data("matching/matching.json"))
         return rows as? [[String: Any]] ?? []
     }
 
     static let table = rows.compactMap { Case($0) }
 
-    /// Rows of the repository's own.
+    /// Further rows.
     static let own = [
         Case("equal", .clips, ["a.mp4", "b.mp4"], ["b.mov", "a.mov"], "name", [[0, 1], [1, 0]]),
         Case(

@@ -20,10 +20,9 @@ struct SampleMatchingTests {
 
     @Test(arguments: Case.own) func names(_ row: Case) throws { try check(row) }
 
-    @Test(
-        .enabled(if: !Case.table.isEmpty, "needs the folder “shared” beside the checkout"),
-        arguments: Case.table)
-    func table(_ row: Case) throws { try check(row) }
+    @Test(arguments: Case.table) func table(_ row: Case) throws { try check(row) }
+
+    @Test func theTableIsComplete() { #expect(Case.rows.count >= 144) }
 
     /// The pairs by their names; nil for an error.
     private func pairs(_ row: Case) -> Set<[String?]>? {
@@ -98,8 +97,7 @@ struct SeedTests {
         #expect(folders == [.init(sample: 0, seed: 1), .init(sample: 0, seed: 2), .init(sample: 1, seed: 1)])
     }
 
-    @Test(.enabled(if: !Case.rows.isEmpty, "needs the folder “shared” beside the checkout"))
-    func table() {
+    @Test func table() {
         for row in Case.rows where row["use"] as? String == "seeds" {
             let found = SampleMatching.places(inOneFolder: row["samples"] as? [String] ?? [])
             let groups = Dictionary(grouping: found.indices) { found[$0].sample }.values

@@ -2,7 +2,7 @@ import Checkpoints
 import Foundation
 import Tensor
 
-/// The golden tensors of one file of `parity/consisti2v`, with the tolerances of `cases.json`.
+/// The golden tensors of one file of `Tests/Parity/consisti2v`, with the tolerances of `cases.json`.
 public struct ConsistI2VGoldens {
     private let file: GoldenFile
     private let tolerances: [String: Float]
@@ -10,9 +10,8 @@ public struct ConsistI2VGoldens {
 
     public init(_ fileName: String) throws {
         self.fileName = fileName
-        file = try GoldenFile(shared: "parity/consisti2v/\(fileName)")
-        let cases = try JSONSerialization.jsonObject(
-            with: Data(contentsOf: URL(fileURLWithPath: SharedParity.path("parity/consisti2v/cases.json"))))
+        file = try GoldenFile(parity: "consisti2v/\(fileName)")
+        let cases = try JSONSerialization.jsonObject(with: Self.json("cases.json"))
         let entries = ((cases as? [String: Any])?[fileName] as? [String: [String: Any]]) ?? [:]
         tolerances = entries.compactMapValues { ($0["tol_abs"] as? NSNumber)?.floatValue }
     }
@@ -28,7 +27,7 @@ public struct ConsistI2VGoldens {
 
     /// The configuration JSON `name` of the folder.
     public static func json(_ name: String) throws -> Data {
-        try Data(contentsOf: URL(fileURLWithPath: SharedParity.path("parity/consisti2v/\(name)")))
+        try Parity.data("consisti2v/\(name)")
     }
 
     /// `√3 · v`: a synthetic input of variance one.

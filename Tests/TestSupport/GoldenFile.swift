@@ -15,7 +15,10 @@ public struct GoldenFile {
         start = 8 + length
     }
 
-    /// A file of the shared folder.
+    /// A file of `Tests/Parity`.
+    public init(parity: String) throws { try self.init(path: Parity.path(parity)) }
+
+    /// A file that is derived from third-party clips; see `SharedParity`.
     public init(shared: String) throws { try self.init(path: SharedParity.path(shared)) }
 
     public var names: [String] { entries.keys.filter { $0 != "__metadata__" }.sorted() }

@@ -1,6 +1,8 @@
 import Foundation
 
-/// The folder of golden outputs that is too large for the repository; tests that need it skip when it is absent.
+/// Third-party clips and the golden values derived from them, which the repository may not contain.
+///
+/// Tests that read them have the trait `.needsThirdPartyFiles`. All other golden values are in `Parity`.
 public enum SharedParity {
     /// `…/shared` beside the checkout (or wherever `I2VBENCH_SHARED` points), if it is there.
     public static let root: URL? = {
@@ -11,7 +13,7 @@ public enum SharedParity {
         return FileManager.default.fileExists(atPath: candidate.path) ? candidate : nil
     }()
 
-    /// Whether goldens can be compared.
+    /// Whether the folder is there.
     public static let isAvailable = root != nil
 
     public static func path(_ relative: String) -> String {

@@ -7,6 +7,13 @@ extension Trait where Self == ConditionTrait {
         .disabled(if: ProcessInfo.processInfo.environment["I2VBENCH_TESTS"] == "quick", "slow")
     }
 
+    /// For tests that read `SharedParity`.
+    public static var needsThirdPartyFiles: Self {
+        .enabled(
+            if: SharedParity.isAvailable, "needs third-party files in the folder “shared” beside the checkout"
+        )
+    }
+
     /// For tests that start a program that not every machine has.
     public static func needs(_ requirement: Requirement) -> Self {
         .enabled(if: requirement.works, "needs \(requirement.name)")

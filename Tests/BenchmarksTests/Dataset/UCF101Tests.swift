@@ -99,8 +99,7 @@ struct UCF101Tests {
                 && text.contains("crcv.ucf.edu"))
     }
 
-    @Test(.enabled(if: RealClip.isAvailable, "needs a clip of UCF-101 in the folder “shared”"))
-    func aRealClipIsASample() throws {
+    @Test(.needsThirdPartyFiles) func aRealClipIsASample() throws {
         let tree = try UCF101Tree()
         let file = UCF101Tree.file("SoccerJuggling", "g23_c01")
         try tree.copy(RealClip.path, to: file)
@@ -119,5 +118,4 @@ struct UCF101Tests {
 /// A clip of the real data set, where the shared folder has it.
 enum RealClip {
     static let path = SharedParity.path("data/clips/v_SoccerJuggling_g23_c01.avi")
-    static let isAvailable = FileManager.default.fileExists(atPath: path)
 }

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Real manifests from elsewhere, with column names of their own.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
+@Suite(.needsThirdPartyFiles)
 struct SharedManifestTests {
     @Test func generatedClipsWithCaptions() throws {
         let folder = SharedParity.path("data/consisti2v_samples")

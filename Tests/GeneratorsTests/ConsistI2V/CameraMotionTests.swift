@@ -6,7 +6,6 @@ import Testing
 
 @Suite(.slow) struct CameraMotionTests {
     @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
         arguments: [
             ("pan_left", CameraMotion.panLeft, 20), ("pan_right", .panRight, 20), ("zoom_in", .zoomIn, 16),
             ("zoom_out_intended", .zoomOut, 16),
@@ -15,7 +14,7 @@ import Testing
         let image = unit("preprocess/layout", [1, 3, 32, 48]).channelsLast.reshaped([32, 48, 3])
         let frames = motion.frames(over: image, count: 6, width: width).channelsFirst
         let closeness = Closeness(
-            tag, frames, try GoldenFile(shared: "preprocess.safetensors").tensor("\(tag).out"),
+            tag, frames, try GoldenFile(parity: "preprocess.safetensors").tensor("\(tag).out"),
             tolerance: tag.hasPrefix("pan") ? 0 : 1e-5)
         #expect(closeness.holds, "\(closeness)")
         print(closeness)

@@ -11,9 +11,7 @@ import Testing
         ("upscale", (9, 13), (16, 16), 1e-5), ("same", (16, 16), (16, 16), 1e-6),
     ]
 
-    @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
-        arguments: cases.map(\.tag))
+    @Test(arguments: cases.map(\.tag))
     func matchesReference(tag: String) throws {
         let example = try #require(Self.cases.first { $0.tag == tag })
         let (height, width) = example.source
@@ -22,7 +20,7 @@ import Testing
             width: width, height: height, pixels: values.map { UInt8(($0 + 1) * 128) })
         let prepare = FirstFramePreparation(height: example.target.0, width: example.target.1)
         let result = prepare(image).channelsFirst.reshaped([3, example.target.0, example.target.1])
-        let golden = try GoldenFile(shared: "preprocess.safetensors").tensor("\(tag).out")
+        let golden = try GoldenFile(parity: "preprocess.safetensors").tensor("\(tag).out")
         let closeness = Closeness(tag, result, golden, tolerance: example.tolerance)
         #expect(closeness.holds, "\(closeness)")
     }

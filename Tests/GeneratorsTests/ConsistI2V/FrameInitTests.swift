@@ -68,11 +68,9 @@ struct FrameInitCase: Sendable, CustomStringConvertible {
         }
     }
 
-    @Test(
-        .enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"),
-        arguments: FrameInitCase.all)
+    @Test(arguments: FrameInitCase.all)
     func matchesReference(example: FrameInitCase) throws {
-        for closeness in try example.compare(with: GoldenFile(shared: "frameinit.safetensors")) {
+        for closeness in try example.compare(with: GoldenFile(parity: "frameinit.safetensors")) {
             #expect(closeness.holds, "\(closeness)")
         }
     }

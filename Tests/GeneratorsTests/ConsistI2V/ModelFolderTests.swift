@@ -84,16 +84,15 @@ import Testing
     /// One step of the published size from a folder on disk. Writes 6.7 GB, so it runs when asked for.
     @Test(
         .enabled(
-            if: SharedParity.isAvailable
-                && ProcessInfo.processInfo.environment["I2VBENCH_FULL_SIZE"] == "1"))
+            if: ProcessInfo.processInfo.environment["I2VBENCH_FULL_SIZE"] == "1",
+            "needs 6.7 GB of disk and 12 GiB of memory; set I2VBENCH_FULL_SIZE=1"))
     func publishedSizeFitsInMemory() throws {
         var shapes: [ConsistI2VModel.Component: SyntheticModelFolder.Shapes] = [:]
         for (component, file) in [
-            (ConsistI2VModel.Component.unet, "consisti2v_unet_keys.json"),
-            (.autoencoder, "vae_keys.json"), (.textEncoder, "text_encoder_keys.json"),
+            (ConsistI2VModel.Component.unet, "consisti2v_unet.json"),
+            (.autoencoder, "consisti2v_vae.json"), (.textEncoder, "consisti2v_text_encoder.json"),
         ] {
-            let json = try Data(contentsOf: URL(fileURLWithPath: SharedParity.path("specs/\(file)")))
-            shapes[component] = try JSONDecoder().decode([String: [Int]].self, from: json)
+            shapes[component] = try Parity.json("keys/\(file)", as: [String: [Int]].self)
         }
         let folder = try SyntheticModelFolder(newPath(), ConsistI2VUNet.fullConfiguration, shapes: shapes)
         defer { folder.remove() }

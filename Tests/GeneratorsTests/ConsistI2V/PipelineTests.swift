@@ -40,11 +40,11 @@ struct PipelineCase: Sendable, CustomStringConvertible {
 }
 
 /// The whole sampler with tiny networks against the released pipeline.
-@Suite(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"), .slow)
+@Suite(.slow)
 struct PipelineTests {
     static let individual = [1, 4, 6, 8, 16]
 
-    private func goldens() throws -> GoldenFile { try GoldenFile(shared: "pipeline.safetensors") }
+    private func goldens() throws -> GoldenFile { try GoldenFile(parity: "pipeline.safetensors") }
 
     private func noises(_ names: [String]) -> InjectedNormals {
         InjectedNormals(

@@ -14,9 +14,9 @@ struct GoldenFile {
         try self.init(folder.appendingPathComponent(fixture))
     }
 
-    /// A file of the shared parity folder.
-    init(shared: String) throws {
-        try self.init(URL(fileURLWithPath: SharedParity.path("parity/consisti2v/\(shared)")))
+    /// A file of `Tests/Parity/consisti2v`.
+    init(parity: String) throws {
+        try self.init(URL(fileURLWithPath: Parity.path("consisti2v/\(parity)")))
     }
 
     private init(_ url: URL) throws {

@@ -24,9 +24,7 @@ struct TinyModel: Sendable {
     private static func load<Config: Decodable, Network>(
         _ file: String, _ build: (Config, WeightScope) throws -> Network
     ) throws -> Network {
-        let path = SharedParity.path("parity/consisti2v/\(file)")
-        let config = try JSONDecoder().decode(
-            Config.self, from: Data(contentsOf: URL(fileURLWithPath: path)))
+        let config = try Parity.json("consisti2v/\(file)", as: Config.self)
         return try loadWeights(file, from: SyntheticWeights()) { try build(config, $0) }
     }
 

@@ -34,9 +34,8 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theDetectorMatchesItsGoldens() throws {
-        let golden = try GoldenFile(shared: "parity/grit_b/grit_a.safetensors")
+    @Test func theDetectorMatchesItsGoldens() throws {
+        let golden = try GoldenFile(parity: "grit_b/grit_a.safetensors")
         let boxes: [Float] = [
             3.5, 4.25, 60, 47.5, 10, 20, 190, 140, 100.25, 30.5, 130.75, 90, 0, 0, 200, 150, 150.5, 100.5,
             152, 103,
@@ -88,18 +87,16 @@ import Testing
         #expect(scored.holds, "\(scored)")
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theBackboneMatchesItsGoldensAtAnotherSize() throws {
-        let golden = try GoldenFile(shared: "parity/grit_b/grit_b.safetensors")
+    @Test func theBackboneMatchesItsGoldensAtAnotherSize() throws {
+        let golden = try GoldenFile(parity: "grit_b/grit_b.safetensors")
         let outputs = try NetworkRegistry.network("grit_b").extract(
             configJSON: Self.configuration, weights: RaisedWeights(),
             inputs: NamedTensors(["image": Self.image("grit_b", height: 256, width: 256)]), trace: true)
         try expectBackbone(outputs, golden)
     }
 
-    @Test(.enabled(if: SharedParity.isAvailable, "needs the folder “shared” beside the checkout"))
-    func theStateDictIsThePublishedOne() throws {
-        let table = try KeyTable(SharedParity.path("specs/keys/grit_b.json"))
+    @Test func theStateDictIsThePublishedOne() throws {
+        let table = try KeyTable(Parity.path("keys/grit_b.json"))
         let network = try NetworkRegistry.network("grit_b")
         #expect(network.parameters == table.parameterCount)
         let image = Tensor([1, 3, 32, 32], filledWith: 0)
