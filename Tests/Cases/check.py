@@ -134,8 +134,7 @@ def main(program, inputs):
     images = score("images-only.npz", "--reference", str(inputs / "images-only.npz"), "--weights", "demo",
                    metrics=f"{FLICKERING},fid")
     report.expect("images-only.npz", "flickering", [], images.values())
-    details = [row["value"] for row in images.rows if row["metric"].startswith("fid") and row["value"]]
-    report.expect("images-only.npz", "vectors of FID", 64, int(sum(details)))
+    report.expect("images-only.npz", "vectors of FID", 64, images.sets["fid@inception-2015"]["count"])
 
     vfr = score("vfr.webm")
     report.values("vfr.webm", [0.991075], vfr.values())
