@@ -4,16 +4,17 @@
 # Prints the paths of the libraries that it copied.
 #
 # Debian's libav and libcurl ask for about 50 libraries that decoding, H.264 and HTTPS never call: encoders, window systems,
-# other protocols. Small stand-ins with the same names take their places; each function returns 0, which libav and
-# libcurl take for "not available".
+# other protocols. Small stubs with the same names take their places. Calling a stub's function ends the program with an
+# error that names it, except for the functions in stub-returns-zero.txt.
 set -euo pipefail
 
 readonly program="$1" folder="$2"
 shift 2
+here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 
-# What libav and libcurl really call.
+# What libav and libcurl really call. libzvbi is opened for the teletext in recorded broadcasts.
 readonly trimmed='^lib(avcodec|avformat|avutil|swresample|curl)\.'
-readonly called='^lib(avcodec|avutil|swresample|x264|gme|dav1d|webp|webpmux|lzma|bz2|z|m|c|nghttp2|ssl|crypto|idn2|psl)\.'
+readonly called='^lib(avcodec|avutil|swresample|x264|gme|zvbi|dav1d|webp|webpmux|lzma|bz2|z|m|c|nghttp2|ssl|crypto|idn2|psl)\.'
 
 needed() { readelf --dynamic "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p'; }
 
@@ -55,15 +56,20 @@ for name in "${!copied[@]}"; do nm --dynamic --undefined-only "$folder/$name"; d
     awk '{print $NF}' | sort --unique >"$work/imports"
 for name in "${!stubbed[@]}"; do
     nm --dynamic --defined-only "${paths[$name]}" | awk '{sub("@@", "@", $3); print $3, $2}' | sort --unique |
-        join "$work/imports" - | awk -v map="$work/map" '
-            BEGIN { printf "" >map }
+        join "$work/imports" - | awk -v map="$work/map" -v list="$here/stub-returns-zero.txt" '
+            BEGIN {
+                printf "" >map
+                while ((getline line <list) > 0) returns_zero[line] = 1
+            }
             {
                 split($1, part, "@")
-                print ($2 ~ /[TtWi]/ ? "long " part[1] "(void) { return 0; }" : "char " part[1] "[4096];")
+                if ($2 !~ /[TtWi]/) print "VARIABLE(" part[1] ")"
+                else print (part[1] in returns_zero ? "RETURNS_ZERO(" : "FAILS(") part[1] ")"
                 if (part[2]) versions[part[2]] = versions[part[2]] " " part[1] ";"
             }
             END { for (version in versions) print version " { global:" versions[version] " };" >map }
         ' >"$work/stub.c"
     [[ -s "$work/map" ]] && versions=("-Wl,--version-script=$work/map") || versions=()
-    cc -shared -nostdlib -s -w -fno-builtin -Wl,--soname="$name" "${versions[@]}" -o "$folder/$name" "$work/stub.c"
+    cc -shared -fPIC -nostdlib -s -w -fno-builtin -include "$here/stub.h" -DLIBRARY="\"$name\"" \
+        -Wl,--soname="$name" "${versions[@]}" -o "$folder/$name" "$work/stub.c" -lc
 done

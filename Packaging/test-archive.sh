@@ -38,5 +38,14 @@ found="$(mktemp --directory --tmpdir="$root/tmp")"
 cp "$runtime"/libonnxruntime.so.* "$found/libonnxruntime.so.1"
 env --ignore-environment HOME="$found" LD_LIBRARY_PATH="$found" "$root/opt/moved/bin/i2vbench" \
     score "$root/tmp/videos" --weights demo --metrics subject_consistency --device onnx-cpu --out "$found/score" --quiet
+# A file that needs a stubbed library must end in an error that names the function.
+printf '<?xml version="1.0"?>\n<svg xmlns="http://www.w3.org/2000/svg" width="64" height="64"/>\n' >"$root/tmp/drawing.png"
+status=0
+inside score /tmp/drawing.png --metrics temporal_flickering --out /tmp/drawing 2>"$root/tmp/errors" || status=$?
+if ((status != 69)) || ! grep --quiet 'error: rsvg_[a-z_]* of librsvg' "$root/tmp/errors"; then
+    cat "$root/tmp/errors" >&2
+    printf 'a call of a stub ended with status %d and the text above\n' "$status" >&2
+    exit 1
+fi
 inside licences | head -n 4
 printf 'the archive works in %s\n' "${2:-an empty root}"

@@ -26,7 +26,7 @@ jobs:
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
-      - run: apt-get update && apt-get install --yes make python3 python3-pip zstd
+      - run: apt-get update && apt-get install --yes make python3 python3-pip python3-venv zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
@@ -41,6 +41,7 @@ jobs:
             exit 1
           fi
       - run: Packaging/test-archive.sh .build/archive/i2vbench-*.tar.zst
+      - run: Tests/Cases/run.sh .build/archive/i2vbench-*-x86_64/bin/i2vbench
       - name: Collect the packages
         run: |
           mkdir packages
