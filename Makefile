@@ -29,14 +29,11 @@ setup:
 	@scripts/setup.sh
 
 build: setup
-	swift build --configuration $(CONFIGURATION)
+	I2VBENCH_QUICK=0 scripts/swift.sh build $(CONFIGURATION)
 
-# The program alone, optimised only where time is spent (see Package.swift): all of it would take twice as long to compile.
-program demo: export I2VBENCH_QUICK ?= 1
-program: QUICK := -Xswiftc -Onone -Xswiftc -gnone -Xswiftc -no-emit-module-separately-wmo -Xcc -g0
+# The program alone. It shares its build with the demo and the tests; scripts/swift.sh says what is optimised.
 program: setup
-	swift build --configuration $(CONFIGURATION) --product i2vbench \
-	    $(if $(filter 1,$(I2VBENCH_QUICK)),$(QUICK)) >&2
+	scripts/swift.sh build $(CONFIGURATION) --product i2vbench >&2
 
 demo: program
 	@scripts/demo.sh "$(BUILD)/i2vbench"
@@ -81,4 +78,4 @@ benchmark: build
 
 clean:
 	swift package clean
-	rm -rf demo-report
+	rm -rf demo-report .build/fully-optimised

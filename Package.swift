@@ -10,7 +10,7 @@ let settings: [SwiftSetting] =
     [.enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("MemberImportVisibility")]
     + (strict ? [.treatAllWarnings(as: .error)] : [])
 
-/// `make demo` sets `I2VBENCH_QUICK=1` and builds everything with `-Onone`, the packages that this one uses included.
+/// `make demo` and `make test` set `I2VBENCH_QUICK=1` and build everything with `-Onone`, dependencies included.
 /// Some modules then get further flags.
 func quick(_ flags: String...) -> [SwiftSetting] {
     Context.environment["I2VBENCH_QUICK"] == "1" ? settings + [.unsafeFlags(flags)] : settings
@@ -22,6 +22,14 @@ let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Statistics", "Tenso
 /// Modules that nothing else can be compiled beside are compiled in two halves.
 let halved = quick("-no-whole-module-optimization", "-enable-batch-mode")
 let lastModules: Set = ["Experiments", "Harness"]
+
+/// Optimising a test takes far longer than running it, except for these, which have their own loops over numbers.
+let testsWithLoops: Set = ["AcceleratorTests", "MediaTests", "StatisticsTests", "TensorTests", "TestSupport"]
+
+func testSettings(_ name: String) -> [SwiftSetting] {
+    let flags = testsWithLoops.contains(name) ? ["-Xfrontend", "-O"] : ["-Onone"]
+    return settings + [.unsafeFlags(flags, .when(configuration: .release))]
+}
 
 /// Documentation that lives beside the sources it describes.
 func cards(in folder: String) -> [String] {
@@ -58,7 +66,7 @@ func tests(
 ) -> Target {
     .testTarget(
         name: name, dependencies: dependencies + ["TestSupport"], exclude: exclude, resources: resources,
-        swiftSettings: settings)
+        swiftSettings: testSettings(name))
 }
 
 let package = Package(
@@ -213,8 +221,7 @@ let package = Package(
         .target(name: "PrivateHome", path: "Tests/PrivateHome"),
         .target(
             name: "TestSupport", dependencies: ["Tensor", "Checkpoints", "Store", "PrivateHome"],
-            path: "Tests/TestSupport",
-            swiftSettings: settings),
+            path: "Tests/TestSupport", swiftSettings: testSettings("TestSupport")),
         tests("SamplesTests", ["Samples"]),
         tests("TensorTests", ["KernelCases", "Tensor", "CKernels", "Hashing"]),
         tests(
@@ -240,7 +247,7 @@ let package = Package(
         tests("ReportsTests", ["Records", "Reports", "Statistics"], resources: [.copy("Fixtures")]),
         .target(
             name: "HarnessTestSupport", dependencies: ["I2VBenchKit", "TestSupport"],
-            path: "Tests/HarnessTestSupport", swiftSettings: settings),
+            path: "Tests/HarnessTestSupport", swiftSettings: testSettings("HarnessTestSupport")),
         tests("HarnessTests", ["Harness", "HarnessTestSupport"], resources: [.copy("Fixtures")]),
         tests("ExperimentsTests", ["Experiments", "HarnessTestSupport"]),
         tests(

@@ -21,7 +21,7 @@ if [[ -d ${I2VBENCH_TEST_WEIGHTS:-} ]]; then
     rm -rf "$cache/.digests"
     [[ ! -d $cache/huggingface/hub ]] || mv "$cache/huggingface/hub" "$HOME/.cache/huggingface/hub"
 else
-    printf 'skipped: a home with cached weights, because I2VBENCH_TEST_WEIGHTS names no folder\n' >&2
+    "$(dirname "${BASH_SOURCE[0]}")/../Tests/skip.sh" 'needs published weights to fill the home folder; set I2VBENCH_TEST_WEIGHTS'
 fi
 # A setting that changes every message of the program, so that tests fail if they inherit it.
 export I2VBENCH_MESSAGES=json

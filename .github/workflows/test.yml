@@ -41,9 +41,6 @@ jobs:
     runs-on: ubuntu-latest
     container: swift:6.3-${{ matrix.release }}
     timeout-minutes: 90
-    env:
-      # The demo reuses the optimised build of the tests.
-      I2VBENCH_QUICK: "0"
     steps:
       - run: apt-get update && apt-get install --yes make python3
       - uses: actions/checkout@v4

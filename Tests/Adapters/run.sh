@@ -18,7 +18,7 @@ enter_private_home "$work/home"
 if [[ ! -e $environment/complete ]]; then
     python3 -m venv "$environment"
     if ! "$environment/bin/pip" install --quiet --disable-pip-version-check "${packages[@]}" >&2; then
-        printf 'adapters are not tested: their packages cannot be had\n' >&2
+        "$here/../skip.sh" 'needs the CPU build of PyTorch, and diffusers'
         exit
     fi
     touch "$environment/complete"
@@ -95,6 +95,6 @@ END
     "$program" score clips --metrics sharp.yaml --quiet | tee table
     grep --quiet 'sharp_picture@external .* 2$' table
 else
-    printf 'judges are not tested with a model: it cannot be had\n' >&2
+    "$here/../skip.sh" 'needs a vision-language model from the Hugging Face Hub'
 fi
 printf 'the adapters work\n'

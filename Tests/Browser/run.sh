@@ -15,13 +15,13 @@ source "$here/../private-home.sh"
 enter_private_home "$work/home"
 
 if ! { command -v chromium && command -v chromedriver; } >/dev/null; then
-    printf 'pages are not tested in a browser: chromium and chromium-driver are missing\n' >&2
+    "$here/../skip.sh" 'needs chromium and chromium-driver'
     exit
 fi
 if [[ ! -e $environment/complete ]]; then
     python3 -m venv "$environment"
     if ! "$environment/bin/pip" install --quiet --disable-pip-version-check -r "$here/requirements.txt" >&2; then
-        printf 'pages are not tested in a browser: selenium cannot be had\n' >&2
+        "$here/../skip.sh" 'needs selenium, which cannot be installed'
         exit
     fi
     touch "$environment/complete"
