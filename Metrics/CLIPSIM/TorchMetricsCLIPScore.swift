@@ -37,7 +37,13 @@ package struct TorchMetricsCLIPScore: SetMetric {
         var value = SetValue(
             value: score(of: Array(sums.indices)), videos: set.count,
             vectors: sums.reduce(0) { $0 + $1.frames })
-        try value.assess(set.name, score(of:))
+        let blocks = SampleBlocks(set.sampleGroups)
+        let values = try blocks.flatMap { blocks in
+            try blocks.values(value.value) { omitted in
+                score(of: blocks.remaining(without: omitted).flatMap { blocks.videos[0][$0] })
+            }
+        }
+        value.estimateError(from: values, over: blocks)
         return value
     }
 }

@@ -14,6 +14,15 @@ public protocol FeatureSet: Sendable {
     func features(_ key: FeatureKey, of video: Int) throws -> Tensor
     /// The feature of one video's prompt, `[1, D]`.
     func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor
+    /// The sample that a video was made from; nil, the default, if it is a sample of its own. Standard errors treat the
+    /// videos of one sample as dependent, such as its seeds and its real clip in the reference.
+    func sample(of video: Int) -> String?
+}
+
+extension FeatureSet {
+    public func sample(of video: Int) -> String? { nil }
+
+    var sampleGroups: SampleGroups { SampleGroups((0..<count).map { sample(of: $0) }) }
 }
 
 /// The set that videos are compared with.
@@ -114,6 +123,11 @@ package struct SetFeatures: FeatureSource {
         return low
     }
 
+    /// The blocks of samples that a jackknife leaves out; nil if there are too few samples.
+    func blocks(against reference: SetFeatures? = nil) -> SampleBlocks? {
+        SampleBlocks(videos.sampleGroups, reference: reference?.videos.sampleGroups)
+    }
+
     func moments(of members: some Sequence<Int>) throws -> FeatureMoments {
         try videos.moments(key, of: members)
     }
@@ -136,33 +150,6 @@ extension FeatureSet {
 }
 
 extension SetValue {
-    /// Says how sure the value is, and what it would be for infinitely many videos, as far as there are enough.
-    ///
-    /// - Parameter statistic: the value of some of the videos.
-    mutating func assess(_ set: String, _ statistic: @Sendable ([Int]) throws -> Double) throws {
-        let (value, units) = (value, videos)
-        trust(
-            try ifLargeEnough {
-                try BlockJackknife().estimate(set: set, units: units, value: value, of: statistic)
-            })
-        extrapolate(
-            try ifLargeEnough { try SizeExtrapolation().curve(set: set, units: units, of: statistic) })
-    }
-
-    mutating func trust(_ estimate: JackknifeEstimate?) {
-        standardError = estimate?.standardError
-        biasCorrected = estimate?.corrected
-        blocks = estimate?.parts
-    }
-
-    mutating func extrapolate(_ curve: ExtrapolationCurve?) {
-        limit = curve?.fit.intercept
-        limitError = curve?.fit.interceptError
-        slope = curve?.fit.slope
-        points =
-            curve?.points.map { Point(count: $0.units, value: $0.value, spread: $0.standardDeviation) } ?? []
-    }
-
     mutating func warn(_ warnings: [StatisticsWarning]) {
         cautions += warnings.map(\.caution).filter { !cautions.contains($0) }
     }

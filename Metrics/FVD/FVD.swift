@@ -54,7 +54,8 @@ extension FrechetMetric {
         case .videos(let videos):
             let theirs = try SetFeatures(videos, descriptor.features[0])
             return try value(
-                of: SetFeatures(set, descriptor.features[0]), against: fitted(theirs), theirs)
+                of: SetFeatures(set, descriptor.features[0]), against: theirs.fitted(divisor: divisor), theirs
+            )
         }
     }
 
@@ -62,52 +63,96 @@ extension FrechetMetric {
     func value(
         of set: SetFeatures, against reference: FittedGaussian, _ videos: SetFeatures? = nil
     ) throws -> SetValue {
-        let ours = try fitted(set)
+        let ours = try set.fitted(divisor: divisor)
         let distance = try FrechetDistance(ours, reference)
         var value = SetValue(
             value: distance.value, videos: set.units.count, vectors: ours.count ?? set.units.count)
         value.referenceVideos = videos?.units.count
         value.referenceVectors = reference.count
         value.warn(distance.warnings)
-        let own = try ifLargeEnough { try jackknife(set, against: reference) }
-        let theirs = try videos.flatMap { videos in
-            try ifLargeEnough { try jackknife(videos, against: ours) }
+        guard let blocks = set.blocks(against: videos) else {
+            value.estimateError(from: nil, over: nil)
+            return value
         }
-        if let own { value.trust(theirs.map { own.combined(with: $0) } ?? own) }
+        let sets = [set] + (videos.map { [$0] } ?? [])
+        let reduced = try zip(sets, blocks.videos).map {
+            try BlockedFeatures($0, blocks: $1, divisor: divisor)
+        }
+        let values = try blocks.values(distance.value) { omitted in
+            let fits = try reduced.map { try $0.fitted(without: omitted) }
+            return try FrechetDistance(fits[0], fits.count > 1 ? fits[1] : reference).value
+        }
+        value.estimateError(from: values, over: blocks)
         // Of a set that is not held, every sub-sample is another pass over the cache and another eigenproblem.
-        let sizes =
-            set.matrix == nil ? SizeExtrapolation(divisions: [1, 2, 3, 4], shuffles: 1) : SizeExtrapolation()
-        value.extrapolate(
-            try ifLargeEnough {
-                try sizes.curve(set: set.name, units: set.units.count) {
-                    try FrechetDistance(fitted(set, $0), reference).value
-                }
-            })
+        let isHeld = sets.allSatisfy { $0.matrix != nil }
+        let sizes = isHeld ? SizeExtrapolation() : SizeExtrapolation(divisions: [1, 2, 3, 4], shuffles: 1)
+        let curve = try blocks.curve(sizes) { kept in
+            let fits = try zip(sets, kept).map { try $0.fitted(videos: $1, divisor: divisor) }
+            return try FrechetDistance(fits[0], fits.count > 1 ? fits[1] : reference).value
+        }
+        value.points =
+            curve?.points.map { .init(count: $0.units, value: $0.value, spread: $0.standardDeviation) } ?? []
+        // In smaller sets the bias falls more slowly than 1/N, and both estimates would keep much of it.
+        guard blocks.samples >= 2 * set.columns else {
+            value.missingCorrection = .fewSamplesPerDimension
+            return value
+        }
+        value.correctDistance()
+        if let fit = curve?.fit {
+            if fit.intercept >= 0 {
+                value.limit = fit.intercept
+                value.slope = fit.slope
+            } else {
+                value.missingCorrection = .negativeDistance
+            }
+        }
         return value
     }
+}
 
-    /// The normal distribution of a set, or of some of its videos.
-    private func fitted(_ set: SetFeatures, _ videos: [Int]? = nil) throws -> FittedGaussian {
-        guard let matrix = set.matrix else {
-            return try FittedGaussian(
-                set.moments(of: videos ?? Array(set.units.indices)), divisor: divisor)
+extension SetFeatures {
+    /// The normal distribution of the set, or of some of its videos.
+    fileprivate func fitted(videos: [Int]? = nil, divisor: CovarianceDivisor) throws -> FittedGaussian {
+        guard let matrix else {
+            return try FittedGaussian(moments(of: videos ?? Array(units.indices)), divisor: divisor)
         }
-        let part = videos.map { matrix.selecting($0.flatMap { set.units[$0] }) }
+        let part = videos.map { matrix.selecting($0.flatMap { units[$0] }) }
         return try FittedGaussian(part ?? matrix, divisor: divisor)
     }
+}
 
-    private func jackknife(
-        _ set: SetFeatures, against reference: FittedGaussian
-    ) throws -> JackknifeEstimate {
-        let jackknife = BlockJackknife()
-        if let matrix = set.matrix {
-            return try jackknife.frechet(matrix, units: set.units, against: reference, divisor: divisor)
+/// Fits normal distributions to a set without some of its blocks.
+private struct BlockedFeatures: Sendable {
+    private let features: SetFeatures
+    /// The videos of each block, and last those in no block.
+    private let blocks: [[Int]]
+    private let divisor: CovarianceDivisor
+    /// Moments of the whole set, from which those of blocks are subtracted; nil if fewer vectors than dimensions may
+    /// remain, which are faster to fit directly.
+    private let moments: FeatureMoments?
+
+    init(_ features: SetFeatures, blocks: [[Int]], divisor: CovarianceDivisor) throws {
+        self.features = features
+        self.blocks = blocks
+        self.divisor = divisor
+        let largest = blocks.dropLast().map { $0.reduce(0) { $0 + features.units[$1].count } }.max() ?? 0
+        let isFittedDirectly = features.matrix != nil && features.rows - 2 * largest < features.columns
+        moments = isFittedDirectly ? nil : try Self.moments(of: Array(features.units.indices), in: features)
+    }
+
+    func fitted(without omitted: [Int]) throws -> FittedGaussian {
+        guard let moments else {
+            let kept = blocks.indices.filter { !omitted.contains($0) }.flatMap { blocks[$0] }
+            return try features.fitted(videos: kept, divisor: divisor)
         }
-        let blocks = jackknife.partition(set.units.count)
-        return try jackknife.frechet(
-            set.moments(of: set.units.indices), sizes: blocks.map(\.count), against: reference,
-            divisor: divisor
-        ) { try set.moments(of: blocks[$0]) }
+        let videos = omitted.flatMap { blocks[$0] }
+        let rest = videos.isEmpty ? moments : try moments.removing(Self.moments(of: videos, in: features))
+        return try FittedGaussian(rest, divisor: divisor)
+    }
+
+    private static func moments(of videos: [Int], in features: SetFeatures) throws -> FeatureMoments {
+        guard let matrix = features.matrix else { return try features.moments(of: videos) }
+        return try FeatureMoments(matrix, rows: videos.flatMap { features.units[$0] })
     }
 }
 

@@ -9,6 +9,7 @@ import Tensor
 /// `exp(mean KL(p(y|x) ‖ p(y)))`, mean over ten splits. `inception_score@c3d-ucf101`: C3D on the first 16 frames of
 /// every video, order shuffled by numpy's generator with seed 42. `inception_score@inception-v3`: Inception's logits
 /// without bias on every frame, seed 2020.
+/// Differs: fewer than 100 videos are divided into fewer splits, each of at least ten videos.
 /// Range: 1 … classes, higher is better; values at different N do not compare.
 /// Source: StyleGAN-V's `isv2048_ucf` (the paper's); torch-fidelity's `isc`.
 package struct InceptionScoreMetric: SetMetric {
@@ -33,11 +34,15 @@ package struct InceptionScoreMetric: SetMetric {
 
     private var scoreForm: InceptionScoreForm { form == .c3d ? .styleGANV : .torchFidelity }
 
+    /// The score of a split cannot exceed its size, and is exactly 1 for a single video.
+    private static let smallestSplit = 10
+
     package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: form == .c3d ? C3DConfig().frames : 1, vectors: scoreForm.splits)
     }
 
-    /// Parts: `split_deviation`, the spread over the splits.
+    /// Parts: `split_deviation`, the spread over the splits; with fewer splits also `splits`, and `ten_splits`, the score
+    /// by the published protocol.
     /// - Throws: `StatisticsError.tooFewVectors` with fewer vectors than splits.
     package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
         try evaluate(SetFeatures(set, descriptor.features[0]))
@@ -45,21 +50,37 @@ package struct InceptionScoreMetric: SetMetric {
 
     /// The same for features that are held or read.
     package func evaluate(_ features: SetFeatures) throws -> SetValue {
-        let form = scoreForm
-        @Sendable func score(_ videos: [Int]?) throws -> InceptionScore {
-            let rows = videos.map { $0.flatMap { features.units[$0] } }
+        func score(_ form: InceptionScoreForm) throws -> InceptionScore {
             guard let matrix = features.matrix else {
-                return try InceptionScore(reading: features, rows: rows, form: form)
+                return try InceptionScore(reading: features, form: form)
             }
-            return try InceptionScore(logits: rows.map(matrix.selecting) ?? matrix, form: form)
+            return try InceptionScore(logits: matrix, form: form)
         }
-        let whole = try score(nil)
         // Sums may be rounded past an end of the range, as for equal videos.
-        let mean = min(max(whole.mean, descriptor.range.lowerBound), descriptor.range.upperBound)
-        var value = SetValue(value: mean, videos: features.units.count, vectors: features.rows)
+        func mean(_ score: InceptionScore) -> Double {
+            min(max(score.mean, descriptor.range.lowerBound), descriptor.range.upperBound)
+        }
+        let published = try score(scoreForm)
+        var used = scoreForm
+        if form == .c3d { used.splits = min(used.splits, features.rows / Self.smallestSplit) }
+        let whole = used == scoreForm ? published : try score(used)
+        var value = SetValue(value: mean(whole), videos: features.units.count, vectors: features.rows)
         value.parts = ["split_deviation": whole.standardDeviation]
         value.warn(StatisticsWarning.about(set: features.name, count: features.rows, dimension: 1))
-        try value.assess(features.name) { try score($0).mean }
+        if used != scoreForm {
+            value.parts?["splits"] = Double(used.splits)
+            value.parts?["ten_splits"] = mean(published)
+            let splits = used.splits == 1 ? "1 split" : "\(used.splits) splits"
+            value.cautions.append(
+                .init(features.name, "\(splits) instead of 10, so that a split has at least 10 videos."))
+        }
+        let blocks = features.blocks()
+        let values = try blocks.flatMap {
+            try whole.values(of: features, form: used, blocks: $0, units: features.units)
+        }
+        value.estimateError(from: values, over: blocks)
+        // The score is defined by the size of its splits, and its bias is not proportional to 1/N.
+        value.missingCorrection = .unknownBias
         return value
     }
 }

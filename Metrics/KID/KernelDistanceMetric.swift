@@ -69,6 +69,8 @@ package struct KernelDistanceMetric: SetMetric {
             case .kvd: try whole(ours, theirs, .cubic)
             case .cmmd: try whole(ours, theirs, .gaussian(width: 10, scale: 1000))
             }
+        // Pairs of vectors from one sample add a bias that is proportional to 1/N at every size.
+        value.correctDistance()
         value.referenceVideos = theirs.units.count
         value.referenceVectors = theirs.rows
         value.warn(
@@ -77,22 +79,15 @@ package struct KernelDistanceMetric: SetMetric {
     }
 
     private func whole(_ ours: SetFeatures, _ theirs: SetFeatures, _ kernel: Kernel) throws -> SetValue {
-        let all = try KernelDistance(ours, theirs, kernel: kernel, units: units(ours, theirs))
-        var value = SetValue(value: all.value, videos: ours.units.count, vectors: ours.rows)
-        // With one vector a video and no pairs of a vector with itself, there is no bias to correct.
-        if form == .kvd { value.biasCorrected = value.value }
-        guard units(ours, theirs).first != nil else { return value }
-        (value.standardError, value.blocks) = (all.standardError, all.parts)
-        value.extrapolate(all.curve)
+        let blocks = ours.blocks(against: theirs)
+        let values = try blocks.flatMap {
+            try KernelDistance.values(
+                ours, theirs, kernel: kernel, blocks: $0, units: [ours.units, theirs.units])
+        }
+        let distance = try values?.value ?? KernelDistance(ours, theirs, kernel: kernel).value
+        var value = SetValue(value: distance, videos: ours.units.count, vectors: ours.rows)
+        value.estimateError(from: values, over: blocks)
         return value
-    }
-
-    /// The vectors of each video, over which the error is taken. One or two videos, such as a folder of images, say nothing
-    /// of it; their value alone remains.
-    private func units(_ ours: SetFeatures, _ theirs: SetFeatures) -> (
-        first: [Range<Int>]?, second: [Range<Int>]?
-    ) {
-        min(ours.units.count, theirs.units.count) > 2 ? (ours.units, theirs.units) : (nil, nil)
     }
 
     private func kid(_ ours: SetFeatures, _ theirs: SetFeatures) throws -> SetValue {
@@ -103,18 +98,18 @@ package struct KernelDistanceMetric: SetMetric {
                 found: size)
         }
         let isWhole = size == ours.rows && size == theirs.rows
+        let blocks = ours.blocks(against: theirs)
         let subsets = try SubsetKernelDistance(
-            ours, theirs, subsets: isWhole ? 1 : 100, size: size, units: (ours.units, theirs.units))
+            ours, theirs, subsets: isWhole ? 1 : 100, size: size, blocks: blocks,
+            units: [ours.units, theirs.units])
         var value = SetValue(value: subsets.mean, videos: ours.units.count, vectors: ours.rows)
-        (value.standardError, value.biasCorrected) = (subsets.standardError, subsets.corrected)
-        value.blocks = subsets.parts.isEmpty ? nil : subsets.parts
+        value.estimateError(from: subsets.values, over: blocks)
         value.parts = ["subset_deviation": subsets.standardDeviation]
         if ours.rows + theirs.rows <= Self.allPairs {
             value.parts?["all"] = try ifLargeEnough {
-                try KernelDistance(ours, theirs, units: units(ours, theirs)).value
+                try KernelDistance(ours, theirs).value
             }
         }
-        value.extrapolate(subsets.curve)
         return value
     }
 }

@@ -45,34 +45,35 @@ package struct PrecisionRecallMetric: SetMetric {
     }
 
     private func both(_ ours: SetFeatures, _ theirs: SetFeatures) throws -> Both {
-        let found = try PrecisionRecall(generated: ours, real: theirs, units: (ours.units, theirs.units))
-        let (precision, recall) = (
-            value(.precision, found, ours, theirs), value(.recall, found, ours, theirs)
-        )
-        return { $0 == .precision ? precision : recall }
-    }
-
-    private func value(_ form: Form, _ found: PrecisionRecall, _ ours: SetFeatures, _ theirs: SetFeatures)
-        -> SetValue
-    {
-        var value = SetValue(
-            value: form == .precision ? found.precision : found.recall, videos: ours.units.count,
-            vectors: ours.rows)
-        value.referenceVideos = theirs.units.count
-        value.referenceVectors = theirs.rows
-        value.parts = ["f_score": found.fScore]
-        value.warn(
+        let blocks = ours.blocks(against: theirs)
+        let values = try blocks.flatMap {
+            try PrecisionRecall.values(
+                generated: ours, real: theirs, blocks: $0, units: [ours.units, theirs.units])
+        }
+        let precision: Double
+        let recall: Double
+        if let values {
+            precision = values.precision.value
+            recall = values.recall.value
+        } else {
+            let found = try PrecisionRecall(generated: ours, real: theirs)
+            precision = found.precision
+            recall = found.recall
+        }
+        var shared = SetValue(value: 0, videos: ours.units.count, vectors: ours.rows)
+        shared.referenceVideos = theirs.units.count
+        shared.referenceVectors = theirs.rows
+        shared.parts = ["f_score": PrecisionRecall.fScore(precision: precision, recall: recall)]
+        shared.isShare = true
+        // Neighbourhoods shrink with a power of N that depends on the data.
+        shared.missingCorrection = .unknownBias
+        shared.warn(
             [ours, theirs].flatMap { StatisticsWarning.about(set: $0.name, count: $0.rows, dimension: 1) })
-        let trust = form == .precision ? found.precisionTrust : found.recallTrust
-        value.trust(trust.jackknife)
-        value.extrapolate(trust.curve)
-        // Few videos lead both beyond what a share can be, which says that the correction does not hold for them.
-        if let corrected = value.biasCorrected, !descriptor.range.contains(corrected) {
-            value.biasCorrected = nil
+        return { [shared] form in
+            var value = shared
+            value.value = form == .precision ? precision : recall
+            value.estimateError(from: form == .precision ? values?.precision : values?.recall, over: blocks)
+            return value
         }
-        if let limit = value.limit, !descriptor.range.contains(limit) {
-            (value.limit, value.limitError) = (nil, nil)
-        }
-        return value
     }
 }

@@ -17,6 +17,8 @@ public struct Aggregates: Sendable {
     private let categories: [Place: [String: [Int]]]
     /// How many videos no run has scored yet.
     private let unscored: [Place: Int]
+    /// Why values of sets have no interval.
+    private var missingErrors: [Place: MissingEstimate] = [:]
     private let bootstrap: ClusterBootstrap
 
     private struct Place: Hashable {
@@ -49,7 +51,12 @@ public struct Aggregates: Sendable {
                         Aggregate(
                             system: system.id, metric: metric.id,
                             expectedVideos: content.suite.videos(of: system),
-                            samples: content.suite.samples, summary: summary))
+                            samples: content.suite.samples, summary: summary,
+                            interval: value.result.interval(bootstrap)?.clamped(to: metric)))
+                    if all.last?.interval == nil {
+                        missingErrors[Place(system: system.id, metric: metric.id)] =
+                            value.result.missingError ?? .notEstimated
+                    }
                     continue
                 }
                 let groups: [(String?, Int)] =
@@ -90,20 +97,18 @@ public struct Aggregates: Sendable {
         return interval(metric, Self.clusters(of: compared(system, metric.id, category: category)))
     }
 
+    /// Why the value for all videos has no interval; nil if it has one, or if there is no value.
+    package func missingInterval(system: String, metric: String) -> MissingEstimate? {
+        guard let group = group(system: system, metric: metric), group.interval == nil else { return nil }
+        return missingErrors[Place(system: system, metric: metric)] ?? .singleSample
+    }
+
     /// Standard error of the mean over all videos, clustered by sample; nil for fewer than two samples.
     ///
     /// Formula: √(S/(S−1) · Σ_s (Σ_i (x_si − m))²) / N. With one video a sample it is the standard deviation over √N.
     public func standardError(system: String, metric: String) -> Double? {
-        let clusters = Self.clusters(of: compared(system, metric)).map { $0.compactMap(\.value) }
-        guard clusters.count > 1, let mean = group(system: system, metric: metric)?.summary.mean else {
-            return nil
-        }
-        let squares = clusters.reduce(0.0) { sum, values in
-            let deviation = values.reduce(0.0) { $0 + $1 - mean }
-            return sum + deviation * deviation
-        }
-        let samples = Double(clusters.count)
-        return (samples / (samples - 1) * squares).squareRoot() / Double(clusters.reduce(0) { $0 + $1.count })
+        let clusters = Self.clusters(of: compared(system, metric))
+        return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
@@ -132,7 +137,7 @@ public struct Aggregates: Sendable {
 
     private func interval(_ metric: MetricInfo, _ clusters: [[ReportContent.Score]]) -> Interval? {
         guard metric.isRate == true else {
-            return bootstrap.interval(ofMean: clusters.map { $0.compactMap(\.value) })
+            return bootstrap.interval(ofMean: clusters.map { $0.compactMap(\.value) })?.clamped(to: metric)
         }
         let counts = clusters.map { scores in
             scores.reduce(into: (successes: 0, trials: 0)) { count, score in
@@ -141,12 +146,7 @@ public struct Aggregates: Sendable {
                 count.trials += trials
             }
         }
-        guard counts.contains(where: { $0.trials > 1 }) else {
-            return Wilson.interval(
-                successes: counts.reduce(0) { $0 + $1.successes }, trials: counts.count,
-                level: bootstrap.level)
-        }
-        return Wilson.interval(ofClusters: counts, level: bootstrap.level)
+        return Wilson.interval(ofRate: counts, level: bootstrap.level)
     }
 
     /// nil where all videos have as many terms: then it is the mean over videos.
@@ -169,6 +169,12 @@ public struct Aggregates: Sendable {
     }
 }
 
+extension Interval {
+    fileprivate func clamped(to metric: MetricInfo) -> Interval {
+        clamped(lower: metric.range?.lower, upper: metric.range?.upper)
+    }
+}
+
 /// A metric's values over the videos of one system, in one category or all.
 public struct Aggregate: Sendable, Codable, Equatable {
     /// Id of the system.
@@ -183,8 +189,9 @@ public struct Aggregate: Sendable, Codable, Equatable {
     public var samples: Int
     /// Statistics over videos with equal weight. `count` is the number of videos with a value.
     public var summary: Summary
-    /// Confidence interval of the mean over all videos: a BCa bootstrap, or Wilson's interval for rates, both
-    /// clustered by sample. nil for one category and for fewer than two samples.
+    /// Confidence interval of the value for all videos: a bootstrap-t interval for means, Wilson's for rates and a
+    /// jackknife interval for distribution metrics, all clustered by sample. It need not be symmetric. nil for one
+    /// category and for too few samples.
     public var interval: Interval?
     /// The mean over all frames or other terms of all videos, if videos differ in length. VBench averages some
     /// metrics this way.

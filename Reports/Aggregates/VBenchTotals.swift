@@ -128,8 +128,8 @@ private struct DimensionScores {
 
     /// A total, or its difference from another system's, paired by sample.
     ///
-    /// The interval is value ± t·√(S/(S−1)·Σ_s u_s²), where u_s is what sample s adds to the deviation; nil where a
-    /// dimension has a single sample, whose spread is unknown.
+    /// The interval is that of the mean of value + S·u_s over the S samples, where u_s is what sample s adds to the
+    /// deviation; nil where a dimension has a single sample, whose spread is unknown.
     func value(_ part: VBenchTotals.Part, minus other: DimensionScores? = nil) -> VBenchTotals.Value {
         let value = total(part) - (other?.total(part) ?? 0)
         guard var sums = spread(part) else { return .init(value: value) }
@@ -138,13 +138,9 @@ private struct DimensionScores {
             sums.merge(theirs.mapValues { -$0 }, uniquingKeysWith: +)
         }
         let samples = Double(sums.count)
-        guard samples > 1 else { return .init(value: value) }
-        // In a fixed order, so that the last digit is always the same.
-        let squares = sums.sorted { $0.key < $1.key }.reduce(0) { $0 + $1.value * $1.value }
-        let half =
-            (samples / (samples - 1) * squares).squareRoot()
-            * StudentT.quantile(tail: 0.025, degreesOfFreedom: samples - 1)
-        return .init(value: value, interval: Interval(lower: value - half, upper: value + half, level: 0.95))
+        // In a fixed order, so that the resamples are always the same.
+        let terms = sums.sorted { $0.key < $1.key }.map { [value + samples * $0.value] }
+        return .init(value: value, interval: ClusterBootstrap().interval(ofMean: terms))
     }
 
     func total(_ part: VBenchTotals.Part) -> Double { VBenchTotals.combined(part) { means[$0] ?? 0 } }

@@ -55,24 +55,26 @@ struct ChartSet {
             report.content.set(system.id, metric.id).map { (place: place, system: system, value: $0) }
         }
         let series = found.compactMap { place, system, value -> ExtrapolationChart.Series? in
-            guard let limit = value.limit, let slope = value.slope, !value.points.isEmpty else { return nil }
+            guard !value.points.isEmpty else { return nil }
             let scale = metric.scale
             return .init(
                 title: system.title, place: place,
                 points: value.points.map {
                     .init(count: $0.count, value: $0.value * scale, spread: $0.spread.map { $0 * scale })
-                }, intercept: limit * scale, slope: slope * scale,
+                }, intercept: value.limit.map { $0 * scale }, slope: value.slope.map { $0 * scale },
                 interceptError: value.limitError.map { $0 * scale })
         }
         guard !series.isEmpty else { return nil }
         let label = Self.label([metric.weights] + found.map(\.system.weights))
+        let hasLine = series.contains { $0.intercept != nil }
         let chart = ExtrapolationChart(
             title: "\(metric.title) and the number of videos",
-            subtitle: "means over subsets, with a straight line over 1/N" + label,
+            subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : "") + label,
             axisTitle: ReportSections.titleWithUnit(metric), series: series, decimals: metric.decimals)
         return Chart(
             path: names.path("extrapolation-" + metric.id), svg: chart.svg, description: chart.description,
-            caption: "\(metric.title) of smaller sets, extrapolated to infinitely many videos\(label).")
+            caption: "\(metric.title) of smaller sets"
+                + (hasLine ? ", extrapolated to infinitely many videos" : "") + "\(label).")
     }
 
     private mutating func categories(_ metric: MetricInfo) -> Chart? {

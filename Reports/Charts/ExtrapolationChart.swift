@@ -8,21 +8,24 @@ package struct ExtrapolationChart: Sendable {
         package var place: Int
         /// The distance at several sizes; spreads are drawn as error bars.
         package var points: [Statistics.SetValue.Point]
-        /// The line: distance = intercept + slope / N.
-        package var intercept: Double
-        package var slope: Double
+        /// The line: distance = intercept + slope / N; nil where no line holds.
+        package var intercept: Double?
+        package var slope: Double?
         package var interceptError: Double?
 
         package init(
-            title: String, place: Int, points: [Statistics.SetValue.Point], intercept: Double,
-            slope: Double,
+            title: String, place: Int, points: [Statistics.SetValue.Point], intercept: Double?,
+            slope: Double?,
             interceptError: Double? = nil
         ) {
             (self.title, self.place, self.points) = (title, place, points)
             (self.intercept, self.slope, self.interceptError) = (intercept, slope, interceptError)
         }
 
-        func value(at count: Double) -> Double { intercept + slope / count }
+        func value(at count: Double) -> Double? {
+            guard let intercept, let slope else { return nil }
+            return intercept + slope / count
+        }
     }
 
     package var title: String
@@ -45,15 +48,18 @@ package struct ExtrapolationChart: Sendable {
             let sorted = series.points.sorted { $0.count < $1.count }
             let ends = [sorted.first, sorted.last].compactMap(\.self)
                 .map { "\(text($0.value)) at N = \($0.count)" }
-            return "\(series.title): \(ends.joined(separator: ", ")), \(limit(series)) for N → ∞."
+            let values = ends + (limit(series).map { ["\($0) for N → ∞"] } ?? [])
+            return "\(series.title): \(values.joined(separator: ", "))."
         }
-        return "Points and fitted lines over 1/N: \(axisTitle). " + sentences.joined(separator: " ")
+        let marks = series.contains { $0.intercept != nil } ? "Points and fitted lines" : "Points"
+        return "\(marks) over 1/N: \(axisTitle). " + sentences.joined(separator: " ")
     }
 
     private func text(_ value: Double) -> String { NumberFormat.fixed(value, decimals: decimals) }
 
-    private func limit(_ series: Series) -> String {
-        text(series.intercept) + (series.interceptError.map { " ± " + text($0) } ?? "")
+    private func limit(_ series: Series) -> String? {
+        guard let intercept = series.intercept else { return nil }
+        return text(intercept) + (series.interceptError.map { " ± " + text($0) } ?? "")
     }
 
     package var svg: String {
@@ -64,7 +70,8 @@ package struct ExtrapolationChart: Sendable {
         }
         var plot = LinePlot(
             title, subtitle, description,
-            names: series.map { ($0.place, "\($0.title): \(limit($0)) at N → ∞") })
+            names: series.map { one in (one.place, one.title + (limit(one).map { ": \($0) at N → ∞" } ?? ""))
+            })
         let vertical = plot.drawVerticalAxis(
             axisTitle,
             covering: series.flatMap { series -> [Double] in
@@ -73,7 +80,10 @@ package struct ExtrapolationChart: Sendable {
                     return [value - error, value + error]
                 }
                 let points = series.points.flatMap { ends($0.value, $0.spread) }
-                return points + ends(series.intercept, series.interceptError) + [series.value(at: smallest)]
+                guard let intercept = series.intercept, let last = series.value(at: smallest) else {
+                    return points
+                }
+                return points + ends(intercept, series.interceptError) + [last]
             })
         plot.drawLeader(at: Self.infinity)
         plot.drawTick("∞", at: Self.infinity)
@@ -92,12 +102,14 @@ package struct ExtrapolationChart: Sendable {
                 plot.canvas.path(
                     [value - spread, value + spread].map { (x, vertical.position($0)) }, style: stroke)
             }
-            let start = (x: Self.infinity, y: vertical.position(one.intercept))
-            let end = (x: x(1 / smallest), y: vertical.position(one.value(at: smallest)))
-            plot.canvas.path([start, end], style: stroke)
-            drawBar(one.intercept, one.interceptError, at: start.x)
-            // An open marker: nobody measured there.
-            plot.canvas.marker(one.place, x: start.x, y: start.y, radius: 5, style: stroke)
+            if let intercept = one.intercept, let last = one.value(at: smallest) {
+                let start = (x: Self.infinity, y: vertical.position(intercept))
+                let end = (x: x(1 / smallest), y: vertical.position(last))
+                plot.canvas.path([start, end], style: stroke)
+                drawBar(intercept, one.interceptError, at: start.x)
+                // An open marker: nobody measured there.
+                plot.canvas.marker(one.place, x: start.x, y: start.y, radius: 5, style: stroke)
+            }
             for point in one.points {
                 let place = x(1 / Double(point.count))
                 drawBar(point.value, point.spread, at: place)

@@ -53,26 +53,23 @@ import Testing
             #expect(value.videos == 24 && value.vectors == 24 * 5 - 16 && value.referenceVideos == 30)
             let error = try #require(value.standardError)
             #expect(error > 0)
-            // One vector a video has no bias; frames here are independent, so that KID has none but by chance.
+            // Frames here are independent, so that there is no bias but by chance.
             let corrected = try #require(value.biasCorrected)
-            #expect(form == .kvd ? corrected == value.value : abs(corrected - value.value) < error)
-            let limit = try #require(value.limit)
-            #expect(abs(limit - value.value) < 3 * error)
-            #expect(value.points.first?.count == 24 && value.points.count > 3)
-            #expect(value.blocks?.map(\.without.count) == [20, 20])
+            #expect(abs(corrected - value.value) < error)
+            #expect(value.blocks?.map(\.without.count) == [24])
         }
         for form in [PrecisionRecallMetric.Form.precision, .recall] {
             let metric = PrecisionRecallMetric(form)
             let value = try metric.evaluate(read(made), against: read(real))
             #expect(try metric.evaluate(held(made), against: held(real)) == value)
-            #expect((value.standardError ?? 0) > 0 && value.biasCorrected != nil && value.limit != nil)
-            #expect(value.blocks?.map(\.without.count) == [20, 20])
+            #expect((value.standardError ?? 0) > 0)
+            #expect(value.missingCorrection == .unknownBias)
+            #expect(value.blocks?.map(\.without.count) == [24])
         }
         let score = try InceptionScoreMetric(.inception).evaluate(read(made))
         let whole = try InceptionScoreMetric(.inception).evaluate(held(made))
         for (one, other) in [
             (score.value, whole.value), (score.standardError ?? 0, whole.standardError ?? 1),
-            (score.biasCorrected ?? 0, whole.biasCorrected ?? 1), (score.limit ?? 0, whole.limit ?? 1),
         ] { #expect(abs(one - other) <= 1e-10) }
     }
 

@@ -11,6 +11,7 @@ struct PatternSet: FeatureSet {
     var prompts: [Tensor] = []
     var size = (width: 64, height: 64)
     var weightsHash = "aa"
+    var samples: [String]?
 
     /// - Parameter shift: moves every feature.
     init(_ name: String, videos: Int, rows: Int, columns: Int, shift: Float, seed: UInt64) {
@@ -27,6 +28,7 @@ struct PatternSet: FeatureSet {
     func metadata(of video: Int) -> VideoMetadata {
         VideoMetadata(width: size.width, height: size.height, frames: 16, framesPerSecond: 8)
     }
+    func sample(of video: Int) -> String? { samples?[video] }
     func weights(_ key: FeatureKey) -> String? { weightsHash }
     func features(_ key: FeatureKey, of video: Int) -> Tensor { rows[video] }
     func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor { prompts[video] }
@@ -114,11 +116,12 @@ struct PatternSet: FeatureSet {
         }
     }
 
-    /// Every split has one video, so the score is 1, which sums reach from either side.
-    @Test func tenVideosHaveAnInceptionScoreOfOne() throws {
+    /// Equal videos have a score of 1, which sums reach from either side.
+    @Test func equalVideosHaveAnInceptionScoreOfOne() throws {
         let metric = InceptionScoreMetric(.c3d)
         let scores = try (UInt64(0)..<20).map { seed in
-            let set = PatternSet("ten", videos: 10, rows: 1, columns: 101, shift: 0, seed: seed)
+            var set = PatternSet("ten", videos: 10, rows: 1, columns: 101, shift: 0, seed: seed)
+            set.rows = set.rows.map { _ in set.rows[0] }
             return try metric.evaluate(set, against: nil).value
         }
         #expect(scores.allSatisfy { (1...1 + 1e-14).contains($0) })

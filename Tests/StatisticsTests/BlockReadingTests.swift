@@ -63,18 +63,18 @@ private final class ReadingSet: FeatureSource {
     }
 
     @Test(arguments: [1, 3]) func subsets(_ threads: Int) throws {
-        let units = (made.videos(of: 8), real.videos(of: 5))
+        let units = [made.videos(of: 8), real.videos(of: 5)]
+        let blocks = SampleBlocks(units: units)
         let (held, read) = try Compute.$current.withValue(Compute(threads: threads)) {
             (
-                try SubsetKernelDistance(made.held, real.held, subsets: 9, size: 120, units: units),
-                try SubsetKernelDistance(made, real, subsets: 9, size: 120, units: units)
+                try SubsetKernelDistance(
+                    made.held, real.held, subsets: 9, size: 120, blocks: blocks, units: units),
+                try SubsetKernelDistance(made, real, subsets: 9, size: 120, blocks: blocks, units: units)
             )
         }
         #expect(read == held)
         #expect(made.largestRead == 120 && real.largestRead == 120)
-        #expect(try #require(read.standardError) > 0)
-        #expect(read.parts.map(\.without.count) == [20, 20])
-        #expect(abs(try #require(read.curve?.points.first).value - read.mean) <= 1e-13)
+        #expect(read.values?.without.count == blocks?.count)
     }
 
     /// Videos that repeat a frame have fewer independent vectors than frames: less of that is bias as they get more.
@@ -82,15 +82,17 @@ private final class ReadingSet: FeatureSource {
         let frames = ReadingSet("frames", rows: 40, seed: 7).held
         let videos = frames.selecting((0..<200).map { $0 / 5 })
         let other = ReadingSet("other", rows: 400, seed: 8)
-        let units = (0..<40).map { $0 * 5..<($0 + 1) * 5 }
+        let units = [(0..<40).map { $0 * 5..<($0 + 1) * 5 }, other.videos(of: 1)]
+        let blocks = SampleBlocks(units: units)
         let found = try SubsetKernelDistance(
-            videos, other, subsets: 20, size: 200, units: (units, nil))
+            videos, other, subsets: 20, size: 200, blocks: blocks, units: units)
         // Without the pairs of equal frames.
         let apart = try KernelDistance(frames, other)
-        let corrected = try #require(found.corrected)
+        var value = SetValue(value: found.mean, videos: 40, vectors: 200)
+        value.estimateError(from: found.values, over: blocks)
+        let corrected = found.mean - (try #require(value.approximateBias))
         #expect(found.mean > apart.value)
         #expect(abs(corrected - apart.value) < 0.5 * abs(found.mean - apart.value))
-        #expect(try #require(found.curve).fit.slope > 0)
     }
 
     /// A subset of everything has the error of all pairs.
@@ -98,20 +100,14 @@ private final class ReadingSet: FeatureSource {
         let (first, second) = (
             ReadingSet("first", rows: 90, seed: 3), ReadingSet("second", rows: 90, seed: 4)
         )
-        let units = (first.videos(of: 3), second.videos(of: 3))
-        let all = try KernelDistance(first, second, units: units)
-        let subset = try SubsetKernelDistance(first, second, subsets: 1, size: 90, units: units)
+        let units = [first.videos(of: 3), second.videos(of: 3)]
+        let blocks = try #require(SampleBlocks(units: units))
+        let all = try #require(
+            try KernelDistance.values(first, second, kernel: .cubic, blocks: blocks, units: units))
+        let subset = try SubsetKernelDistance(
+            first, second, subsets: 1, size: 90, blocks: blocks, units: units)
         #expect(abs(subset.mean - all.value) <= 1e-13)
-        #expect(abs(try #require(subset.standardError) - all.standardError) <= 1e-13)
-        #expect(
-            zip(subset.parts, all.parts).allSatisfy { one, other in
-                zip(one.without, other.without).allSatisfy { abs($0 - $1) <= 1e-13 }
-            })
-        let curves = (try #require(subset.curve), try #require(all.curve))
-        #expect(
-            zip(curves.0.points, curves.1.points).allSatisfy {
-                abs($0.value - $1.value) <= 1e-13 && $0.units == $1.units
-            })
+        #expect(zip(try #require(subset.values).without, all.without).allSatisfy { abs($0 - $1) <= 1e-13 })
     }
 
     @Test(arguments: [1, 3]) func neighbourhoods(_ threads: Int) throws {
@@ -155,7 +151,7 @@ private final class ReadingSet: FeatureSource {
         _ = try PrecisionRecall(generated: set, real: other, units: units)
         _ = try InceptionScore(reading: set, form: .torchFidelity)
         #expect(set.largestRead == 64 && other.largestRead == 64)
-        _ = try SubsetKernelDistance(set, other, subsets: 3, size: 200, units: units)
+        _ = try SubsetKernelDistance(set, other, subsets: 3, size: 200)
         #expect(set.largestRead == 200 && other.largestRead == 200)
         // Half a set is a block, but never read as a whole.
         _ = try KernelDistance(set, other, jackknife: BlockJackknife(blocks: 2), units: units)

@@ -86,8 +86,8 @@ import Testing
             (successes: $0.0, trials: $0.1)
         }
         let interval = try #require(Wilson.interval(ofClusters: clusters))
-        #expect(abs(interval.lower - 0.2840495908147422) <= 1e-12)
-        #expect(abs(interval.upper - 0.8591354218271574) <= 1e-12)
+        #expect(abs(interval.lower - 0.21852038724620582) <= 1e-12)
+        #expect(abs(interval.upper - 0.896411685711882) <= 1e-12)
         let plain = try #require(Wilson.interval(successes: 56, trials: 92))
         #expect(interval.upper - interval.lower > 2 * (plain.upper - plain.lower))
     }

@@ -150,6 +150,5 @@ extension KernelDistanceTests {
         let choices = SubsetKernelDistance.choices(70, 64, subsets: 40, size: 30, seed: 2020)
         let values = choices.map { direct(first.selecting($0[0]), second.selecting($0[1])) }
         #expect(abs(found.mean - values.reduce(0, +) / 40) <= 1e-12)
-        #expect(try #require(found.standardError) > 0)
     }
 }

@@ -76,7 +76,8 @@ import Testing
         let independent = try #require(Wilson.interval(successes: Int(mean * 360), trials: 360))
         #expect(found.lower < mean && mean < found.upper)
         #expect(found.upper - found.lower > 2 * (independent.upper - independent.lower))
-        let certain = try #require(bootstrap.interval(ofShare: 1, [1, 1], clusters: 12))
+        let unanimous = bootstrap.resampled(raters: 12, samples: 30) { _, _ in [1] }
+        let certain = try #require(bootstrap.interval(ofShare: unanimous[0], clusters: 12))
         #expect(certain.upper == 1 && certain.lower < 0.8)
     }
 }

@@ -6,6 +6,9 @@ import Tensor
 /// with all vectors of its units. Shuffling keeps a set that is sorted by class from losing a whole class with one
 /// block. A percentile bootstrap would repeat vectors, which biases distances such as Fréchet's upwards; the jackknife
 /// repeats none.
+///
+/// The standard error of a distance between similar sets is up to √2 times too large. The built-in metrics correct for
+/// that; see ``BlockValues``.
 public struct BlockJackknife: Sendable, Hashable, Codable {
     /// Maximum number of blocks.
     public var blocks: Int
@@ -184,34 +187,17 @@ struct BlockedRows: Sendable {
         unitCounts = partition.map(\.count)
     }
 
+    /// - Parameter videos: the videos of every block.
+    /// - Parameter units: the rows of every video.
+    init(_ features: any FeatureSource, videos: [[Int]], units: [Range<Int>]) {
+        self.features = features
+        blocks = videos.map { $0.flatMap { units[$0] } }
+        unitCounts = videos.map(\.count)
+    }
+
     var blockOfRow: [Int] {
         var result = [Int](repeating: 0, count: features.rows)
         for (block, rows) in blocks.enumerated() { for row in rows { result[row] = block } }
         return result
-    }
-}
-
-/// A statistic of the whole set, and of the set without each block: the input of a jackknife.
-public struct BlockValues: Sendable, Codable, Equatable {
-    /// The statistic of the whole set.
-    public var value: Double
-    /// The statistic without each block.
-    public var without: [Double]
-    /// Number of units, such as videos, in each block.
-    public var sizes: [Int]
-
-    private enum CodingKeys: String, CodingKey { case value, without, sizes }
-
-    /// - Precondition: one size per value.
-    public init(value: Double, without: [Double], sizes: [Int]) {
-        precondition(without.count == sizes.count, "a size for every block")
-        (self.value, self.without, self.sizes) = (value, without, sizes)
-    }
-
-    /// The difference of two statistics over the same blocks; nil if the block sizes differ.
-    package func difference(from other: BlockValues) -> BlockValues? {
-        guard sizes == other.sizes else { return nil }
-        return BlockValues(
-            value: value - other.value, without: zip(without, other.without).map { $0 - $1 }, sizes: sizes)
     }
 }

@@ -1,16 +1,16 @@
 /// Bootstrap interval of a mean over clustered values, such as several videos of one sample.
 ///
-/// Whole clusters are drawn with replacement, so values of one cluster may depend on each other. The interval is
-/// the bias-corrected and accelerated one (BCa):
+/// Whole clusters are drawn with replacement, so values of one cluster may depend on each other. With m the mean, s its
+/// standard error over S clusters, and T = (m* − m)/s* the same two of a resample:
 ///
-///     α₁ = Φ(z₀ + (z₀ + z)/(1 − a(z₀ + z)))   with z = Φ⁻¹((1 − level)/2), α₂ likewise with −z
-///     z₀ = Φ⁻¹(share of resampled means below the mean, ties counting half)
-///     a  = Σ(m̄ − mᵢ)³ / (6·(Σ(m̄ − mᵢ)²)^1.5), mᵢ the mean without cluster i
+///     [m − s·max(t, upper quantile of T),  m + s·max(t, −lower quantile of T)]
 ///
-/// and its ends are the α₁ and α₂ quantiles of the resampled means (linear interpolation). The same clusters in the
-/// same order give the same interval: the resamples come from `SplitMix64`.
+/// t is Student's quantile for S − 1 degrees of freedom. The resamples thus lengthen the side of a long tail, and never
+/// shorten the other: a small sample often lacks the rare values that would show it. The same clusters in the same
+/// order give the same interval: the resamples come from `SplitMix64`.
 ///
-/// Source: Efron (1987), "Better bootstrap confidence intervals", equations 2.3 and 6.6 (jackknife acceleration).
+/// Source: Efron and Tibshirani (1993), An Introduction to the Bootstrap, section 12.5 (bootstrap-t). Differs: never
+/// narrower than Student's interval.
 public struct ClusterBootstrap: Sendable {
     /// Number of resamples.
     public var resamples: Int
@@ -26,71 +26,94 @@ public struct ClusterBootstrap: Sendable {
         self.seed = seed
     }
 
-    /// BCa interval of the mean over all values; nil if fewer than two clusters have values.
+    /// Resamples of fewer clusters take too few different values to have useful quantiles.
+    private static let fewestResampledClusters = 5
+
+    /// Interval of the mean over all values; nil if fewer than two clusters have values.
     ///
     /// Cost: resamples × clusters additions.
     public func interval(ofMean clusters: [[Double]]) -> Interval? {
-        let totals = clusters.filter { !$0.isEmpty }.map { Total(sum: $0.reduce(0, +), count: $0.count) }
-        guard totals.count > 1 else { return nil }
-        let mean = Total.mean(totals)
-        let resampled = resampledMeans(totals)
-        let bias = Self.biasCorrection(resampled, mean: mean)
-        let acceleration = Self.acceleration(totals)
-        let sorted = resampled.sorted()
-        func end(_ z: Double) -> Double {
-            let shifted = bias + z
-            let adjusted = StandardNormal.cumulative(bias + shifted / (1 - acceleration * shifted))
-            return Self.quantile(adjusted, ofSorted: sorted)
-        }
-        let z = StandardNormal.quantile((1 - level) / 2)
-        return Interval(lower: end(z), upper: end(-z), level: level)
+        guard let mean = ClusteredMean(clusters) else { return nil }
+        let reach = reach(of: mean, degreesOfFreedom: mean.degreesOfFreedom)
+        return Interval(
+            lower: mean.value - reach.below * mean.standardError,
+            upper: mean.value + reach.above * mean.standardError, level: level)
     }
 
-    private struct Total {
-        var sum: Double
-        var count: Int
-
-        static func mean(_ totals: [Total]) -> Double {
-            totals.reduce(0) { $0 + $1.sum } / Double(totals.reduce(0) { $0 + $1.count })
-        }
+    /// Interval of the mean of paired differences. It excludes zero exactly if their test is significant.
+    ///
+    /// Near the significance level, the interval of the mean and the exact test can disagree. The end towards zero is
+    /// then that of Student's interval with the standard error that the p value implies (Altman and Bland, 2011).
+    ///
+    /// - Parameter pValue: of ``PairedPermutationTest`` on the same differences, before any correction.
+    /// - Parameter areOfRates: whether the scores are successes or shares of them. Few pairs of those differ, often none,
+    ///   so one win is added for each side (Bonett and Price, 2012).
+    package func interval(
+        ofDifferences clusters: [[Double]], pValue: Double, areOfRates: Bool = false
+    ) -> Interval? {
+        guard let mean = ClusteredMean(clusters),
+            var interval = areOfRates ? interval(ofRates: clusters) : interval(ofMean: clusters)
+        else { return nil }
+        let excludesZero = interval.lower > 0 || interval.upper < 0
+        guard excludesZero != (pValue < 1 - level) else { return interval }
+        let freedom = mean.degreesOfFreedom
+        let critical = StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: freedom)
+        // Differences in the last bits can leave a p value of 1, which implies no standard error.
+        let observed = StudentT.quantile(tail: min(pValue, 0.5) / 2, degreesOfFreedom: freedom)
+        let end = mean.value * (1 - critical / observed)
+        if mean.value > 0 { interval.lower = end } else { interval.upper = end }
+        return interval
     }
 
-    private func resampledMeans(_ totals: [Total]) -> [Double] {
+    private func interval(ofRates differences: [[Double]]) -> Interval? {
+        guard let mean = ClusteredMean(differences + [[1], [-1]]) else { return nil }
+        let half =
+            mean.standardError
+            * StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: mean.degreesOfFreedom)
+        return Interval(lower: max(-1, mean.value - half), upper: min(1, mean.value + half), level: level)
+    }
+
+    /// How far an interval reaches to either side, in standard errors.
+    struct Reach {
+        var below: Double
+        var above: Double
+    }
+
+    func reach(of mean: ClusteredMean, degreesOfFreedom: Double) -> Reach {
+        let tail = (1 - level) / 2
+        let student = StudentT.quantile(tail: tail, degreesOfFreedom: degreesOfFreedom)
+        let isResampled = mean.clusters.count >= Self.fewestResampledClusters && mean.standardError > 0
+        let statistics = isResampled ? resampledStatistics(mean).sorted() : []
+        guard !statistics.isEmpty else { return Reach(below: student, above: student) }
+        return Reach(
+            below: max(student, Self.quantile(1 - tail, ofSorted: statistics)),
+            above: max(student, -Self.quantile(tail, ofSorted: statistics)))
+    }
+
+    /// T of every resample whose clusters are not all equal.
+    private func resampledStatistics(_ mean: ClusteredMean) -> [Double] {
         var random = SplitMix64(seed: seed)
-        return (0..<resamples).map { _ in
-            var sum = 0.0
-            var count = 0
-            for _ in totals.indices {
-                let drawn = totals[random.index(below: totals.count)]
-                sum += drawn.sum
-                count += drawn.count
+        let clusters = mean.clusters
+        let correction = Double(clusters.count) / Double(clusters.count - 1)
+        return (0..<resamples).compactMap { _ in
+            var deviations = 0.0
+            var counts = 0.0
+            var squaredDeviations = 0.0
+            var products = 0.0
+            var squaredCounts = 0.0
+            for _ in clusters.indices {
+                let drawn = clusters[random.index(below: clusters.count)]
+                deviations += drawn.deviation
+                counts += drawn.count
+                squaredDeviations += drawn.deviation * drawn.deviation
+                products += drawn.deviation * drawn.count
+                squaredCounts += drawn.count * drawn.count
             }
-            return sum / Double(count)
+            let shift = deviations / counts
+            let squares = squaredDeviations - 2 * shift * products + shift * shift * squaredCounts
+            let error = (correction * max(0, squares)).squareRoot() / counts
+            return error > 1e-6 * mean.standardError ? shift / error : nil
         }
-    }
-
-    private static func biasCorrection(_ resampled: [Double], mean: Double) -> Double {
-        var below = 0.0
-        for value in resampled { below += value < mean ? 1 : value == mean ? 0.5 : 0 }
-        // A mean beyond every resample would put z₀ at infinity; half a resample is the nearest finite place.
-        let share = min(max(below, 0.5), Double(resampled.count) - 0.5) / Double(resampled.count)
-        return StandardNormal.quantile(share)
-    }
-
-    private static func acceleration(_ totals: [Total]) -> Double {
-        let sum = totals.reduce(0) { $0 + $1.sum }
-        let count = totals.reduce(0) { $0 + $1.count }
-        let without = totals.map { (sum - $0.sum) / Double(count - $0.count) }
-        let centre = without.reduce(0, +) / Double(without.count)
-        var squares = 0.0
-        var cubes = 0.0
-        for value in without {
-            let distance = centre - value
-            squares += distance * distance
-            cubes += distance * distance * distance
-        }
-        // Equal clusters have no skew.
-        return squares > 0 ? cubes / (6 * squares * squares.squareRoot()) : 0
     }
 
     private static func quantile(_ p: Double, ofSorted values: [Double]) -> Double {
@@ -99,6 +122,41 @@ public struct ClusterBootstrap: Sendable {
         guard lower + 1 < values.count else { return values[values.count - 1] }
         let fraction = position - Double(lower)
         return values[lower] + (values[lower + 1] - values[lower]) * fraction
+    }
+}
+
+/// The mean over all values of several clusters, with its standard error.
+///
+///     s = √(S/(S − 1)·Σ_clusters (Σ (x − m))²)/N
+///
+/// With one value in each cluster, that is the standard deviation over √N.
+package struct ClusteredMean: Sendable {
+    struct Cluster: Sendable {
+        /// Σ (x − m)
+        var deviation: Double
+        var count: Double
+    }
+
+    package let value: Double
+    package let standardError: Double
+    let clusters: [Cluster]
+
+    var degreesOfFreedom: Double { Double(clusters.count - 1) }
+
+    /// Returns nil if fewer than two clusters have values.
+    package init?(_ groups: [[Double]]) {
+        let filled = groups.filter { !$0.isEmpty }
+        guard filled.count > 1 else { return nil }
+        let count = Double(filled.reduce(0) { $0 + $1.count })
+        let mean = filled.joined().reduce(0, +) / count
+        let clusters = filled.map { values in
+            Cluster(deviation: values.reduce(0) { $0 + ($1 - mean) }, count: Double(values.count))
+        }
+        let squares = clusters.reduce(0) { $0 + $1.deviation * $1.deviation }
+        let size = Double(filled.count)
+        value = mean
+        standardError = (size / (size - 1) * squares).squareRoot() / count
+        self.clusters = clusters
     }
 }
 

@@ -56,14 +56,45 @@ public struct InceptionScore: Sendable, Codable, Equatable {
         try StatisticsError.require(
             rows.count, atLeast: form.splits, for: "an Inception Score of \(form.splits) splits",
             in: logits.name)
-        var splitOfPlace = [Int](repeating: 0, count: rows.count)
-        let order = form.order.indices(rows.count)
-        for split in 0..<form.splits {
-            let places = split * rows.count / form.splits..<(split + 1) * rows.count / form.splits
-            for place in places { splitOfPlace[order[place]] = split }
+        let splitOfPlace = form.splitOfEachSample(rows.count)
+        let sums = try Self.sums(logits, rows: rows, form.safeguard, groups: form.splits) { splitOfPlace[$0] }
+        self.init(splitScores: sums.map(\.score), count: rows.count)
+    }
+
+    /// The score without blocks of samples.
+    ///
+    /// Every remaining vector stays in its split. Dividing them anew would add the noise of another shuffle to each value,
+    /// which the jackknife would magnify.
+    ///
+    /// - Parameter units: the rows of each video.
+    package func values(
+        of logits: any FeatureSource, form: InceptionScoreForm, blocks: SampleBlocks, units: [Range<Int>]
+    ) throws -> BlockValues? {
+        let splitOfRow = form.splitOfEachSample(logits.rows)
+        let blockOfRow = blocks.rows([logits], units: [units])[0].blockOfRow
+        let width = blocks.count + 1
+        let sums = try Self.sums(
+            logits, rows: Array(0..<logits.rows), form.safeguard, groups: form.splits * width
+        ) { splitOfRow[$0] * width + blockOfRow[$0] }
+        @Sendable func score(without omitted: [Int]) -> Double {
+            let scores = (0..<form.splits).compactMap { split -> Double? in
+                var total = SplitSums(classes: logits.columns, form.safeguard)
+                for block in blocks.remaining(without: omitted) { total.add(sums[split * width + block]) }
+                return total.isEmpty ? nil : total.score
+            }
+            return scores.reduce(0, +) / Double(scores.count)
         }
-        var sums = [SplitSums](
-            repeating: SplitSums(classes: logits.columns, form.safeguard), count: form.splits)
+        return try blocks.values(mean) { score(without: $0) }
+    }
+
+    /// Reads some rows in one pass, and adds each to the sums of its group.
+    ///
+    /// - Parameter group: of the row at a position in `rows`.
+    private static func sums(
+        _ logits: any FeatureSource, rows: [Int], _ safeguard: InceptionScoreForm.Safeguard, groups: Int,
+        group: (Int) -> Int
+    ) throws -> [SplitSums] {
+        var sums = [SplitSums](repeating: SplitSums(classes: logits.columns, safeguard), count: groups)
         for start in stride(from: 0, to: rows.count, by: logits.blockRows) {
             let block = Array(rows[start..<min(start + logits.blockRows, rows.count)])
             let values = try logits.doubles(block)
@@ -72,10 +103,10 @@ public struct InceptionScore: Sendable, Codable, Equatable {
                 if let odd = row.first(where: { !$0.isFinite }) {
                     throw StatisticsError.nonFinite(set: logits.name, vector: block[place], value: odd)
                 }
-                sums[splitOfPlace[start + place]].add(logits: Array(row))
+                sums[group(start + place)].add(logits: Array(row))
             }
         }
-        self.init(splitScores: sums.map(\.score), count: rows.count)
+        return sums
     }
 
     private init(splitScores: [Double], count: Int) {
@@ -151,6 +182,15 @@ private struct SplitSums {
         }
     }
 
+    mutating func add(_ other: SplitSums) {
+        guard !other.isEmpty else { return }
+        count += other.count
+        certainty += other.certainty
+        for index in marginal.indices { marginal[index] += other.marginal[index] }
+    }
+
+    var isEmpty: Bool { count == 0 }
+
     var score: Double {
         let variety = marginal.reduce(0) { sum, total in
             total > 0 ? sum + total * log(total / count + inside) : sum
@@ -197,6 +237,18 @@ public struct InceptionScoreForm: Sendable, Hashable, Codable {
 
     public init(splits: Int, order: Order = .asGiven, safeguard: Safeguard = .limit) {
         (self.splits, self.order, self.safeguard) = (splits, order, safeguard)
+    }
+
+    /// The split that each of `count` samples belongs to.
+    fileprivate func splitOfEachSample(_ count: Int) -> [Int] {
+        var result = [Int](repeating: 0, count: count)
+        let samples = order.indices(count)
+        for split in 0..<splits {
+            for place in split * count / splits..<(split + 1) * count / splits {
+                result[samples[place]] = split
+            }
+        }
+        return result
     }
 
     /// StyleGAN-V's video score (C3D, 2,048 videos).

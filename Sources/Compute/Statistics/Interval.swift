@@ -12,6 +12,12 @@ public struct Interval: Sendable, Codable, Equatable {
         self.upper = upper
         self.level = level
     }
+
+    /// The interval without the values that the estimated quantity cannot have; nil is an open end.
+    package func clamped(lower least: Double?, upper most: Double?) -> Interval {
+        func clamped(_ end: Double) -> Double { min(max(end, least ?? -.infinity), most ?? .infinity) }
+        return Interval(lower: clamped(lower), upper: clamped(upper), level: level)
+    }
 }
 
 /// Wilson's score interval of a proportion, such as a success rate.
@@ -26,6 +32,17 @@ package enum Wilson {
         precondition(successes >= 0 && successes <= trials, "successes lie between 0 and the trials")
         guard trials > 0 else { return nil }
         return interval(proportion: Double(successes) / Double(trials), trials: Double(trials), level: level)
+    }
+
+    /// Interval of a rate over samples: the plain one if each has a single trial, otherwise the clustered one.
+    package static func interval(
+        ofRate samples: [(successes: Int, trials: Int)], level: Double = 0.95
+    ) -> Interval? {
+        guard samples.allSatisfy({ $0.trials <= 1 }) else {
+            return interval(ofClusters: samples, level: level)
+        }
+        return interval(
+            successes: samples.reduce(0) { $0 + $1.successes }, trials: samples.count, level: level)
     }
 
     static func interval(proportion: Double, trials: Double, level: Double) -> Interval {
@@ -45,6 +62,7 @@ package enum Wilson {
     ///
     ///     v = M/(M − 1)·Σ(x − p·n)²/N²,  n* = p(1 − p)/v,  and Wilson's interval of p with n* trials
     ///
+    /// Because v is itself estimated, n* is multiplied by (z/t)², with Student's t for M − 1 degrees of freedom.
     /// n* lies between 1 and N. If all trials agree (p is 0 or 1), the similarity within clusters is unknown, and every
     /// cluster counts as a single trial.
     ///
@@ -70,7 +88,19 @@ package enum Wilson {
             return sum + deviation * deviation
         }
         let variance = count / (count - 1) * squares / (trials * trials)
-        let effective = proportion * (1 - proportion) / variance
+        return interval(
+            proportion: proportion, variance: variance, degreesOfFreedom: count - 1, trials: trials,
+            level: level)
+    }
+
+    /// Score interval of a proportion strictly between 0 and 1 whose variance was estimated.
+    static func interval(
+        proportion: Double, variance: Double, degreesOfFreedom: Double, trials: Double, level: Double
+    ) -> Interval {
+        let tail = (1 - level) / 2
+        let ratio =
+            StandardNormal.quantile(tail) / StudentT.quantile(tail: tail, degreesOfFreedom: degreesOfFreedom)
+        let effective = proportion * (1 - proportion) / variance * ratio * ratio
         return interval(proportion: proportion, trials: min(max(effective, 1), trials), level: level)
     }
 }

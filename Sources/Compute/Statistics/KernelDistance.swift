@@ -55,6 +55,21 @@ public struct KernelDistance: Sendable, Codable, Equatable {
         counts = [first.rows, second.rows]
         blocks = sides.map(\.blocks.count)
     }
+
+    /// The distance of two sets, also without blocks of their samples; nil if too few vectors remain.
+    ///
+    /// - Parameter units: the rows of each video, for both sets.
+    package static func values(
+        _ first: any FeatureSource, _ second: any FeatureSource, kernel: Kernel, blocks: SampleBlocks,
+        units: [[Range<Int>]]
+    ) throws -> BlockValues? {
+        try first.requireSameColumns(as: second)
+        try Dense.require(for: first.name)
+        for features in [first, second] { try features.requireFinite() }
+        let sides = blocks.rows([first, second], units: units)
+        let sums = try KernelSums(sides[0], sides[1], kernel)
+        return try sums.discrepancy().flatMap { try KernelSums.values($0, meanOf: [sums], blocks) }
+    }
 }
 
 /// KID as computed by torch-fidelity: the mean of unbiased estimates over random subsets.
@@ -79,25 +94,15 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
     package var standardDeviation: Double
     package var subsets: Int
     package var subsetSize: Int
-    /// Standard error of the mean by delete-block jackknife over both sets; nil if a set has fewer than three units, or
-    /// if subsets without a block are too small.
-    package var standardError: Double?
-    /// The mean minus its bias of order 1/N. The bias arises because vectors of one unit are similar: with fewer units,
-    /// more pairs of vectors belong to the same unit.
-    package var corrected: Double?
-    /// The means without each block, for the first and the second set; empty if there is no standard error.
-    package var parts: [BlockValues]
-    /// The mean for smaller numbers of units in the first set.
-    package var curve: ExtrapolationCurve?
+    /// The means without blocks of samples; nil without blocks, or if subsets without them are too small.
+    package var values: BlockValues?
 
-    /// - Parameter units: the rows of each video in the first and the second set, which stay together; nil if every row
-    ///   is a unit of its own.
+    /// - Parameter units: the rows of each video, for both sets; needed with `blocks`.
     /// - Throws: `StatisticsError.tooFewVectors` if a set is smaller than a subset, `.dimensionMismatch`,
     ///   `.nonFinite`, and errors of reading.
     package init(
         _ first: any FeatureSource, _ second: any FeatureSource, subsets: Int = 100, size: Int = 1000,
-        seed: UInt32 = 2020, jackknife: BlockJackknife = BlockJackknife(),
-        units: (first: [Range<Int>]?, second: [Range<Int>]?) = (nil, nil)
+        seed: UInt32 = 2020, blocks: SampleBlocks? = nil, units: [[Range<Int>]] = []
     ) throws {
         precondition(subsets > 0 && size > 1, "at least one subset of two vectors")
         try first.requireSameColumns(as: second)
@@ -106,7 +111,9 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
             try features.requireRows(size, for: "a kernel distance over subsets of \(size)")
             try features.requireFinite()
         }
-        let sides = BlockedRows.sides(first, second, jackknife, units)
+        let sides =
+            blocks?.rows([first, second], units: units)
+            ?? BlockedRows.sides(first, second, BlockJackknife(), (nil, nil))
         let blockOfRow = sides.map(\.blockOfRow)
         let choices = Self.choices(first.rows, second.rows, subsets: subsets, size: size, seed: seed)
         let pairs =
@@ -128,16 +135,7 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
         let squares = found.reduce(0) { $0 + ($1.value - mean) * ($1.value - mean) }
         (self.mean, self.subsets, subsetSize) = (mean, subsets, size)
         standardDeviation = (squares / Double(subsets)).squareRoot()
-        let trust = try KernelTrust(sides, value: mean) { kept, other in
-            var total = 0.0
-            for subset in found {
-                guard let value = subset.sums.discrepancy(first: kept, second: other) else { return nil }
-                total += value
-            }
-            return total / Double(subsets)
-        }
-        (standardError, corrected) = (trust?.jackknife.standardError, trust?.jackknife.corrected)
-        (parts, curve) = (trust?.jackknife.parts ?? [], trust?.curve)
+        values = try blocks.flatMap { try KernelSums.values(mean, meanOf: found.map(\.sums), $0) }
     }
 
     /// The rows of every subset, of the first set and of the second.
@@ -165,6 +163,20 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
             return counts
         }
         return (value, KernelSums(sizes: sizes, within: within.map(\.byGroup), between: between.byGroup))
+    }
+}
+
+extension KernelSums {
+    /// The mean MMD² of several subsets without blocks of samples; nil if a subset becomes too small.
+    fileprivate static func values(
+        _ value: Double, meanOf subsets: [KernelSums], _ blocks: SampleBlocks
+    ) throws -> BlockValues? {
+        let values = try blocks.values(value) { omitted in
+            let kept = blocks.remaining(without: omitted)
+            let total = subsets.reduce(0.0) { $0 + ($1.discrepancy(first: kept, second: kept) ?? .nan) }
+            return total / Double(subsets.count)
+        }
+        return values?.withoutPairs?.allSatisfy(\.isFinite) == true ? values : nil
     }
 }
 

@@ -59,6 +59,7 @@ struct PairedSubsets {
         _ first: Side, _ second: Side, subsets: Int, skipsEqualPlaces: Bool
     ) throws -> [Double] {
         let (rows, others) = (first.set.blocks[first.block], second.set.blocks[second.block])
+        guard !rows.isEmpty, !others.isEmpty else { return [Double](repeating: 0, count: subsets) }
         let values = try first.set.features.doubles(rows)
         let otherValues = try second.set.features.doubles(others)
         // [others, rows], so that a row meets the members of the first block.

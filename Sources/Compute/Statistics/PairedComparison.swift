@@ -56,6 +56,17 @@ public struct PairedPermutationTest: Sendable, Hashable, Codable {
             pValue: isExact ? Self.exact(moving) : drawn(moving), isExact: isExact)
     }
 
+    /// The fewest clusters with which the test can be significant: all of them then differ in one direction.
+    ///
+    /// - Parameter tests: size of the family that Holm's correction is applied to.
+    /// - Returns: nil if no number suffices, because too few sign patterns are drawn.
+    package func minimumClusters(level: Double = 0.05, tests: Int = 1) -> Int? {
+        (2...exactLimit + 1).first { clusters in
+            let smallest = clusters <= exactLimit ? pow(0.5, Double(clusters - 1)) : 1 / Double(1 + draws)
+            return smallest * Double(tests) < level
+        }
+    }
+
     /// What counts as reaching the observed sum in spite of rounding.
     private static func threshold(_ sums: [Double]) -> Double {
         abs(sums.reduce(0, +)) - 1e-10 * sums.reduce(0) { $0 + abs($1) }
@@ -143,13 +154,11 @@ public enum Holm {
 /// Tests whether a set statistic, such as FVD, differs between two models. The same block is left out of both sets at a
 /// time, so effects of the samples cancel out.
 ///
-/// With θ the difference and v its delete-block jackknife variance, t = θ/√v is compared with Student's distribution.
-/// The variance is the sum over the sets whose blocks are left out: the videos, and the reference that both are
-/// compared with. The degrees of freedom are
+/// With θ the difference and v its jackknife variance, t = θ/√v is compared with Student's distribution. The built-in
+/// metrics leave a block out of the videos and the reference at once, which gives one variance with ν degrees of
+/// freedom. Where several sets c have blocks of their own, variances are added, and
 ///
-///     ν = v²/Σ (v_c²/(g_c − 1))
-///
-/// with g_c the number of blocks of set c.
+///     ν = v²/Σ (v_c²/ν_c)
 ///
 /// Source: Tukey (1958); Satterthwaite (1946) for ν.
 public struct PairedJackknife: Sendable, Codable, Equatable {
@@ -170,26 +179,24 @@ public struct PairedJackknife: Sendable, Codable, Equatable {
         guard let first = differences.first, differences.count == parts.count,
             differences.allSatisfy({ $0.sizes.count > 1 })
         else { return nil }
-        let variances = differences.map { part in
-            let error = JackknifeEstimate(
-                value: part.value, withoutBlocks: part.without, sizes: part.sizes
-            ).standardError
-            return error * error
-        }
-        let variance = variances.reduce(0, +)
+        let error = JackknifeError(sumOf: differences.map(\.error))
         difference = first.value
-        standardError = variance.squareRoot()
+        standardError = error.variance.squareRoot()
+        degreesOfFreedom = error.degreesOfFreedom
         blocks = differences.reduce(0) { $0 + $1.sizes.count }
-        guard variance > 0 else {
+        guard error.variance > 0 else {
             guard difference == 0 else { return nil }
-            (degreesOfFreedom, pValue) = (Double(blocks - differences.count), 1)
+            pValue = 1
             return
         }
-        let spread = zip(variances, differences).reduce(0.0) { sum, part in
-            sum + part.0 * part.0 / Double(part.1.sizes.count - 1)
-        }
-        degreesOfFreedom = variance * variance / spread
         pValue = StudentT.twoSided(difference / standardError, degreesOfFreedom: degreesOfFreedom)
+    }
+
+    /// Interval of the difference. It excludes zero exactly if the p value is below 1 − level.
+    package func interval(level: Double = 0.95) -> Interval {
+        let half =
+            standardError * StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: degreesOfFreedom)
+        return Interval(lower: difference - half, upper: difference + half, level: level)
     }
 }
 

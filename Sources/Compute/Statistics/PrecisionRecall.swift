@@ -58,7 +58,7 @@ public struct PrecisionRecall: Sendable, Codable, Equatable {
         (self.precision, self.recall, self.neighbours) = (precision, recall, neighbours)
         coveredGenerated = made.map { $0 & 1 == 1 }
         coveredReal = found.map { $0 & 1 == 1 }
-        fScore = precision + recall > 0 ? 2 * precision * recall / (precision + recall) : 0
+        fScore = Self.fScore(precision: precision, recall: recall)
         precisionTrust = Trust(
             jackknife: Self.combined(ours.countedJackknife(made), theirs.formingJackknife(made, of: ours)),
             curve: try ours.countedCurve(made))
@@ -76,6 +76,44 @@ public struct PrecisionRecall: Sendable, Codable, Equatable {
     }
 }
 
+extension PrecisionRecall {
+    /// Precision and recall, also without blocks of samples.
+    package struct Values: Sendable {
+        package var precision: BlockValues
+        package var recall: BlockValues
+    }
+
+    /// - Parameter units: the rows of each video, for the generated and the real set.
+    /// - Returns: nil if a set without two of its blocks has at most k vectors.
+    package static func values(
+        generated: any FeatureSource, real: any FeatureSource, neighbours: Int = 3, blocks: SampleBlocks,
+        units: [[Range<Int>]]
+    ) throws -> Values? {
+        try generated.requireSameColumns(as: real)
+        try Dense.require(for: generated.name)
+        let sets = blocks.rows([generated, real], units: units).map {
+            CutSet(source: $0, least: neighbours + 1)
+        }
+        let choices = ([[]] + blocks.omissions).map { blocks.remaining(without: $0) }
+        guard sets.allSatisfy({ choices.allSatisfy($0.isLargeEnough) }) else { return nil }
+        let variants = sets.map {
+            NeighbourhoodCoverage.Variants(
+                blockOfRow: $0.source.blockOfRow, blockCount: blocks.count + 1, kept: choices)
+        }
+        let coverage = try NeighbourhoodCoverage([generated, real], neighbours: neighbours, variants)
+        let values = zip(sets, coverage.masks).map { set, masks in
+            let shares = choices.indices.map { set.share(masks, variant: $0, of: choices[$0]) }
+            return blocks.values(shares[0], results: Array(shares.dropFirst()))
+        }
+        return Values(precision: values[0], recall: values[1])
+    }
+
+    /// The harmonic mean of precision and recall; 0 if both are 0.
+    package static func fScore(precision: Double, recall: Double) -> Double {
+        precision + recall > 0 ? 2 * precision * recall / (precision + recall) : 0
+    }
+}
+
 /// A set cut into blocks of whole units, with the choices of blocks that an error and a curve ask for.
 private struct CutSet: Sendable {
     let source: BlockedRows
@@ -89,7 +127,7 @@ private struct CutSet: Sendable {
         SizeExtrapolation().subsamples(blocks.count).flatMap(\.members).filter { $0 != all }
     }
 
-    private func isLargeEnough(_ kept: [Int]) -> Bool {
+    func isLargeEnough(_ kept: [Int]) -> Bool {
         kept.reduce(0) { $0 + blocks[$1].count } >= least
     }
 

@@ -1,9 +1,17 @@
 /// Bootstrap for answers that raters gave about samples: raters and samples are both drawn anew, independently.
 ///
-/// An answer weighs rater weight × sample weight, each the number of times that its rater or sample was drawn. The
-/// interval holds the middle `level` of the resampled values. It is slightly too wide rather than too narrow.
+/// An answer weighs rater weight × sample weight, each the number of times that its rater or sample was drawn. Drawing both
+/// counts the noise of single answers three times, and few raters understate their own variance. So raters alone and
+/// samples alone are drawn too. With the variances V_r, V_s and V_both of the three kinds of resamples, each corrected by
+/// n/(n − 1) for the n raters or samples:
 ///
-/// Source: Owen (2007), "The pigeonhole bootstrap", Annals of Applied Statistics 1, 386-411.
+///     V = max(V_r + V_s − (V_both − V_r − V_s), V_r, V_s)
+///
+/// The interval is the middle `level` of the resampled values, scaled about the estimate to the width of Student's interval
+/// for V.
+///
+/// Source: Owen (2007), "The pigeonhole bootstrap", Annals of Applied Statistics 1, 386-411; Cameron, Gelbach and Miller
+/// (2011), "Robust inference with multiway clustering", for V.
 package struct PigeonholeBootstrap: Sendable {
     package var resamples = 2_000
     package var level = 0.95
@@ -11,42 +19,112 @@ package struct PigeonholeBootstrap: Sendable {
 
     package init() {}
 
-    /// Values of several statistics in every resample, statistics first.
+    /// The values of one statistic; NaN where a resample has none.
+    package struct Resampled: Sendable {
+        fileprivate var estimate: Double
+        fileprivate var both: [Double] = []
+        /// Empty unless there are several raters and several samples.
+        fileprivate var ratersOnly: [Double] = []
+        fileprivate var samplesOnly: [Double] = []
+        fileprivate var raters: Int
+        fileprivate var samples: Int
+
+        /// A function of two statistics of the same resamples, such as their difference.
+        package func combined(with other: Resampled, by operation: (Double, Double) -> Double) -> Resampled {
+            var result = self
+            result.estimate = operation(estimate, other.estimate)
+            result.both = zip(both, other.both).map { operation($0, $1) }
+            result.ratersOnly = zip(ratersOnly, other.ratersOnly).map { operation($0, $1) }
+            result.samplesOnly = zip(samplesOnly, other.samplesOnly).map { operation($0, $1) }
+            return result
+        }
+
+        /// The variance of the estimate as a multiple of that of `both`, and its degrees of freedom.
+        fileprivate var calibration: (ratio: Double, degreesOfFreedom: Double) {
+            func variance(_ values: [Double]) -> Double {
+                let deviation = Summary(values.filter(\.isFinite))?.standardDeviation ?? 0
+                return deviation * deviation
+            }
+            let total = variance(both)
+            let ofRaters = variance(ratersOnly)
+            let ofSamples = variance(samplesOnly)
+            guard total > 0, ofRaters + ofSamples > 0 else {
+                let count = Double(max(raters, samples, 2))
+                return (count / (count - 1), count - 1)
+            }
+            let raterFreedom = Double(raters - 1)
+            let sampleFreedom = Double(samples - 1)
+            let raterFactor = Double(raters) / raterFreedom
+            let sampleFactor = Double(samples) / sampleFreedom
+            let raterPart = raterFactor * ofRaters
+            let samplePart = sampleFactor * ofSamples
+            let noise = raterFactor * sampleFactor * max(0, total - ofRaters - ofSamples)
+            let corrected = max(raterPart + samplePart - noise, raterPart, samplePart)
+            // Satterthwaite's, for the shares of the raters and the samples.
+            let share = raterPart / (raterPart + samplePart)
+            let spread = share * share / raterFreedom + (1 - share) * (1 - share) / sampleFreedom
+            return (corrected / total, 1 / spread)
+        }
+    }
+
+    /// Resamples several statistics.
     ///
     /// - Parameter statistics: from the weights of all raters and all samples; NaN where there is nothing to compute.
     package func resampled(
         raters: Int, samples: Int,
         _ statistics: (_ raters: [Double], _ samples: [Double]) -> [Double]
-    ) -> [[Double]] {
+    ) -> [Resampled] {
         var random = SplitMix64(seed: seed)
         func weights(_ count: Int) -> [Double] {
             var weights = [Double](repeating: 0, count: count)
             for _ in 0..<count { weights[random.index(below: count)] += 1 }
             return weights
         }
-        var values: [[Double]] = []
-        for _ in 0..<resamples {
-            let drawn = (weights(raters), weights(samples))
-            for (place, value) in statistics(drawn.0, drawn.1).enumerated() {
-                if place == values.count { values.append([]) }
-                values[place].append(value)
+        let allRaters = [Double](repeating: 1, count: raters)
+        let allSamples = [Double](repeating: 1, count: samples)
+        var all = statistics(allRaters, allSamples).map {
+            Resampled(estimate: $0, raters: raters, samples: samples)
+        }
+        for index in 0..<resamples {
+            let drawnRaters = weights(raters)
+            let drawnSamples = weights(samples)
+            for (place, value) in statistics(drawnRaters, drawnSamples).enumerated() {
+                all[place].both.append(value)
+            }
+            // A variance needs fewer resamples than the ends of an interval.
+            guard min(raters, samples) > 1, index.isMultiple(of: 2) else { continue }
+            for (place, value) in statistics(drawnRaters, allSamples).enumerated() {
+                all[place].ratersOnly.append(value)
+            }
+            for (place, value) in statistics(allRaters, drawnSamples).enumerated() {
+                all[place].samplesOnly.append(value)
             }
         }
-        return values
+        return all
     }
 
-    /// The middle of the resampled values; nil where fewer than half of the resamples have one.
-    package func interval(_ resampled: [Double]) -> Interval? {
-        let sorted = resampled.filter(\.isFinite).sorted()
-        guard sorted.count > 1, 2 * sorted.count >= resampled.count else { return nil }
-        func end(_ share: Double) -> Double { sorted[Int((share * Double(sorted.count - 1)).rounded())] }
-        return Interval(lower: end((1 - level) / 2), upper: end((1 + level) / 2), level: level)
+    /// The interval of a statistic; nil where fewer than half of the resamples have a value.
+    package func interval(_ resampled: Resampled) -> Interval? {
+        let sorted = resampled.both.filter(\.isFinite).sorted()
+        guard resampled.estimate.isFinite, sorted.count > 1, 2 * sorted.count >= resampled.both.count else {
+            return nil
+        }
+        let tail = (1 - level) / 2
+        let calibration = resampled.calibration
+        let student = StudentT.quantile(tail: tail, degreesOfFreedom: calibration.degreesOfFreedom)
+        let factor = calibration.ratio.squareRoot() * student / -StandardNormal.quantile(tail)
+        func end(_ share: Double) -> Double {
+            let quantile = sorted[Int((share * Double(sorted.count - 1)).rounded())]
+            return resampled.estimate + factor * (quantile - resampled.estimate)
+        }
+        return Interval(lower: end(tail), upper: end(1 - tail), level: level)
     }
 
     /// The interval of a share. Where all answers agree, their spread is unknown, and every rater or sample, whichever are
     /// fewer, counts as one trial of Wilson's interval.
-    package func interval(ofShare share: Double, _ resampled: [Double], clusters: Int) -> Interval? {
-        guard share == 0 || share == 1 else { return interval(resampled) }
+    package func interval(ofShare resampled: Resampled, clusters: Int) -> Interval? {
+        let share = resampled.estimate
+        guard share == 0 || share == 1 else { return interval(resampled)?.clamped(lower: 0, upper: 1) }
         return clusters > 1
             ? Wilson.interval(proportion: share, trials: Double(clusters), level: level) : nil
     }
@@ -107,7 +185,7 @@ package struct KrippendorffAlpha: Sendable {
     package func interval(_ bootstrap: PigeonholeBootstrap = PigeonholeBootstrap()) -> Interval? {
         guard tallies.count > 1 else { return nil }
         let resampled = bootstrap.resampled(raters: 0, samples: tallies.count) { [alpha(weights: $1)] }
-        return bootstrap.interval(resampled[0])
+        return bootstrap.interval(resampled[0])?.clamped(lower: -1, upper: 1)
     }
 
     private func alpha(weights: [Double]) -> Double {

@@ -34,11 +34,13 @@ public struct SetValue: Sendable, Codable, Equatable {
     public var vectors: Int
     public var referenceVideos: Int?
     public var referenceVectors: Int?
-    /// Standard error of the value, from a block jackknife.
+    /// Standard error of the value between test sets of this size, from a block jackknife.
     public var standardError: Double?
+    /// The value without its bias of order 1/N; nil where that correction does not hold.
     public var biasCorrected: Double?
-    /// The value extrapolated to infinitely many videos, by a line in 1/N.
+    /// The value extrapolated to infinitely many videos, by a line in 1/N; nil where that line does not hold.
     public var limit: Double?
+    /// The built-in metrics leave it nil: the residuals of a line through subsets of one set say nothing of its error.
     public var limitError: Double?
     /// Slope of that line.
     public var slope: Double?
@@ -54,17 +56,52 @@ public struct SetValue: Sendable, Codable, Equatable {
         }
     }
     package var cautions: [Caution]
-    /// The value without each block of videos, of the set and of the reference. Needed to compare sets of the same
-    /// samples; nil in old stores.
+    /// The value without each block of videos. Needed to compare sets of the same samples; nil in old stores.
     public var blocks: [BlockValues]?
+    /// Number of independent samples behind the standard error, in the smaller of the set and its reference.
+    package var samples: Int?
+    /// Whether the value is a share of vectors, whose interval is Wilson's.
+    package var isShare: Bool?
+    /// Why there is no standard error.
+    package var missingError: MissingEstimate?
+    /// Why there is no bias-corrected value or no limit.
+    package var missingCorrection: MissingEstimate?
+    /// Revision of the methods behind the estimates; nil in results from before they were calibrated.
+    package var calibration: Int?
 
     private enum CodingKeys: String, CodingKey {
         case value, videos, vectors, referenceVideos, referenceVectors, standardError, biasCorrected, limit,
-            limitError, slope, points, parts, cautions = "warnings", blocks
+            limitError, slope, points, parts, cautions = "warnings", blocks, samples, isShare, missingError,
+            missingCorrection, calibration
     }
 
     public init(value: Double, videos: Int, vectors: Int) {
         (self.value, self.videos, self.vectors) = (value, videos, vectors)
         (points, cautions) = ([], [])
+        calibration = 1
+    }
+
+    /// Writes estimates that are withheld as null, so that readers still find their keys.
+    public func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(value, forKey: .value)
+        try fields.encode(videos, forKey: .videos)
+        try fields.encode(vectors, forKey: .vectors)
+        try fields.encodeIfPresent(referenceVideos, forKey: .referenceVideos)
+        try fields.encodeIfPresent(referenceVectors, forKey: .referenceVectors)
+        try fields.encode(standardError, forKey: .standardError)
+        try fields.encode(biasCorrected, forKey: .biasCorrected)
+        try fields.encode(limit, forKey: .limit)
+        try fields.encode(limitError, forKey: .limitError)
+        try fields.encode(slope, forKey: .slope)
+        try fields.encode(points, forKey: .points)
+        try fields.encodeIfPresent(parts, forKey: .parts)
+        try fields.encode(cautions, forKey: .cautions)
+        try fields.encodeIfPresent(blocks, forKey: .blocks)
+        try fields.encodeIfPresent(samples, forKey: .samples)
+        try fields.encodeIfPresent(isShare, forKey: .isShare)
+        try fields.encodeIfPresent(missingError, forKey: .missingError)
+        try fields.encodeIfPresent(missingCorrection, forKey: .missingCorrection)
+        try fields.encodeIfPresent(calibration, forKey: .calibration)
     }
 }

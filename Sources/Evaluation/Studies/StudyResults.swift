@@ -155,17 +155,27 @@ package struct StudyResults {
     private func question(_ question: StudyWords.Question, _ content: ReportContent) -> People.Question {
         let judgements = judgements(question.id)
         let values = values(judgements, nil)
-        let resampled = bootstrap.resampled(raters: answers.count, samples: samples.count) {
-            self.values(judgements, ($0, $1))
+        // Raters and samples without an answer add no degrees of freedom.
+        let raters = Set(judgements.map(\.rater)).sorted()
+        let judged = Set(judgements.map(\.sample)).sorted()
+        func spread(_ weights: [Double], over indices: [Int], of count: Int) -> [Double] {
+            var all = [Double](repeating: 0, count: count)
+            for (index, weight) in zip(indices, weights) { all[index] = weight }
+            return all
         }
-        let clusters = min(Set(judgements.map(\.rater)).count, Set(judgements.map(\.sample)).count)
+        let resampled = bootstrap.resampled(raters: raters.count, samples: judged.count) {
+            self.values(
+                judgements,
+                (spread($0, over: raters, of: answers.count), spread($1, over: judged, of: samples.count)))
+        }
+        let clusters = min(raters.count, judged.count)
         // So few may all agree by chance.
         let isKnown = clusters > 3
         let order = study.systems.indices.filter { values[$0].isFinite }.sorted { values[$0] > values[$1] }
         // Strengths differ by a factor, whose uncertainty does not depend on how large they are.
         let scale = { study.form == .pairs ? log(max($0, 1e-3)) : $0 }
-        func difference(_ one: Int, _ other: Int) -> [Double] {
-            zip(resampled[one], resampled[other]).map { scale($0) - scale($1) }
+        func difference(_ one: Int, _ other: Int) -> PigeonholeBootstrap.Resampled {
+            resampled[one].combined(with: resampled[other]) { scale($0) - scale($1) }
         }
         let results = order.map { system in
             let isBest =
@@ -174,8 +184,8 @@ package struct StudyResults {
             return People.Result(
                 system: study.systems[system], value: values[system],
                 interval: study.form == .scale
-                    ? bootstrap.interval(resampled[system])
-                    : bootstrap.interval(ofShare: values[system], resampled[system], clusters: clusters),
+                    ? bootstrap.interval(resampled[system])?.clamped(lower: 1, upper: 5)
+                    : bootstrap.interval(ofShare: resampled[system], clusters: clusters),
                 answers: judgements.count { $0.system == system || $0.other == system }, isBest: isBest)
         }
         let needs = zip(order, isKnown ? order.dropFirst() : []).map { better, other in
@@ -236,7 +246,8 @@ package struct StudyResults {
     /// More answers of the same kind that show a difference with 80 % power at the 5 % level: N·((z₀.₉₇₅ + z₀.₈)·SE/d)² − N.
     ///
     /// - Returns: 0 where there are enough, nil without a difference.
-    private func missing(difference: Double, _ resampled: [Double], answers: Int) -> Int? {
+    private func missing(difference: Double, _ resampled: PigeonholeBootstrap.Resampled, answers: Int) -> Int?
+    {
         // The standard error from the middle of the resamples; a few without any win are far off.
         var middle = bootstrap
         middle.level = 0.683
@@ -332,7 +343,8 @@ extension StudyResults {
             [value(zip(groups, weights).flatMap { Array(repeating: $0, count: Int($1)) })]
         }
         return People.Correlation(
-            metric: metric, category: category, value: found, interval: few.interval(resampled[0]),
+            metric: metric, category: category, value: found,
+            interval: few.interval(resampled[0])?.clamped(lower: -1, upper: 1),
             videos: videos)
     }
 }

@@ -195,7 +195,8 @@ extension RunReport {
 
     private var setValues: [ReportContent.SetValue] {
         sets.map { score, details in
-            var value = details.result
+            let seeds = plan.systems[score.system].seeds.count
+            var value = details.result.withoutOutdatedEstimates(seeds: seeds)
             (value.parts, value.blocks) = (
                 value.parts?.isEmpty == true ? nil : value.parts, value.blocks ?? []
             )

@@ -1,0 +1,115 @@
+import ArgumentParser
+import Foundation
+import Statistics
+import Tensor
+
+/// Measures the intervals and tests of reports by simulation, and prints the tables of docs/statistics.md.
+struct Calibration: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: "Measure the coverage of confidence intervals and the false-positive rate of tests.")
+
+    enum Part: String, CaseIterable, ExpressibleByArgument {
+        case means, distributions, studies
+    }
+
+    @Option(help: "Tables to compute.")
+    var part = Part.allCases
+
+    @Option(help: "Only rows whose name contains this text.")
+    var only: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Folder of CSV files with real scores of two models each, in the columns system, sample, metric and value.",
+            valueName: "folder"))
+    var scores: String?
+
+    @Option(help: "Factor on the number of simulated test sets.")
+    var effort = 1.0
+
+    @Option(help: "Seed of all simulated data.")
+    var seed: UInt64 = 0
+
+    func validate() throws {
+        guard effort > 0, effort <= 1000 else {
+            throw ValidationError("--effort \(effort): expected a number above 0, up to 1000")
+        }
+    }
+
+    func run() throws {
+        let simulation = Simulation(seed: seed, effort: effort, only: only)
+        let real = try scores.map { try RealScores.read(folder: $0) } ?? []
+        // The matrices are too small to gain from threads.
+        try Compute.$current.withValue(Compute(threads: 1)) {
+            if part.contains(.means) { MeanSimulation(simulation: simulation, real: real).run() }
+            if part.contains(.distributions) { try DistributionSimulation(simulation: simulation).run() }
+            if part.contains(.studies) { StudySimulation(simulation: simulation).run() }
+        }
+    }
+}
+
+/// The settings that all tables share.
+struct Simulation {
+    static let sizes = [16, 128, 2048]
+
+    let seed: UInt64
+    let effort: Double
+    let only: String?
+
+    func repetitions(_ usual: Int) -> Int { max(2, Int(Double(usual) * effort)) }
+
+    func includes(_ row: String) -> Bool { only.map { row.contains($0) } ?? true }
+
+    /// Every cell has a stream of its own, so that it does not depend on which other rows are computed.
+    func draws(_ row: String, _ size: Int) -> Draws {
+        let name = row.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) }
+        var mixer = SplitMix64(seed: name &* 31 &+ UInt64(size))
+        return Draws(random: SplitMix64(seed: mixer.next()))
+    }
+
+    func printHeader(_ titles: [String]) {
+        print("")
+        printRow(titles)
+        print("|---|" + String(repeating: "---:|", count: titles.count - 1))
+    }
+
+    func printRow(_ cells: [String]) {
+        print("| " + cells.joined(separator: " | ") + " |")
+        fflush(nil)
+    }
+}
+
+/// Random numbers from a few distributions.
+struct Draws {
+    var random: SplitMix64
+
+    /// Between 0 and 1, both excluded.
+    mutating func uniform() -> Double { (Double(random.next() >> 12) + 0.5) * 0x1p-52 }
+
+    mutating func exponential() -> Double { -log(uniform()) }
+
+    /// By the Box-Muller transform.
+    mutating func normal() -> Double { (2 * exponential()).squareRoot() * cos(2 * .pi * uniform()) }
+
+    mutating func success(_ probability: Double) -> Double { uniform() < probability ? 1 : 0 }
+}
+
+/// How often something happened.
+struct Frequency {
+    private var hits = 0
+    private var trials = 0
+
+    mutating func add(_ happened: Bool) {
+        trials += 1
+        if happened { hits += 1 }
+    }
+
+    /// A missing interval counts as a miss.
+    mutating func add(_ interval: Interval?, covering truth: Double) {
+        add(interval.map { $0.lower <= truth && truth <= $0.upper } ?? false)
+    }
+
+    var percent: Double { 100 * Double(hits) / Double(trials) }
+
+    var text: String { String(format: "%.1f", percent) }
+}

@@ -1,0 +1,217 @@
+import Foundation
+import Metrics
+import Statistics
+import Tensor
+
+/// Errors, intervals and paired tests of the distribution metrics, on simulated features.
+///
+/// Every repetition draws new samples, their real clips, and the videos of two equal models.
+struct DistributionSimulation {
+    let simulation: Simulation
+
+    private struct Scenario {
+        var name: String
+        var metric: any SetMetric
+        var model = FeatureModel()
+        var sizes = Simulation.sizes
+    }
+
+    private struct Outcome {
+        var coverage = Frequency()
+        var falsePositives = Frequency()
+        var values: [SetValue] = []
+
+        /// The root mean square of the standard errors, over the standard deviation of the values.
+        var errorRatio: Double {
+            let squares = values.compactMap(\.standardError).map { $0 * $0 }
+            let spread = Summary(values.map(\.value))?.standardDeviation ?? .nan
+            return (Summary(squares)?.mean ?? .nan).squareRoot() / spread
+        }
+    }
+
+    private var scenarios: [Scenario] {
+        let fvd = FVD(.tats)
+        let kvd = KernelDistanceMetric(.kvd)
+        let score = InceptionScoreMetric(.c3d)
+        let shifted = FeatureModel(shift: 0.5)
+        let frames = FeatureModel(shift: 0.5, frames: 4)
+        let small = [16, 128]
+        return [
+            Scenario(name: "FVD, equal distributions", metric: fvd),
+            Scenario(name: "FVD, shifted", metric: fvd, model: shifted),
+            Scenario(name: "FVD, skewed", metric: fvd, model: FeatureModel(shift: 0.5, isSkewed: true)),
+            Scenario(
+                name: "FVD, conditioned", metric: fvd, model: FeatureModel(shift: 0.5, resemblance: 0.8)),
+            Scenario(
+                name: "FVD, conditioned, 4 seeds", metric: fvd,
+                model: FeatureModel(shift: 0.5, resemblance: 0.8, seeds: 4)),
+            Scenario(
+                name: "FVD, reference 2.5 times as large", metric: fvd,
+                model: FeatureModel(shift: 0.5, referenceRatio: 2.5), sizes: small),
+            Scenario(name: "FID, 4 frames", metric: FID(), model: frames, sizes: small),
+            Scenario(name: "KVD, equal distributions", metric: kvd),
+            Scenario(name: "KVD, shifted", metric: kvd, model: shifted),
+            Scenario(name: "KID, 4 frames", metric: KernelDistanceMetric(.kid), model: frames, sizes: small),
+            Scenario(
+                name: "CMMD, 4 frames", metric: KernelDistanceMetric(.cmmd), model: frames, sizes: small),
+            Scenario(name: "precision, shifted", metric: PrecisionRecallMetric(.precision), model: shifted),
+            Scenario(
+                name: "recall, 4 frames", metric: PrecisionRecallMetric(.recall), model: frames, sizes: small),
+            Scenario(
+                name: "IS, uncertain classifier", metric: score, model: FeatureModel(decay: 0, scale: 0.5)),
+            Scenario(
+                name: "IS, confident classifier", metric: score, model: FeatureModel(decay: 0, scale: 6)),
+            Scenario(
+                name: "IS, conditioned, 4 seeds", metric: score,
+                model: FeatureModel(resemblance: 0.8, seeds: 4, decay: 0, scale: 3)),
+        ]
+    }
+
+    func run() throws {
+        let sizes = Simulation.sizes.map { "N = \($0)" }
+        simulation.printHeader(["Coverage, % / false positives, % / claimed over real error"] + sizes)
+        var corrections: [[String]] = []
+        for scenario in scenarios where simulation.includes(scenario.name) {
+            let outcomes = try scenario.sizes.map { try outcome(of: scenario, size: $0) }
+            let cells = outcomes.map {
+                "\($0.coverage.text) / \($0.falsePositives.text) / " + String(format: "%.2f", $0.errorRatio)
+            }
+            simulation.printRow([scenario.name] + padded(cells))
+            guard scenario.metric is any FrechetMetric, scenario.model.shift > 0 else { continue }
+            let distance = scenario.model.frechetDistance
+            corrections.append(
+                [scenario.name] + padded(outcomes.map { estimates($0.values, over: distance) }))
+        }
+        simulation.printHeader(["Value / bias-corrected / N → ∞, over the population's distance"] + sizes)
+        for row in corrections { simulation.printRow(row) }
+    }
+
+    private func padded(_ cells: [String]) -> [String] {
+        cells + Array(repeating: "", count: Simulation.sizes.count - cells.count)
+    }
+
+    private func estimates(_ values: [SetValue], over distance: Double) -> String {
+        let all = [values.map(\.value), values.compactMap(\.biasCorrected), values.compactMap(\.limit)]
+        return all.map { estimates in
+            Summary(estimates).map { String(format: "%.2f", $0.mean / distance) } ?? "–"
+        }.joined(separator: " / ")
+    }
+
+    private func outcome(of scenario: Scenario, size: Int) throws -> Outcome {
+        var draws = simulation.draws(scenario.name, size)
+        var outcome = Outcome()
+        for _ in 0..<simulation.repetitions(size > 128 ? 100 : size > 16 ? 300 : 600) {
+            let reference = scenario.model.reference(samples: size, &draws)
+            let pair = try (0..<2).map { _ in
+                let videos = scenario.model.videos(samples: size, following: reference, &draws)
+                return try scenario.metric.evaluate(videos, against: .videos(reference))
+            }
+            let parts = zip(pair[0].blocks ?? [], pair[1].blocks ?? []).map { (one: $0, other: $1) }
+            outcome.falsePositives.add((PairedJackknife(parts)?.pValue ?? 1) < 0.05)
+            outcome.values += pair
+        }
+        // An interval is meant to cover the mean value of test sets of this size.
+        let expected = Summary(outcome.values.map(\.value))?.mean ?? .nan
+        for value in outcome.values {
+            outcome.coverage.add(value.interval(ClusterBootstrap(resamples: 500)), covering: expected)
+        }
+        return outcome
+    }
+}
+
+/// Features with independent components, of which the k-th has the variance scale²/k^decay.
+private struct FeatureModel {
+    static let dimension = 32
+
+    /// Of the generated features, in standard deviations of every component.
+    var shift = 0.0
+    /// Correlation of a generated video with the real clip of its sample.
+    var resemblance = 0.0
+    var seeds = 1
+    /// Vectors of a video. Two of them have a correlation of 0.8.
+    var frames = 1
+    /// Whether components are exponential instead of normal.
+    var isSkewed = false
+    var referenceRatio = 1.0
+    var decay = 1.0
+    var scale = 1.0
+
+    private var deviations: [Double] { (1...Self.dimension).map { scale * pow(Double($0), -decay / 2) } }
+
+    /// Both populations have the same covariance, so that only their means count.
+    var frechetDistance: Double { deviations.reduce(0) { $0 + shift * shift * $1 * $1 } }
+
+    func reference(samples: Int, _ draws: inout Draws) -> SimulatedSet {
+        var set = SimulatedSet(name: "reference")
+        let deviations = deviations
+        for sample in 0..<Int(Double(samples) * referenceRatio) {
+            let content = vector(&draws)
+            set.contents.append(content)
+            set.add(features(content, deviations, &draws), sample: sample)
+        }
+        return set
+    }
+
+    func videos(samples: Int, following reference: SimulatedSet, _ draws: inout Draws) -> SimulatedSet {
+        var set = SimulatedSet(name: "videos")
+        let deviations = deviations
+        let own = (1 - resemblance * resemblance).squareRoot()
+        for sample in 0..<samples {
+            for _ in 0..<seeds {
+                let content = zip(reference.contents[sample], vector(&draws)).map {
+                    resemblance * $0 + own * $1
+                }
+                set.add(features(content, deviations, shift: shift, &draws), sample: sample)
+            }
+        }
+        return set
+    }
+
+    private func vector(_ draws: inout Draws) -> [Double] {
+        (0..<Self.dimension).map { _ in isSkewed ? draws.exponential() - 1 : draws.normal() }
+    }
+
+    /// The vectors of one video, [frames, D].
+    private func features(
+        _ content: [Double], _ deviations: [Double], shift: Double = 0, _ draws: inout Draws
+    ) -> Tensor {
+        var values: [Float] = []
+        for _ in 0..<frames {
+            for (component, deviation) in zip(content, deviations) {
+                let value =
+                    frames > 1 ? 0.8.squareRoot() * component + 0.2.squareRoot() * draws.normal() : component
+                values.append(Float((value + shift) * deviation))
+            }
+        }
+        return Tensor([frames, Self.dimension], values)
+    }
+}
+
+private struct SimulatedSet: FeatureSet {
+    let name: String
+    /// What the real clip of each sample shows, with unit variance.
+    var contents: [[Double]] = []
+    var videos: [Tensor] = []
+    var samples: [String] = []
+
+    mutating func add(_ features: Tensor, sample: Int) {
+        videos.append(features)
+        samples.append(String(sample))
+    }
+
+    var count: Int { videos.count }
+
+    func metadata(of video: Int) -> VideoMetadata {
+        VideoMetadata(width: 64, height: 64, frames: 16, framesPerSecond: 8)
+    }
+
+    func weights(_ key: FeatureKey) -> String? { nil }
+
+    func features(_ key: FeatureKey, of video: Int) -> Tensor { videos[video] }
+
+    func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
+        throw MetricError.missingInput(sample: name, input: .prompt)
+    }
+
+    func sample(of video: Int) -> String? { samples[video] }
+}
