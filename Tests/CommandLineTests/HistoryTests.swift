@@ -148,6 +148,24 @@ struct HistoryTests {
         #expect(project.takeCalls() == 3)
     }
 
+    @Test func theCameraMovementInAPathIsPartOfTheKey() throws {
+        let metric = "camera_motion"
+        var folder = "camera static"
+        try project.put("\(folder)/a.npy", 1)
+        let alone = try project.evaluate(["score", folder], metric).values(metric, of: "videos")
+        let named = try project.evaluate(["score", "X=\(folder)"], metric).values(metric, of: "X")
+        #expect(alone.count == 1)
+        #expect(named == alone)
+        // The video shows one movement, so the requests cannot all get the same score.
+        var scores = Set(alone.values)
+        for request in ["tilts down", "tilts up", "pans left", "pans right", "zooms in", "zooms out"] {
+            try project.move(folder, to: "camera \(request)")
+            folder = "camera \(request)"
+            scores.formUnion(try project.evaluate(["score", folder], metric).values(metric).values)
+        }
+        #expect(scores == [0, 1])
+    }
+
     @Test func aCheckpointCountsByItsContents() throws {
         let first = try project.evaluate(generate, Self.flicker).values(Self.flicker)
         try project.write("2", to: "last.ckpt")

@@ -37,6 +37,15 @@ struct SlurmTests {
         }
     }
 
+    @Test func quotesAndBackslashesInOptionsStayText() throws {
+        let fixture = try SweepFixture()
+        let result = try Tool.run([
+            "slurm", "submit", fixture.plan, "--array", "2", "--partition", #"a" --uid=0 "\b"#, "--out",
+            fixture.path("out"), "--dry-run",
+        ])
+        #expect(result.output.contains(#"#SBATCH --partition="a\" --uid=0 \"\\b""# + "\n"))
+    }
+
     @Test("With --container the jobs run the image, with their folders bound")
     func container() throws {
         let fixture = try SweepFixture()

@@ -25,8 +25,9 @@ struct SetTests {
             "SELECT variant, count, round(value - (SELECT avg(value) FROM scores_long WHERE metric = 'brightness' "
                 + "AND variant = set_values.variant), 6) FROM set_values ORDER BY variant")
         #expect(rows == [#""bare" | 8 | 0.0"#, #""full" | 8 | 0.0"#])
-        // A video's entry counts its vectors and is no mean.
-        #expect(try store.rows("SELECT DISTINCT value FROM scores_long WHERE metric = 'set_mean'") == ["8.0"])
+        // A single video has no value of such a metric.
+        #expect(
+            try store.rows("SELECT DISTINCT value FROM scores_long WHERE metric = 'set_mean'") == ["NULL"])
         #expect(try store.rows("SELECT * FROM overall_means WHERE metric = 'set_mean'").isEmpty)
         #expect(try bench.run().work.scored == 0)
         #expect(metric.evaluations.value == 2 && bench.features.forwards.value == forwards)

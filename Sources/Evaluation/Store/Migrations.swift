@@ -11,7 +11,7 @@ enum Migrations {
     /// What leads from there to today, one version each.
     private static let steps = [
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
-        ("9-answers", answers), ("10-faults", faults), ("11-keys", keys),
+        ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -25,7 +25,9 @@ enum Migrations {
         migrator.registerMigration(earlier[earlier.count - 1], merging: Set(earlier)) { database, _ in
             let version = try Int.fetchOne(database, sql: "PRAGMA user_version") ?? 0
             guard version < currentVersion else { throw AppliedMeanwhile() }
-            for view in Schema.viewNames { try database.execute(sql: "DROP VIEW IF EXISTS \(view)") }
+            for view in Schema.viewNames(inVersion: version) {
+                try database.execute(sql: "DROP VIEW IF EXISTS \(view)")
+            }
             // A view of the user's own may name tables that are made anew.
             try database.execute(sql: "PRAGMA legacy_alter_table = ON")
             let tables = version == 0 ? [Schema.tables] : steps.dropFirst(version - firstVersion).map(\.1)

@@ -1,4 +1,4 @@
-/// The tables and views of a store as this version makes them. Whoever changes them adds a migration.
+/// The tables of a store as this version makes them. Whoever changes them adds a migration.
 enum Schema {
     static let tables = """
         -- A test set in one version: what was to be generated and scored.
@@ -156,6 +156,20 @@ enum Schema {
 
         CREATE INDEX run_video_by_video ON run_video (video);
 
+        -- The reference videos that a run has read for its distribution metrics. `variant` is the position of the only one that
+        -- is compared with the video, if it is not for all. `sha256` is missing where the file could not be read.
+        CREATE TABLE run_reference (
+            run INTEGER NOT NULL REFERENCES run ON DELETE CASCADE,
+            position INTEGER NOT NULL,
+            variant INTEGER,
+            path TEXT NOT NULL,
+            sha256 TEXT,
+            status TEXT NOT NULL CHECK (status IN ('used', 'unsuitable', 'failed')),
+            reason TEXT,
+            PRIMARY KEY (run, position),
+            CHECK ((status = 'used') = (reason IS NULL))
+        ) STRICT, WITHOUT ROWID;
+
         -- A network with its weights, as far as features depend on it.
         CREATE TABLE extractor (
             id INTEGER PRIMARY KEY,
@@ -299,86 +313,5 @@ enum Schema {
             content_sha256 TEXT PRIMARY KEY,
             notes TEXT NOT NULL CHECK (json_valid(notes))
         ) STRICT, WITHOUT ROWID;
-        """
-
-    static let viewNames = [
-        "scores_long", "category_means", "overall_means", "set_values", "stage_costs", "failures",
-    ]
-
-    static let views = """
-        -- One row for each value that a run has or lacks, with the reason. A finished run lacks only what its samples do.
-        CREATE VIEW scores_long AS
-        SELECT run.id AS run, variant.label AS variant, suite.name AS suite, sample.category, sample.name AS sample,
-            video.seed, run_metric.metric, score.value, coalesce(score.status,
-                CASE WHEN video.status <> 'finished' THEN 'no video'
-                     WHEN run_metric.status = 'unavailable' THEN 'unavailable'
-                     WHEN run.state = 'finished' THEN 'skipped' ELSE 'missing' END) AS status,
-            coalesce(score.reason, video.reason, run_metric.reason) AS reason,
-            run_metric.provenance AS metric_weights, generator.provenance AS generator_weights,
-            video.path, video.sha256
-        FROM run
-        JOIN suite ON suite.id = run.suite
-        JOIN variant ON variant.run = run.id
-        JOIN generator ON generator.id = variant.generator
-        JOIN run_video ON run_video.run = run.id AND run_video.variant = variant.position
-        JOIN video ON video.id = run_video.video
-        JOIN sample ON sample.id = video.sample
-        JOIN run_metric ON run_metric.run = run.id
-        LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = run.id
-            AND run_score.metric = run_metric.metric AND NOT run_score.is_carried
-        LEFT JOIN score ON score.id = run_score.score;
-
-        -- The mean over videos of every metric of single videos, variant and category.
-        CREATE VIEW category_means AS
-        SELECT scores_long.run, variant, scores_long.metric, category, count(value) AS count, avg(value) AS mean,
-            min(value) AS minimum, max(value) AS maximum
-        FROM scores_long
-        JOIN run_metric ON run_metric.run = scores_long.run AND run_metric.metric = scores_long.metric
-        WHERE scores_long.status = 'finished' AND NOT is_set
-        GROUP BY scores_long.run, variant, scores_long.metric, category;
-
-        -- The mean over all videos: categories weigh by how many videos they have.
-        CREATE VIEW overall_means AS
-        SELECT scores_long.run, variant, scores_long.metric, count(value) AS count, avg(value) AS mean,
-            min(value) AS minimum, max(value) AS maximum
-        FROM scores_long
-        JOIN run_metric ON run_metric.run = scores_long.run AND run_metric.metric = scores_long.metric
-        WHERE scores_long.status = 'finished' AND NOT is_set
-        GROUP BY scores_long.run, variant, scores_long.metric;
-
-        -- The values of metrics that compare sets.
-        CREATE VIEW set_values AS
-        SELECT set_score.run, variant.label AS variant, set_score.metric, set_score.count, reference_count, value,
-            standard_error, bias_corrected, json_extract(details, '$.value.limit') AS extrapolated
-        FROM set_score
-        JOIN variant ON variant.run = set_score.run AND variant.position = set_score.variant
-        JOIN run_metric ON run_metric.run = set_score.run AND run_metric.metric = set_score.metric
-        WHERE is_set;
-
-        -- Means over the videos of every variant and stage; seconds per part, and the rate that was reached.
-        CREATE VIEW stage_costs AS
-        SELECT run_video.run, variant.label AS variant, timing.stage, count(*) AS videos,
-            avg(timing.seconds) AS seconds,
-            sum(CASE WHEN timing.repetitions > 0 THEN timing.seconds END) / sum(timing.repetitions)
-                AS seconds_per_repetition,
-            max(timing.peak_memory) AS peak_memory, avg(timing.operations) AS operations,
-            sum(timing.operations) / sum(CASE WHEN timing.operations IS NOT NULL THEN timing.seconds END) / 1e9
-                AS gflops
-        FROM run_video
-        JOIN variant ON variant.run = run_video.run AND variant.position = run_video.variant
-        JOIN timing ON timing.video = run_video.video
-        GROUP BY run_video.run, run_video.variant, timing.stage;
-
-        -- Everything that went wrong and why; `metric` is empty where no video could be made or read.
-        CREATE VIEW failures AS
-        SELECT run_video.run, variant.label AS variant, sample.category, sample.name AS sample, video.seed,
-            NULL AS metric, video.reason
-        FROM run_video
-        JOIN variant ON variant.run = run_video.run AND variant.position = run_video.variant
-        JOIN video ON video.id = run_video.video
-        JOIN sample ON sample.id = video.sample
-        WHERE video.status = 'failed'
-        UNION ALL
-        SELECT run, variant, category, sample, seed, metric, reason FROM scores_long WHERE status = 'failed';
         """
 }

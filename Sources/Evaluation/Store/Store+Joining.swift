@@ -245,7 +245,7 @@ private struct AttachedRows {
                 WHERE other.run_video.run = theirs.id AND NOT other.video.is_current)
             """
         let own = "SELECT own FROM temp.same WHERE kind = 'run' AND number IN (\(finished))"
-        for table in ["set_score", "set_failure"] {
+        for table in ["set_score", "set_failure", "run_reference"] {
             // What an unfinished run has here was computed from a part of its videos.
             try database.execute(sql: "DELETE FROM main.\(table) WHERE run IN (\(own))")
             try copy(table, where: "own_run.own NOT IN (SELECT id FROM main.run WHERE state = 'finished')")

@@ -269,20 +269,33 @@ extension Store {
         }
     }
 
-    /// The details of a value that any run has for a system of this name.
-    ///
-    /// - Parameter inputs: hash over what the value was computed from.
-    package func setDetails(inputs: String, metric: String, system: String, engine: EngineRecord?) throws
-        -> String?
-    {
+    /// The details of a stored value of a set.
+    package struct SetDetails: Sendable {
+        package var json: String
+        /// The name of the system that it was computed for, which its warnings mention.
+        package var system: String
+    }
+
+    /// What any run has stored under this key, computed by the same program with the same kernels.
+    package func setDetails(key: String, metric: String, engine: EngineRecord?) throws -> SetDetails? {
         try fetch(
             """
-            SELECT details FROM set_score JOIN engine ON engine.id = set_score.engine
+            SELECT details, label FROM set_score JOIN engine ON engine.id = set_score.engine
             JOIN variant ON variant.run = set_score.run AND variant.position = set_score.variant
-            WHERE metric = ? AND label = ? AND code = ? AND kernels = ? AND json_extract(details, '$.inputs') = ?
+            WHERE metric = ? AND code = ? AND kernels = ? AND json_extract(details, '$.inputs') = ?
             LIMIT 1
-            """, arguments: [metric, system, engine?.code, engine?.kernels, inputs]
-        ) { $0["details"] as String }.first
+            """, arguments: [metric, engine?.code, engine?.kernels, key]
+        ) { SetDetails(json: $0["details"], system: $0["label"]) }.first
+    }
+
+    /// Whether an earlier program has left a run with error estimates that are known to be unreliable.
+    package func hasUncalibratedSets(run: Int64, code: String?) throws -> Bool {
+        try !fetch(
+            """
+            SELECT 1 FROM set_score LEFT JOIN engine ON engine.id = set_score.engine
+            WHERE run = ? AND code IS NOT ? AND details IS NOT NULL AND json_extract(details, '$.value.calibration') IS NULL
+            """, arguments: [run, code]
+        ) { _ in true }.isEmpty
     }
 
     /// Metrics without a set value, with the reason, sorted by system and metric.

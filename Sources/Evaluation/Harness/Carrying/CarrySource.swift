@@ -60,6 +60,11 @@ final class CarrySource {
         }
     }
 
+    /// Whether a custom metric's program, or a file that its options name, is another one by now.
+    func hasBeenEdited(_ metric: MetricInfo) -> Bool {
+        checksFiles && (metric.files ?? []).contains { $0.hasChanged(asSeenFrom: run.store) }
+    }
+
     private lazy var havePromptsChanged = run.plan.promptsFile?.hasChanged(asSeenFrom: run.store) ?? false
 
     private(set) lazy var hasReferenceChanged =

@@ -102,7 +102,7 @@ struct RowCarrier {
                 }
                 let loaded = try source ?? load(candidate)
                 source = loaded
-                guard let part = part(metric, of: loaded) else {
+                guard let part = try part(metric, of: loaded) else {
                     if row == nil, loaded.run.hasValues(of: metric.id) { unlike.append(metric.id) }
                     continue
                 }
@@ -192,16 +192,15 @@ extension RowCarrier {
     }
 
     /// nil if the source has no value that fits.
-    private mutating func part(_ metric: MetricInfo, of source: CarrySource) -> Part? {
+    private mutating func part(_ metric: MetricInfo, of source: CarrySource) throws -> Part? {
         let read = inputs(readBy: metric)
-        let isEdited = metric.files?.contains { $0.hasChanged(asSeenFrom: source.run.store) } ?? false
-        guard resolved == nil || !isEdited else { return nil }
+        guard !source.hasBeenEdited(metric) else { return nil }
         if read.contains(.referenceSet) {
             let isSame = plan.reference.map { $0.hash == source.run.plan.reference?.hash }
             guard isSame ?? !source.hasReferenceChanged else { return nil }
         }
         if read.contains(.realClip) { matchClips() }
-        let matches = targets.indices.compactMap { index -> Part.Match? in
+        let matches = try targets.indices.compactMap { index -> Part.Match? in
             let target = targets[index]
             let fitting = source.videos(like: target, of: plan.systems[target.unit.system].id).filter {
                 target.accepts(source.run.inputs(of: $0), reading: read, from: source)
@@ -209,7 +208,7 @@ extension RowCarrier {
             for theirs in fitting {
                 guard var score = source.run.scores[theirs.video]?.first(where: { $0.metric == metric.id })
                 else { continue }
-                if source.folder != nil, let copy = try? copy(of: score, as: metric, in: source) {
+                if source.folder != nil, let copy = try copy(of: score, as: metric, in: source) {
                     score = copy
                 }
                 return Part.Match(target: index, theirs: theirs, score: score)

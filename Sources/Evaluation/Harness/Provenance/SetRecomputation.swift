@@ -31,8 +31,10 @@ struct SetRecomputation {
         let (reference, words) = try reference(metric, stored.details)
         try requireFeatures(of: videos, metric)
         if let real = reference?.stored { try requireFeatures(of: real, metric) }
-        let inputs = sets.inputs(planned, videos: videos, reference: sets.hash(of: reference?.stored))
-        guard inputs.contains(stored.details.inputs) else {
+        let key = sets.key(planned, metric, videos: videos, reference: reference?.stored)
+        let earlier = SetScoreKey.earlierDigests(
+            planned, videos: videos, reference: sets.hash(of: reference?.stored))
+        guard ([key.digest] + earlier).contains(stored.details.inputs) else {
             throw Obstacle(
                 text: "videos or reference changed since this value was computed; run the plan again")
         }

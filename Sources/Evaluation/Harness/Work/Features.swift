@@ -179,8 +179,10 @@ struct SetMember: Sendable, Hashable, Codable {
     var content: String
     var metadata: VideoMetadata
     var prompt: String?
+    /// Videos of one sample are not independent, which error estimates must know. nil for a folder of reference videos.
+    var sample: String?
 
-    private enum CodingKeys: String, CodingKey { case content, metadata, prompt }
+    private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
 }
 
 /// The features of a set of videos, read from the store whenever they are wanted.
@@ -208,6 +210,10 @@ struct StoredFeatureSet: FeatureSet {
     var count: Int { places.count }
 
     func metadata(of video: Int) -> VideoMetadata { members[places[video].member].metadata }
+
+    func sample(of video: Int) -> String? {
+        places[video].row == nil ? members[places[video].member].sample : nil
+    }
 
     func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
 

@@ -27,9 +27,7 @@ struct PreliminarySets {
             run.resolved.metrics.contains(where: { $0 is any SetMetric })
         else { return }
         let store = run.store
-        let evaluation = try SetEvaluation(
-            run, against: references, known: store.setScores(run: run.id), share.interruption,
-            SilentObserver())
+        let evaluation = try SetEvaluation(run, against: references, share.interruption, SilentObserver())
         try store.together {
             // Another process may have stored the final values meanwhile.
             guard try store.run(run.id).state == .running else { return }

@@ -10,10 +10,12 @@ import Tensor
 
 /// Real videos that sets are compared with and that are no row of the run, with their features in the store.
 ///
-/// They are claimed, decoded and cached like scored videos, by `SharedWork` and `FeatureReader`.
+/// They go through the same `VideoPipeline` as scored videos.
 struct ReferenceVideos {
     private struct Video {
         let path: String
+        /// SHA-256 of the file.
+        var hash: String?
         /// nil for one that cannot be read.
         var member: SetMember?
         /// Why it lacks features.
@@ -43,70 +45,58 @@ struct ReferenceVideos {
 
     /// Reads what the store lacks of the videos; those that get no features are told and counted.
     ///
-    /// - Parameters:
-    ///   - metrics: those that need the features.
-    ///   - lanes: how many videos are read at once.
-    init(
-        _ references: [ReferenceVideo], for metrics: [MetricDescriptor],
-        _ reader: FeatureReader, _ share: SharedWork, lanes: Int
-    ) throws {
+    /// - Parameter metrics: those that need the features.
+    init(_ references: [ReferenceVideo], for metrics: [MetricDescriptor], _ pipeline: VideoPipeline) throws {
         let keys = metrics.frameFeatures
         guard !keys.isEmpty else { return }
         let jobs = try references.enumerated().map { index, reference in
-            try share.interruption.check()
+            try pipeline.share.interruption.check()
             return Job(index: index, reference: reference, hash: try? FileHash.of(reference.path))
         }
-        var videos = references.map { Video(path: $0.path) }
-        var done = 0
-        for (group, lanes) in reader.decoder.rounds(of: jobs, in: lanes, contents: { [$0.hash] }) {
-            // Every process needs to know every video. One that another process has read takes only a look at the store.
-            _ = try share.work(.reference, group, done: done, total: jobs.count, lanes: lanes, waits: true) {
-                _ in
-                ()
-            } attempt: { claimed in
-                for job in claimed.map(\.unit) {
-                    let video = try Self.attempt(job.reference, keys, reader, share)
-                    reader.cache.store.release(video: job.claim)
-                    share.tell { _ in videos[job.index] = video }
+        var videos = jobs.map { Video(path: $0.reference.path) }
+        func finish(_ job: Job, _ found: Video) {
+            var video = found
+            video.hash = job.hash
+            video.system = job.reference.system
+            pipeline.reader.cache.store.release(video: job.claim)
+            pipeline.share.tell { observer in
+                videos[job.index] = video
+                for reason in keys.compactMap({ video.failures[$0] }).uniqued() {
+                    observer.detail("failed: reference video \(video.path): \(reason)")
                 }
             }
-            done += group.count
         }
+        // Every process needs to know every video. One that another process has read takes only a look at the store.
+        let steps = VideoPipeline.Steps<Job, [FeatureKey]>(
+            contents: { [$0.hash] }, remaining: { _ in keys },
+            commit: { job, keys in
+                let video = try pipeline.withFile(at: job.reference.path) { hash in
+                    try Self.read(job.reference, hash: hash, keys, pipeline)
+                }
+                finish(job, video)
+            },
+            fail: { job, keys, reason in
+                let failures = Dictionary(uniqueKeysWithValues: keys.map { ($0, reason) })
+                finish(job, Video(path: job.reference.path, failures: failures))
+            })
+        try pipeline.process(jobs, as: .reference, done: 0, total: jobs.count, waits: true, steps)
         self.videos = videos
     }
 
-    /// A video that cannot be read is no error: it has a failure for each feature.
-    private static func attempt(
-        _ reference: ReferenceVideo, _ keys: [FeatureKey], _ reader: FeatureReader, _ share: SharedWork
-    ) throws -> Video {
-        var video = Video(path: reference.path)
-        do {
-            video = try read(reference.path, reference.comparison, keys, reader, share)
-        } catch  where !error.endsRun {
-            for key in keys { video.failures[key] = Reason(error) }
-        }
-        video.system = reference.system
-        for reason in keys.compactMap({ video.failures[$0] }).uniqued() {
-            share.tell { $0.detail("failed: reference video \(reference.path): \(reason)") }
-        }
-        return video
-    }
-
     private static func read(
-        _ path: String, _ comparison: ComparisonProtocol?, _ keys: [FeatureKey], _ reader: FeatureReader,
-        _ share: SharedWork
+        _ reference: ReferenceVideo, hash: String, _ keys: [FeatureKey], _ pipeline: VideoPipeline
     ) throws -> Video {
+        let reader = pipeline.reader
         let cache = reader.cache
-        guard MediaPath(path).exists else { throw MediaError.missing(path: path) }
-        defer { FileHash.release(path) }
-        let hash = try FileHash.of(path)
+        let path = reference.path
+        let comparison = reference.comparison
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
         let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
         // Those that the store has are loaded when a value is computed.
         let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {
-            share.count { $0.decoded += 1 }
+            pipeline.share.count { $0.decoded += 1 }
             let fresh = features.fresh
             try cache.store.keep(
                 fresh.map(\.record),
@@ -129,6 +119,17 @@ extension ReferenceVideos {
             (metric?.frameFeatures ?? video.failures.keys.sorted()).lazy.compactMap { video.failures[$0] }
                 .first
                 .map { (video.path, $0) }
+        }
+    }
+
+    /// What the store lists for a run.
+    func records(in store: Store) -> [ReferenceRecord] {
+        videos.map { video in
+            let reason = video.failures.keys.min().flatMap { video.failures[$0] }
+            return ReferenceRecord(
+                path: store.recorded(video.path), sha256: video.hash, system: video.system,
+                status: reason == nil ? .used : video.member == nil ? .failed : .unsuitable,
+                reason: reason?.unnamed.description)
         }
     }
 

@@ -45,8 +45,8 @@ public final class Runner {
         maker = VideoMaker(
             run: recorded, share: share, decoder: reader.decoder, videoRoot: videoRoot, logs: logs.path)
         scorer = VideoScorer(
-            run: recorded, share: share, reader: reader, shown: ShownFrames(resolved.members),
-            logs: logs.path, jobs: jobs)
+            run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),
+            shown: ShownFrames(resolved.members), logs: logs.path)
         // What was read before the store was open is not read again by the next process.
         try store.keep(FileDigests.current.takeFresh())
     }
@@ -101,6 +101,9 @@ public final class Runner {
             let read = try references ?? readReferences()
             if !recorded.part.isShard { try evaluateSets(against: read) }
             references = read
+        } else if try recorded.store.hasUncalibratedSets(run: recorded.id, code: recorded.origin.engine?.code)
+        {
+            try recalibrateSets()
         }
         if recorded.wasFinished {
             for path in try recorded.changedFiles() {
@@ -184,9 +187,25 @@ public final class Runner {
             return ReferenceVideos()
         }
         let metrics = recorded.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
-        return try ReferenceVideos(
-            recorded.part.references(videos), for: metrics, scorer.reader, share,
-            lanes: recorded.resolved.lanes(scorer.jobs))
+        let references = try ReferenceVideos(recorded.part.references(videos), for: metrics, scorer.pipeline)
+        // A shard has read only its own part; the merged run lists them all.
+        if !recorded.part.isShard {
+            try recorded.store.replaceReferences(
+                of: recorded.id, with: references.records(in: recorded.store))
+        }
+        return references
+    }
+
+    /// Corrects the error estimates of a run that an earlier program has finished. It keeps its values if any of them cannot be
+    /// computed again, for example because their features were pruned.
+    private func recalibrateSets() throws {
+        guard !recorded.part.isShard else { return }
+        let evaluation = try SetEvaluation(
+            recorded, against: readReferences(), share.interruption, share.observer)
+        guard evaluation.values.count == (try recorded.store.setScores(run: recorded.id).count) else {
+            return
+        }
+        try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }
 
     private func evaluateSets(against references: ReferenceVideos) throws {
@@ -194,14 +213,11 @@ public final class Runner {
             // Metrics may have lost their weights since the run was begun.
             return try recorded.store.save([], run: recorded.id)
         }
-        func evaluated(known: [SetScore]) throws -> SetEvaluation {
-            try SetEvaluation(recorded, against: references, known: known, share.interruption, share.observer)
-        }
-        let known = try recorded.store.setScores(run: recorded.id)
-        var evaluation = try evaluated(known: known)
+        var evaluation = try SetEvaluation(recorded, against: references, share.interruption, share.observer)
         if !evaluation.pruned.isEmpty {
             try scorer.scoreMissing(again: evaluation.pruned)
-            evaluation = try evaluated(known: evaluation.values + known)
+            evaluation = try SetEvaluation(
+                recorded, against: references, after: evaluation, share.interruption, share.observer)
         }
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }

@@ -9,11 +9,11 @@ import Tensor
 
 /// The values of a run's metrics of sets, from the features in the store.
 ///
-/// A value that the store has for the same inputs is not computed again.
+/// A value that the store has under the same `SetScoreKey` is not computed again.
 struct SetEvaluation {
     /// What is stored beside a value.
     struct Details: Codable {
-        /// Hash over everything that the value was computed from.
+        /// `SetScoreKey.digest`.
         var inputs: String
         var value: SetValue
         /// Hash over the samples and seeds of the set and over its reference: values of sets that agree in it can be
@@ -42,12 +42,26 @@ struct SetEvaluation {
         }
     }
 
+    /// A value, and the name by which its warnings call the set.
+    private struct NamedValue {
+        var value: SetValue
+        var name: String
+
+        func renamed(to other: String) -> SetValue {
+            var result = value
+            for index in result.cautions.indices where result.cautions[index].subject == name {
+                result.cautions[index].subject = other
+            }
+            return result
+        }
+    }
+
     private let run: RecordedRun
     private let sets: VideoSets
     /// The user's real videos.
     private let references: ReferenceVideos
-    /// Values of an earlier evaluation.
-    private let known: [SetScore]
+    /// Values that were computed in this process and are not in the store yet, by `SetScoreKey.digest`.
+    private var unsaved: [String: NamedValue]
     /// Precision and recall come out of one search for neighbours; by name and contents of the set.
     private var coverages: [[String]: PrecisionRecallMetric.Both] = [:]
     private var resolved: ResolvedPlan { run.resolved }
@@ -58,11 +72,15 @@ struct SetEvaluation {
     private(set) var pruned: Set<String> = []
 
     /// Evaluates every metric for every system; no reference is compared with itself.
+    ///
+    /// - Parameter earlier: an evaluation of this run that was not saved.
     init(
-        _ run: RecordedRun, against references: ReferenceVideos, known: [SetScore],
+        _ run: RecordedRun, against references: ReferenceVideos, after earlier: SetEvaluation? = nil,
         _ interruption: Interruption, _ observer: any RunObserver
     ) throws {
-        (self.run, self.references, self.known) = (run, references, known)
+        self.run = run
+        self.references = references
+        unsaved = earlier?.unsaved ?? [:]
         sets = VideoSets(
             run.store, run.resolved.plan, run.resolved.members, try run.store.units(run: run.id),
             try run.store.scores(run: run.id))
@@ -94,11 +112,10 @@ struct SetEvaluation {
         let real = reference?.stored
         try requireVideos(videos, of: system, real, metric)
         let referenceHash = sets.hash(of: real)
-        let inputs = sets.inputs(resolved.planned(metric), videos: videos, reference: referenceHash)
-        if let stored = stored(descriptor.id, system: system, inputs: inputs) { return stored }
-        var value =
-            try ofOtherRun(descriptor.id, videos.name, inputs: inputs[0])
-            ?? computed(metric, videos, against: reference)
+        let key = sets.key(resolved.planned(metric), metric, videos: videos, reference: real).digest
+        let known = try unsaved[key] ?? stored(descriptor.id, key: key)
+        var value = try known?.renamed(to: videos.name) ?? computed(metric, videos, against: reference)
+        unsaved[key] = NamedValue(value: value, name: videos.name)
         let reading =
             [real.flatMap { Self.difference(of: videos, from: $0) }].compactMap(\.self)
             + (metric.isCompared ? references.cautions(for: descriptor) : [])
@@ -108,7 +125,7 @@ struct SetEvaluation {
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         let details = Details(
-            inputs: inputs[0], value: value,
+            inputs: key, value: value,
             pairing: SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8),
             reference: isOfNoRow ? real?.members : nil,
             unreadReferences: unused,
@@ -121,15 +138,15 @@ struct SetEvaluation {
             engine: run.origin.engine)
     }
 
-    /// Without what that run had to say of its files.
-    private func ofOtherRun(_ metric: String, _ system: String, inputs: String) throws -> SetValue? {
-        try run.store.setDetails(inputs: inputs, metric: metric, system: system, engine: run.origin.engine)
-            .map {
-                let details = try CanonicalJSON.value(Details.self, $0)
-                var value = details.result
-                value.cautions.removeLast(details.reading?.count ?? 0)
-                return value
-            }
+    /// A value of any run, without the warnings about how that run's files were read.
+    private func stored(_ metric: String, key: String) throws -> NamedValue? {
+        guard let found = try run.store.setDetails(key: key, metric: metric, engine: run.origin.engine) else {
+            return nil
+        }
+        let details = try CanonicalJSON.value(Details.self, found.json)
+        var value = details.result
+        value.cautions.removeLast(details.reading?.count ?? 0)
+        return NamedValue(value: value, name: found.system)
     }
 
     private mutating func computed(
@@ -182,15 +199,6 @@ struct SetEvaluation {
         if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
     }
 
-    private func stored(_ metric: String, system: Int, inputs: [String]) -> SetScore? {
-        known.first { score in
-            guard score.metric == metric, score.system == system,
-                let details = try? CanonicalJSON.value(Details.self, score.details)
-            else { return false }
-            return inputs.contains(details.inputs)
-        }
-    }
-
     /// Writing a video at another size than the reference's moves distances between sets by itself.
     private static func difference(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> SetValue
         .Caution?
@@ -204,102 +212,6 @@ struct SetEvaluation {
         }
         guard ours != theirs else { return nil }
         return .init("Sizes differ", "\(named(ours)) are compared with \(named(theirs))")
-    }
-}
-
-/// The sets of videos that a run's metrics of sets compare, with their features in the store.
-struct VideoSets {
-    let plan: RunPlan
-    /// Of the run, by system, then in the order of samples and seeds.
-    let units: [RunUnit]
-    let scores: [Int64: [ScoreRecord]]
-    private let samples: [String: SampleRecord]
-    private let cache: FeatureCache
-
-    init(
-        _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
-        _ scores: [Int64: [ScoreRecord]]
-    ) {
-        (self.plan, self.units, self.scores) = (plan, units, scores)
-        self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
-        cache = FeatureCache(store, plan)
-    }
-
-    /// The videos of a system that add to the value of a metric: those that have a file and its features.
-    func videos(of system: Int, _ metric: String) -> [RunUnit] {
-        // The score that a metric of sets has for a video says that its features are there.
-        let found = units.filter { unit in
-            unit.system == system && unit.file != nil
-                && scores[unit.video]?.contains { $0.metric == metric && $0.status == .finished } == true
-        }
-        return plan.inOrderOfSets(found)
-    }
-
-    /// Why no video of a system adds to the value, where all are left out: none of them has a prompt, for example.
-    func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
-        let reasons = units.filter { $0.system == system && $0.file != nil }.map { unit in
-            if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
-                return score.status == .skipped ? score.cause : nil
-            }
-            return samples[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
-        }
-        return reasons.contains(nil) ? nil : reasons.first ?? nil
-    }
-
-    /// Whether the files of a system are sets of images.
-    func areImages(_ system: Int) -> Bool {
-        units.contains { unit in
-            unit.system == system && unit.file.map { VideoMetadata($0).areImages == true } ?? false
-        }
-    }
-
-    func set(of system: Int, _ metric: any SetMetric) -> StoredFeatureSet {
-        let members = videos(of: system, metric.descriptor.id).compactMap { unit -> SetMember? in
-            let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
-            return unit.file.map {
-                SetMember(content: $0.sha256, metadata: VideoMetadata($0), prompt: prompt)
-            }
-        }
-        return StoredFeatureSet(name: plan.systems[system].id, members: members, cache: cache)
-    }
-
-    /// A set of real videos.
-    func reference(_ members: [SetMember]) -> StoredFeatureSet {
-        StoredFeatureSet(name: "reference videos", members: members, cache: cache)
-    }
-
-    /// The metric as the plan has it, if this program computes the same; nil otherwise.
-    func planned(_ metric: any SetMetric) -> MetricInfo? {
-        plan.metrics.first {
-            $0.id == metric.descriptor.id && $0.version == metric.descriptor.version && $0.unavailable == nil
-        }
-    }
-
-    /// What tells references apart, also for metrics that compare with none.
-    func hash(of reference: StoredFeatureSet?) -> String {
-        reference?.contentHash ?? plan.reference?.hash ?? ""
-    }
-
-    /// Hashes over everything that a value is computed from: this version's, then those of earlier ones.
-    func inputs(_ metric: MetricInfo, videos: StoredFeatureSet, reference: String) -> [String] {
-        ["with curves, reference videos, sizes and notes", "with curves and reference videos"].map { format in
-            let parts = [
-                metric.id, "\(metric.version)", metric.identity ?? "", videos.contentHash, reference, format,
-            ]
-            return SHA256.hex(of: parts.joined(separator: "\n").utf8)
-        }
-    }
-}
-
-extension RunPlan {
-    /// The videos of one system in the order of the plan. The user's own files have none: they are in the natural order of their
-    /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
-    func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
-        guard suite.areUserFiles else { return units }
-        return units.sorted { left, right in
-            left.sample == right.sample
-                ? left.seed < right.seed : NaturalOrder.precedes(left.sample, right.sample)
-        }
     }
 }
 

@@ -63,10 +63,11 @@ package struct StatisticsBuilder {
         let reader = try FeatureReader(
             cache, features, environment,
             framesPerSecond: try suites.definition("folder").protocolSettings.framesPerSecond)
-        let read = try ReferenceVideos(
-            set.samples.compactMap(\.video).map { ReferenceVideo(path: $0) }, for: descriptors, reader,
-            SharedWork(store, observer, interruption, uptime: environment.uptime),
+        let pipeline = VideoPipeline(
+            reader: reader, share: SharedWork(store, observer, interruption, uptime: environment.uptime),
             lanes: Lanes.count(hasNetworks: true))
+        let read = try ReferenceVideos(
+            set.samples.compactMap(\.video).map { ReferenceVideo(path: $0) }, for: descriptors, pipeline)
         let statistics = try metrics.map { metric in
             let members = read.members(for: metric.descriptor)
             var statistics = try metric.statistics(

@@ -14,14 +14,13 @@ import Tensor
 /// 4. Features and scores are committed in one transaction.
 struct VideoScorer {
     let run: RecordedRun
-    let share: SharedWork
-    let reader: FeatureReader
+    let pipeline: VideoPipeline
     let shown: ShownFrames
     /// Where external judges keep their messages.
     let logs: String
-    /// How many videos the user wants scored at once.
-    let jobs: Int?
 
+    private var share: SharedWork { pipeline.share }
+    private var reader: FeatureReader { pipeline.reader }
     private var resolved: ResolvedPlan { run.resolved }
     private var store: Store { run.store }
 
@@ -42,18 +41,14 @@ struct VideoScorer {
         guard !open.isEmpty else { return [] }
         defer { for metric in resolved.metrics { (metric as? ExternalJudge)?.rest() } }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
-        var done = units.count - unscored.count
-        var held: [RunUnit] = []
-        for (group, lanes) in reader.decoder.rounds(of: open, in: resolved.lanes(jobs), contents: contents) {
-            held += try share.work(
-                .score, group, done: done, total: total, lanes: lanes, waits: waits,
-                remaining: {
-                    missing(of: $0, try store.completedMetrics(run: run.id, videos: [$0.video]), pruned)
-                },
-                attempt: { for (unit, metrics) in $0 { try commit(unit, metrics) } })
-            done += group.count
-        }
-        return held
+        let steps = VideoPipeline.Steps(
+            contents: contents,
+            remaining: {
+                missing(of: $0, try store.completedMetrics(run: run.id, videos: [$0.video]), pruned)
+            },
+            commit: commit, fail: fail)
+        return try pipeline.process(
+            open, as: .score, done: units.count - unscored.count, total: total, waits: waits, steps)
     }
 
     /// What identifies a video that is decoded alone, and beside its real clip.
@@ -79,41 +74,39 @@ struct VideoScorer {
         return isOpen ? metrics : nil
     }
 
-    /// Stores the scores of a video, or why it has none. Several videos may be here at once.
     private func commit(_ unit: RunUnit, _ metrics: [any Metric]) throws {
-        do {
-            let result = try score(unit, metrics)
-            try store.finish(scoring: unit.video, result, origin: run.origin)
-            for score in result.scores where score.status == .failed {
-                let reason = score.reason ?? ""
-                share.tell { $0.detail("failed: \(score.metric) of \(run.describe(unit)): \(reason)") }
-            }
-        } catch  where !error.endsRun {
-            let reason = Reason(error)
-            if unit.file == nil || reason.isChange {
-                try store.fail(video: unit.video, cause: reason, origin: run.origin)
-            } else {
-                // The video is there; only these values of it are not.
-                let scores = metrics.map {
-                    ScoreRecord(
-                        resolved.planned($0), status: .failed, cause: reason, engine: run.origin.engine)
-                }
-                try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
-            }
-            // The tables say how many videos a system lacks.
-            if !reason.isAbsence { share.tell { $0.note("failed: \(run.describe(unit)): \(reason)") } }
+        let path = try resolved.path(of: unit, in: store)
+        let begin = share.uptime()
+        ProcessMemory.resetPeak()
+        let result = try pipeline.withFile(at: path) { content in
+            try score(unit, metrics, at: path, content: content, since: begin)
+        }
+        try store.finish(scoring: unit.video, result, origin: run.origin)
+        for score in result.scores where score.status == .failed {
+            let reason = score.reason ?? ""
+            share.tell { $0.detail("failed: \(score.metric) of \(run.describe(unit)): \(reason)") }
         }
     }
 
+    private func fail(_ unit: RunUnit, _ metrics: [any Metric], _ reason: Reason) throws {
+        if unit.file == nil || reason.isChange {
+            try store.fail(video: unit.video, cause: reason, origin: run.origin)
+        } else {
+            // The video is there; only these values of it are not.
+            let scores = metrics.map {
+                ScoreRecord(resolved.planned($0), status: .failed, cause: reason, engine: run.origin.engine)
+            }
+            try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
+        }
+        // The tables say how many videos a system lacks.
+        if !reason.isAbsence { share.tell { $0.note("failed: \(run.describe(unit)): \(reason)") } }
+    }
+
     /// - Throws: `MediaError` when the file cannot be read, and errors for one that has changed or crashed the program.
-    private func score(_ unit: RunUnit, _ metrics: [any Metric]) throws -> ScoredVideo {
-        let path = try resolved.path(of: unit, in: store)
+    private func score(
+        _ unit: RunUnit, _ metrics: [any Metric], at path: String, content: String, since begin: Double
+    ) throws -> ScoredVideo {
         let sample = run.inputs.sample(of: unit)
-        guard MediaPath(path).exists else { throw MediaError.missing(path: path) }
-        let begin = share.uptime()
-        ProcessMemory.resetPeak()
-        defer { FileHash.release(path) }
-        let content = try FileHash.of(path)
         let file = try file(at: path, content, recorded: unit.file)
         let video = run.inputs.scored(unit, at: path, content: content)
         let cached = try cachedScores(metrics, of: video, at: path)

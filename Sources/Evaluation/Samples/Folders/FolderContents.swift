@@ -194,10 +194,17 @@ struct FolderContents {
     /// What follows the path of a file to name each of its videos: nothing, or numbers in an array of several.
     static func videos(in file: String) -> [String] {
         // What cannot be read fails, with its reason, when it is scored.
-        guard ["npy", "npz"].contains(file.fileEnding),
+        guard ["npy", "npz"].contains(file.fileEnding), holdsSeveralVideos(file),
             case .videos(let count)? = try? MediaContents(of: file), count <= Limits.videosInArray
         else { return [""] }
         return (0..<count).map { String(MediaPath.of(video: $0, in: file).dropFirst(file.count)) }
+    }
+
+    /// Remembered for each state of the file, so that a repeated command does not open thousands of arrays.
+    private static func holdsSeveralVideos(_ file: String) -> Bool {
+        FileDigests.current.answer("batch", about: file) {
+            if case .videos? = try? MediaContents(of: file) { true } else { false }
+        }
     }
 
     /// The names of animated pictures. The first of many numbered ones tells what all are, so that long folders of frames do

@@ -1,0 +1,104 @@
+import Benchmarks
+import Foundation
+import Media
+import Metrics
+import Store
+
+/// The sets of videos that a run's metrics of sets compare, with their features in the store.
+struct VideoSets {
+    let plan: RunPlan
+    /// Of the run, by system, then in the order of samples and seeds.
+    let units: [RunUnit]
+    let scores: [Int64: [ScoreRecord]]
+    private let samples: [String: SampleRecord]
+    private let cache: FeatureCache
+
+    init(
+        _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
+        _ scores: [Int64: [ScoreRecord]]
+    ) {
+        (self.plan, self.units, self.scores) = (plan, units, scores)
+        self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
+        cache = FeatureCache(store, plan)
+    }
+
+    /// The videos of a system that add to the value of a metric: those that have a file and its features.
+    func videos(of system: Int, _ metric: String) -> [RunUnit] {
+        // The score that a metric of sets has for a video says that its features are there.
+        let found = units.filter { unit in
+            unit.system == system && unit.file != nil
+                && scores[unit.video]?.contains { $0.metric == metric && $0.status == .finished } == true
+        }
+        return plan.inOrderOfSets(found)
+    }
+
+    /// Why no video of a system adds to the value, where all are left out: none of them has a prompt, for example.
+    func omission(of system: Int, _ metric: MetricInfo) -> Reason? {
+        let reasons = units.filter { $0.system == system && $0.file != nil }.map { unit in
+            if let score = scores[unit.video]?.first(where: { $0.metric == metric.id }) {
+                return score.status == .skipped ? score.cause : nil
+            }
+            return samples[unit.sample].flatMap { plan.lack(of: metric, on: $0, unit: unit) }
+        }
+        return reasons.contains(nil) ? nil : reasons.first ?? nil
+    }
+
+    /// Whether the files of a system are sets of images.
+    func areImages(_ system: Int) -> Bool {
+        units.contains { unit in
+            unit.system == system && unit.file.map { VideoMetadata($0).areImages == true } ?? false
+        }
+    }
+
+    func set(of system: Int, _ metric: any SetMetric) -> StoredFeatureSet {
+        let members = videos(of: system, metric.descriptor.id).compactMap { unit -> SetMember? in
+            let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
+            return unit.file.map {
+                SetMember(
+                    content: $0.sha256, metadata: VideoMetadata($0), prompt: prompt, sample: unit.sample)
+            }
+        }
+        return StoredFeatureSet(name: plan.systems[system].id, members: members, cache: cache)
+    }
+
+    /// A set of real videos.
+    func reference(_ members: [SetMember]) -> StoredFeatureSet {
+        StoredFeatureSet(name: "reference videos", members: members, cache: cache)
+    }
+
+    /// The metric as the plan has it, if this program computes the same; nil otherwise.
+    func planned(_ metric: any SetMetric) -> MetricInfo? {
+        plan.metrics.first {
+            $0.id == metric.descriptor.id && $0.version == metric.descriptor.version && $0.unavailable == nil
+        }
+    }
+
+    /// What tells references apart, also for metrics that compare with none.
+    func hash(of reference: StoredFeatureSet?) -> String {
+        reference?.contentHash ?? plan.reference?.hash ?? ""
+    }
+
+    /// - Parameter reference: nil for a metric that compares with none, and for statistics from a file.
+    func key(
+        _ planned: MetricInfo, _ metric: any SetMetric, videos: StoredFeatureSet, reference: StoredFeatureSet?
+    )
+        -> SetScoreKey
+    {
+        let statistics = metric.isCompared && reference == nil ? plan.reference?.hash : nil
+        return SetScoreKey(
+            planned, readsPrompts: !metric.descriptor.promptFeatures.isEmpty, videos: videos.members,
+            referenceVideos: reference?.members, referenceStatistics: statistics)
+    }
+}
+
+extension RunPlan {
+    /// The videos of one system in the order of the plan. The user's own files have none: they are in the natural order of their
+    /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
+    func inOrderOfSets(_ units: [RunUnit]) -> [RunUnit] {
+        guard suite.areUserFiles else { return units }
+        return units.sorted { left, right in
+            left.sample == right.sample
+                ? left.seed < right.seed : NaturalOrder.precedes(left.sample, right.sample)
+        }
+    }
+}

@@ -1,0 +1,56 @@
+internal import Foundation
+internal import GRDB
+
+/// A reference video that a run has read.
+package struct ReferenceRecord: Sendable, Hashable {
+    package enum Status: String, Sendable {
+        case used
+        /// It can be read, but some metric cannot use it, for example because it is too short.
+        case unsuitable
+        case failed
+    }
+
+    /// As `Store.recorded` gives it.
+    package var path: String
+    /// nil if the file cannot be read.
+    package var sha256: String?
+    /// The position of the only system that is compared with it; nil for all.
+    package var system: Int?
+    package var status: Status
+    /// nil exactly if it is used by all metrics.
+    package var reason: String?
+
+    package init(path: String, sha256: String?, system: Int?, status: Status, reason: String?) {
+        self.path = path
+        self.sha256 = sha256
+        self.system = system
+        self.status = status
+        self.reason = reason
+    }
+}
+
+extension Store {
+    /// Replaces the reference videos of a run. The file is not touched if they are the same, which tells that its report is current.
+    package func replaceReferences(of run: Int64, with records: [ReferenceRecord]) throws {
+        guard try references(run: run) != records else { return }
+        try write { database in
+            try database.run("DELETE FROM run_reference WHERE run = ?", [run])
+            for (position, record) in records.enumerated() {
+                try database.insert(
+                    into: "run_reference",
+                    [
+                        "run": run, "position": position, "variant": record.system, "path": record.path,
+                        "sha256": record.sha256, "status": record.status.rawValue, "reason": record.reason,
+                    ])
+            }
+        }
+    }
+
+    private func references(run: Int64) throws -> [ReferenceRecord] {
+        try fetch("SELECT * FROM run_reference WHERE run = ? ORDER BY position", arguments: [run]) { row in
+            ReferenceRecord(
+                path: row["path"], sha256: row["sha256"], system: row["variant"],
+                status: ReferenceRecord.Status(rawValue: row["status"]) ?? .failed, reason: row["reason"])
+        }
+    }
+}
