@@ -17,12 +17,14 @@ public struct Report: Sendable {
     let correlations: [MetricCorrelation]
     /// Ids of the systems whose videos are behind the correlations.
     let pooled: [String]
+    /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
+    private(set) var videoDecimals: [String: Int] = [:]
     /// Which numbers are bold.
     public var bold = Bold.best
 
     /// Which numbers of a column are bold.
     public enum Bold: String, Sendable, CaseIterable {
-        /// The best alone; those that are not significantly worse are underlined.
+        /// The best alone; those that are not significantly worse are in italics.
         case best
         /// The best, and those that are not significantly worse.
         case ties
@@ -50,13 +52,6 @@ public struct Report: Sendable {
     /// The level of the intervals, such as `95 %`.
     var confidence: String { "\(NumberFormat.short(bootstrap.level * 100)) %" }
 
-    /// Half of the confidence interval: of the bootstrap interval of a mean, or at 95 % 1.96 standard errors of a set's value.
-    func halfWidth(system: String, metric: String, _ group: Aggregate) -> Double? {
-        if let interval = group.interval { return (interval.upper - interval.lower) / 2 }
-        guard let error = content.set(system, metric)?.standardError else { return nil }
-        return (100 * StandardNormal.quantile((1 + bootstrap.level) / 2)).rounded() / 100 * error
-    }
-
     /// The content under the names that tables and charts show.
     public var shown: ReportContent {
         var shown = content
@@ -64,15 +59,27 @@ public struct Report: Sendable {
         return shown
     }
 
-    /// The same with those names.
+    /// The same with those names, and with the one rounding that all its tables and sentences use for each metric.
     private var titled: Report {
         var report = self
         report.content = shown
+        for (place, metric) in content.metrics.enumerated() {
+            report.videoDecimals[metric.id] = metric.decimals
+            report.content.metrics[place].decimals = decimals(for: metric)
+        }
         return report
     }
 
     /// The text of the report, independent of the output format.
     public var document: Document { ReportSections(titled).document }
+
+    /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
+    package func document(metrics ids: [String]) -> Document {
+        var report = titled
+        let all = report.content.metrics
+        report.content.metrics = ids.compactMap { id in all.first { $0.id == id } }
+        return ReportSections(report).document
+    }
 
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { ReportSections(titled).overview }
@@ -117,14 +124,17 @@ public struct Report: Sendable {
     public static func write(_ document: Document, to folder: URL, formats: Set<ReportFormat>) throws {
         let tables = folder.appendingPathComponent("tables")
         var files: [TablesCSV.File] = []
-        if formats.contains(.tables) {
-            files += TablesCSV().files(document)
-            // A CSV file cannot say whose it is, so a list beside them does.
-            let list = tables.appendingPathComponent(".written")
+        // CSV and Markdown files cannot say who wrote them, so a list in their folder does.
+        func replace(_ new: [TablesCSV.File], listedIn name: String) throws {
+            let list = tables.appendingPathComponent(name)
             let earlier = ((try? String(contentsOf: list, encoding: .utf8)) ?? "").split(separator: "\n")
             removeFiles(in: tables) { earlier.contains($0[...]) }
-            let names = files.map { ($0.path as NSString).lastPathComponent }
-            try write(names.joined(separator: "\n"), to: list)
+            try write(new.map { ($0.path as NSString).lastPathComponent }.joined(separator: "\n"), to: list)
+            files += new
+        }
+        if formats.contains(.tables) { try replace(TablesCSV().files(document), listedIn: ".written") }
+        if !formats.isDisjoint(with: [.markdown, .tables]) {
+            try replace(MarkdownRenderer().tableFiles(document), listedIn: ".written-markdown")
         }
         if formats.contains(.latex) {
             removeFiles(in: tables) { name in
@@ -169,13 +179,13 @@ public struct Report: Sendable {
 
 /// The output formats of a report.
 public enum ReportFormat: String, Sendable, CaseIterable {
-    /// `report.md`
+    /// `report.md`, and each table as `tables/*.md`
     case markdown
     /// `report.json`
     case json
     /// `scores.csv` and `aggregates.csv` for programs, `scores.xlsx` for spreadsheets
     case csv
-    /// `tables/*.csv`, every table as it is printed
+    /// `tables/*.csv` and `tables/*.md`, every table as it is printed
     case tables
     /// `report.tex`, and `tables/*.tex` to `\input`
     case latex

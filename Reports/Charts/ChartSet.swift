@@ -74,7 +74,7 @@ struct ChartSet {
         return Chart(
             path: names.path("extrapolation-" + metric.id), svg: chart.svg, description: chart.description,
             caption: "\(metric.title) of smaller sets"
-                + (hasLine ? ", extrapolated to infinitely many videos" : "") + "\(label).")
+                + (hasLine ? ", extrapolated to infinitely many videos." : "."))
     }
 
     private mutating func categories(_ metric: MetricInfo) -> Chart? {
@@ -100,7 +100,7 @@ struct ChartSet {
             series: systems.map(\.title), groups: groups)
         return Chart(
             path: names.path("categories-" + metric.id), svg: chart.svg, description: description,
-            caption: "\(metric.title), means over videos; bars start at zero\(label).")
+            caption: "\(metric.title), means over videos; bars start at zero.")
     }
 
     /// - Parameter curves: of one kind, a system each.
@@ -129,11 +129,11 @@ struct ChartSet {
             "Lines over frames: \(first.title), for \(ReportSections.listed(lines.map(\.title))). "
             + ends.joined(separator: " ")
         let chart = LineChart(
-            title: first.title, subtitle: "means over \(videos) per system" + label,
+            title: first.title, subtitle: "means over \(videos) per model" + label,
             axisTitle: first.axisTitle, description: description, lines: lines)
         return Chart(
             path: names.path("curve-" + first.id), svg: chart.svg, description: description,
-            caption: "\(first.title): means over \(videos) per system\(label).")
+            caption: "\(first.title): means over \(videos) per model.")
     }
 }
 

@@ -34,7 +34,7 @@ struct OverviewChart {
         var y = legend.bottom + 24
         let rows = families.reduce(0) { $0 + $1.rows.count + 1 }
         var canvas = SVGCanvas(
-            height: y + Double(rows) * Self.rowHeight + 16, title: "All systems at a glance",
+            height: y + Double(rows) * Self.rowHeight + 16, title: "All models at a glance",
             subtitle: subtitle, description: description)
         legend.draw(on: &canvas)
         canvas.text("← worse", x: Self.left, y: y, style: "muted")
@@ -104,10 +104,9 @@ extension OverviewChart {
                 let group = report.aggregates.group(system: system.id, metric: metric.id)
             else { return nil }
             let value = group.summary.mean
-            let half = report.halfWidth(system: system.id, metric: metric.id, group) ?? 0
             return Point(
-                series: place, value: value, lower: group.interval?.lower ?? value - half,
-                upper: group.interval?.upper ?? value + half)
+                series: place, value: value, lower: group.interval?.lower ?? value,
+                upper: group.interval?.upper ?? value)
         }
         guard points.count > 1 else { return nil }
         // Differences that no table shows would look like large ones.

@@ -1,6 +1,10 @@
 /// A report as a list of blocks, independent of the output format.
 public struct Document: Sendable, Equatable {
     public var blocks: [Block]
+    /// The data and weights behind the numbers. Tables repeat it when they are printed on their own.
+    var source: [Span] = []
+    /// The names of the numbered CSV files in the order of their numbers, if that is not the order of the tables.
+    var csvOrder: [String]?
 
     public init(_ blocks: [Block] = []) { self.blocks = blocks }
 
@@ -10,11 +14,11 @@ public struct Document: Sendable, Equatable {
         return ""
     }
 
-    /// All blocks in their order, with headings in place of what opens.
+    /// All blocks in their order, with headings in place of folded sections.
     var unfolded: [Block] {
         blocks.flatMap { block in
             if case .details(let title, let content) = block {
-                [.heading(2, title)] + content
+                [.heading(2, title)] + Document(content).unfolded
             } else {
                 [block]
             }
@@ -24,6 +28,35 @@ public struct Document: Sendable, Equatable {
     /// In their order, those in folded sections included.
     var tables: [Table] {
         unfolded.compactMap { if case .table(let table) = $0 { table } else { nil } }
+    }
+
+    /// The tables of one name, with everything needed to read them outside the report.
+    package struct NamedTables {
+        package var name: String
+        package var document: Document
+    }
+
+    /// In the order in which the names first appear.
+    package var tablesByName: [NamedTables] {
+        let sourceBlocks: [Block] = source.isEmpty ? [] : [.paragraph(source)]
+        return tables.grouped(by: \.names.name).map { tables in
+            NamedTables(
+                name: tables[0].names.name, document: Document(tables.map(Block.table) + sourceBlocks))
+        }
+    }
+
+    /// Removes the sentence about weights from all captions, for a document that has it once.
+    mutating func removeWeightsNotes() {
+        func shortened(_ block: Block) -> Block {
+            switch block {
+            case .table(var table):
+                table.weightsNote = ""
+                return .table(table)
+            case .details(let title, let blocks): return .details(title, blocks.map(shortened))
+            default: return block
+            }
+        }
+        blocks = blocks.map(shortened)
     }
 }
 

@@ -88,15 +88,4 @@ package enum RangeEnd: Sendable, Hashable {
         if values.allSatisfy({ $0 <= lower + margin }) { return .floor }
         return values.allSatisfy { $0 >= upper - margin } ? .ceiling : nil
     }
-
-    var mark: String { self == .floor ? "⌊" : "⌈" }
-
-    /// What a caption says about the marks that a table has; empty without any.
-    static func legend(_ ends: [RangeEnd?]) -> String {
-        let texts = [RangeEnd.floor, .ceiling].filter(ends.contains).map { end in
-            "\(end.mark) all systems within 1 % of the \(end == .floor ? "low" : "high") end of the metric's range"
-        }
-        return texts.isEmpty
-            ? "" : " " + texts.joined(separator: ", ") + ": the metric does not tell them apart."
-    }
 }

@@ -9,6 +9,8 @@ public struct Table: Sendable, Equatable {
         package var alignment: Alignment
         /// Where the title leads to: an address, or a path seen from the document.
         package var link: String?
+        /// The title in CSV files, where programs rely on an earlier one.
+        var csvTitle: String?
 
         package init(_ title: String, _ alignment: Alignment = .leading, link: String? = nil) {
             (self.title, self.alignment, self.link) = (title, alignment, link)
@@ -47,36 +49,46 @@ public struct Table: Sendable, Equatable {
         var weights: [Provenance] = []
         /// Whether a sign tells these weights from those of other numbers.
         var marksWeights = false
-        var end: RangeEnd?
+        var saturation: Saturation?
         var margin: Margin?
         /// Number of videos, where fewer than expected have a value.
         var count: Int?
         var other = ""
 
-        var signs: String {
-            (marksWeights ? Provenance.warning(weights)?.mark ?? "" : "") + (end?.mark ?? "")
-        }
+        var signs: String { marksWeights ? Provenance.warning(weights)?.mark ?? "" : "" }
         var countText: String { count.map { " (n=\($0))" } ?? "" }
         var text: String { signs + (margin?.text ?? "") + other + countText }
     }
 
-    struct Margin: Sendable, Equatable {
-        /// ` ±1.2`, ` [74, 99]`
-        var text: String
-        /// Distances of the interval's ends from the number.
-        var below: String
-        var above: String
+    /// A metric whose values are all at one end of its range.
+    struct Saturation: Sendable, Equatable {
+        /// The metric or category that the table's footnote names.
+        var subject: String
+        var end: RangeEnd
     }
 
     /// What the table is called in `tables/`, without number and ending. Papers and scripts refer to these files, so they
     /// keep their names when a heading or caption is reworded.
+    ///
+    /// Names of metrics, models and categories in them may have any characters.
     package struct Names: Sendable, Equatable {
+        /// The name of the Markdown file, and the one that `--table` takes. Tables with the same name share a file.
+        let name: String
         /// Further tables with the same name get `-2`, `-3`, …
         let latex: String
-        let csv: String
+        /// The name of a numbered CSV file; nil for one that is named like the LaTeX file.
+        let csv: String?
 
-        /// Names of metrics, systems and categories in them may have any characters.
-        package init(latex: String, csv: String) {
+        /// One name for all formats. New tables use this, so that the numbers of the others stay as they are.
+        package init(_ name: String) {
+            self.name = FileSlug.text(name, fallback: "table")
+            latex = self.name
+            csv = nil
+        }
+
+        /// - Parameter name: nil for that of the LaTeX file.
+        package init(_ name: String? = nil, latex: String, csv: String) {
+            self.name = FileSlug.text(name ?? latex, fallback: "table")
             self.latex = FileSlug.text(latex, fallback: "table")
             self.csv = FileSlug.text(csv, fallback: "table")
         }
@@ -87,7 +99,16 @@ public struct Table: Sendable, Equatable {
     package var title: [Span]
     /// The rest, from the space on: says N and what the marks mean.
     package var explanation: [Span]
-    package var caption: [Span] { title + explanation }
+    /// The caption's last sentence, if all numbers were made with demo or synthetic weights. Documents that say this
+    /// themselves remove it.
+    var weightsNote = ""
+    /// The caption without its first sentence.
+    var details: [Span] { explanation + (weightsNote.isEmpty ? [] : [.text(weightsNote)]) }
+    package var caption: [Span] { title + details }
+    /// How many columns are repeated if the table is split; nil for the left-aligned ones that it begins with.
+    var keyColumns: Int?
+    /// The data and weights behind each row. They are an extra column in CSV files, which have no caption.
+    var rowSources: [String]?
     package var columns: [Column]
     /// Each as long as `columns`.
     package var rows: [[Cell]]
@@ -128,43 +149,58 @@ extension Table {
         groupStarts.contains(row) && rows[row].count > 1 && rows[row].dropFirst().allSatisfy { $0 == "" }
     }
 
-    /// What bold and underlined numbers are; nothing where none is.
+    /// What bold and italic numbers are; nothing where none is.
     func legend(_ bold: Report.Bold) -> String {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
         return switch bold {
-        case .best: " Bold: best; underlined: not significantly worse."
+        case .best: " Bold: best; italics: not significantly worse."
         case .ties: " Bold: best, or not significantly worse."
         }
     }
 
-    /// Marks numbers whose weights are not those of all others, and says what stands behind the numbers.
-    mutating func explainRemarks() -> String {
-        let remarks = rows.joined().map(\.remarks)
-        let kinds = remarks.filter { !$0.weights.isEmpty }.map { Provenance.warning($0.weights) }
+    /// Marks numbers whose weights are not those of all others.
+    ///
+    /// - Returns: the sentence that explains the marks; empty without any.
+    private mutating func markWeights() -> String {
+        let weights = rows.joined().map(\.remarks.weights).filter { !$0.isEmpty }
+        let kinds = weights.map { Provenance.warning($0) }
         let warnings = Provenance.warnings.filter(kinds.contains)
-        var weights = ""
-        if let only = warnings.first, kinds.allSatisfy({ $0 == only }) {
-            // With a list of weights, a demo generator's videos may be scored by trained networks.
-            let isMixed = remarks.contains { $0.weights.contains { !Provenance.warnings.contains($0) } }
-            weights =
-                isMixed ? " Every value depends on some \(only.words)." : " All networks had \(only.words)."
-        } else if !warnings.isEmpty {
-            weights = " " + warnings.map { "\($0.mark) made with \($0.words)" }.joined(separator: ", ") + "."
-            for row in rows.indices {
-                for column in columns.indices { rows[row][column].remarks.marksWeights = true }
-            }
+        guard let first = warnings.first else { return "" }
+        guard kinds.contains(where: { $0 != first }) else {
+            // A demo generator's videos may be scored by networks with official weights.
+            let isMixed = weights.joined().contains { !Provenance.warnings.contains($0) }
+            weightsNote =
+                isMixed ? " Every value depends on some \(first.words)." : " All networks had \(first.words)."
+            return ""
         }
-        return (remarks.contains { $0.count != nil } ? " (n=…): fewer videos have a value." : "")
-            + RangeEnd.legend(remarks.map(\.end)) + weights
+        for row in rows.indices {
+            for column in columns.indices { rows[row][column].remarks.marksWeights = true }
+        }
+        return " " + warnings.map { "\($0.mark) made with \($0.words)" }.joined(separator: ", ") + "."
     }
 
-    /// With the meaning of all marks at the end of the caption.
+    private var saturationNote: String {
+        let found = rows.joined().compactMap(\.remarks.saturation)
+        return [RangeEnd.floor, .ceiling].compactMap { end in
+            let subjects = found.filter { $0.end == end }.map(\.subject).uniqued()
+            guard !subjects.isEmpty else { return nil }
+            return
+                " All values are near the \(end == .floor ? "minimum" : "maximum") (within 1 % of the range) for: "
+                + subjects.joined(separator: ", ") + "."
+        }.joined()
+    }
+
+    /// With one notation for all intervals, and the meaning of all marks at the end of the caption.
     ///
     /// - Parameter bold: nil where the caption says itself what is bold.
     func explained(_ bold: Report.Bold?) -> Table {
         var table = self
-        let legend = (bold.map(legend) ?? "") + table.explainRemarks()
-        if !legend.isEmpty { table.explanation.append(.text(legend)) }
+        let hasCounts = rows.joined().contains { $0.remarks.count != nil }
+        let sentences = [
+            bold.map(legend) ?? "", table.unifyIntervals(),
+            hasCounts ? " (n=…): fewer videos have a value." : "", saturationNote, table.markWeights(),
+        ].joined()
+        if !sentences.isEmpty { table.explanation.append(.text(sentences)) }
         return table
     }
 }

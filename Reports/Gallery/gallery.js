@@ -37,11 +37,13 @@
     .filter((seed) => seed !== undefined && seed !== null)
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 
+  const hasCategories = data.categories.length > 1;
+
   function buildControls() {
-    choice("Category", "category", [["", "all"], ...data.categories.map((name, place) => [String(place), name])]);
+    if (hasCategories) choice("Category", "category", [["", "all categories"], ...data.categories.map((name, place) => [String(place), name])]);
     choice("Sort by", "metric", [["", "suite order"], ...data.metrics.map((metric, place) => [String(place), metric.title])]);
     // A mean over systems holds only those that compare with each other.
-    const mean = data.comparable.length === data.systems.length ? "mean of all systems" : "mean of the ranked systems";
+    const mean = data.comparable.length === data.systems.length ? "mean of all models" : "mean of the ranked models";
     choice("of", "system", [...(data.comparable.length > 1 ? [["", mean]] : []), ...data.systems.map((system, place) => [String(place), system.title])]);
     choice("Order", "order", [["", "best first"], ["worst", "worst first"], ["up", "lowest first"], ["down", "highest first"]]);
     if (seeds.length > 1) choice("Seed", "seed", [["", "all"], ...seeds.map((seed) => [seed, seed])]);
@@ -143,7 +145,7 @@
 
   function fill(node, item) {
     const heading = element("h4", item.sample + " ");
-    heading.append(element("span", data.categories[item.category]));
+    if (hasCategories) heading.append(element("span", data.categories[item.category]));
     node.append(heading);
     if (item.prompt) node.append(element("p", item.prompt));
     const row = element("div", undefined, "row");

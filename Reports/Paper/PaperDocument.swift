@@ -4,21 +4,30 @@ import Statistics
 package struct PaperDocument: Sendable {
     private let runs: [Report]
     private let results = PublishedResults.bundled
+    private let withPublished: Bool
 
-    package init(_ runs: [Report]) { self.runs = runs }
+    /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' suites.
+    package init(_ runs: [Report], withPublished: Bool = true) {
+        self.runs = runs
+        self.withPublished = withPublished
+    }
 
     package var document: Document {
         let tables = tables
-        return Document(
-            [.heading(1, "Tables of papers"), .list(runs.map(description))]
-                + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these runs."])] : [])
-                + tables.map { .table($0) })
+        let hasAblation = runs.contains { Set($0.content.systems.compactMap(\.toggles)).count > 1 }
+        let notes = hasAblation ? runs.compactMap(\.content.suite.ablationNote).uniqued() : []
+        let blocks: [Block] =
+            [.heading(1, "Tables in the layout of published papers"), .list(runs.map(description))]
+            + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these runs."])] : [])
+        return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
     }
 
     /// One table of the ConsistI2V paper, by its number there, with the notes of the runs' suites.
     package func document(ofTable number: Int) -> Document {
         let published = results.tables.filter { $0.source == "consisti2v" && $0.number == "\(number)" }
-        let tables = published.map { PaperTable($0, of: results, runs: runs, latexName: "table-\(number)") }
+        let tables = published.map {
+            PaperTable($0, of: results, runs: runs, naming: .section("table-\(number)"))
+        }
         let isAblation = published.contains { $0.rows.contains { $0.toggles != nil } }
         let notes =
             runs.flatMap(\.content.notes) + (isAblation ? runs.compactMap(\.content.suite.ablationNote) : [])
@@ -36,7 +45,11 @@ package struct PaperDocument: Sendable {
             results.relevant(toSuite: run.content.suite.id, metrics: Set(run.aggregates.all.map(\.metric)))
         }
         return results.tables.filter { relevant.contains($0.id) }.sorted { place($0) < place($1) }
-            .map { PaperTable($0, of: results, runs: runs, latexName: "tables-of-papers") }
+            .map {
+                PaperTable(
+                    $0, of: results, runs: runs, naming: .section("tables-of-papers"),
+                    withPublished: withPublished)
+            }
             .filter { !$0.rows.isEmpty }.map(\.block)
     }
 

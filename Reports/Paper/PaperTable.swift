@@ -1,3 +1,4 @@
+import Foundation
 import Statistics
 
 /// Our numbers in the layout and rounding of a paper's table, above the rows that the paper prints.
@@ -11,14 +12,28 @@ struct PaperTable {
     /// Whether our rows are of other suites than the paper's; they are printed where columns mean the same on any.
     let isGuest: Bool
     private let bold: Report.Bold
-    private let fileNames: Table.Names
+    private let naming: Naming
+    private let showsPublished: Bool
 
-    init(_ table: PublishedTable, of results: PublishedResults, runs: [Report], latexName: String) {
-        fileNames = Table.Names(latex: latexName, csv: table.title)
+    /// What the table's files are called.
+    enum Naming {
+        /// The LaTeX files of a section share a name, and the CSV files are numbered.
+        case section(String)
+        /// All files are called after the table's number in its paper.
+        case plain
+    }
+
+    /// - Parameter withPublished: whether the paper's rows are printed even if no run is on the paper's suite.
+    init(
+        _ table: PublishedTable, of results: PublishedResults, runs: [Report], naming: Naming,
+        withPublished: Bool = true
+    ) {
+        self.naming = naming
         (self.table, self.results, bold) = (table, results, runs.first?.bold ?? .best)
         let home = runs.filter { table.suites.isEmpty || table.suites.contains($0.content.suite.id) }
         let isGuest = home.isEmpty && table.suite != nil && table.metric == nil
         self.isGuest = isGuest
+        showsPublished = withPublished || !home.isEmpty && !table.suites.isEmpty
         let isAblation = table.rows.contains { $0.toggles != nil }
         let metrics = table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)
         let hasCosts = !isGuest && table.columns.contains { $0.cost != nil }
@@ -34,15 +49,30 @@ struct PaperTable {
 
     var block: Table { (table.metric.map(byCategory) ?? byModel).explained(nil) }
 
+    /// The paper's title names its own data. Rows of other data get a title that names theirs.
+    private var title: String {
+        guard isGuest, !rows.isEmpty else { return table.title }
+        let data = rows.flatMap(\.members).map(\.run.content.suite.title).uniqued().joined(separator: " and ")
+        return "\(subject) on \(data)"
+    }
+
+    private var subject: String {
+        table.rows.contains { $0.toggles != nil } ? "Ablation" : "Video quality and consistency"
+    }
+
+    private var fileNames: Table.Names {
+        let name = "\(table.source == "consisti2v" ? "paper" : table.source)-table-\(table.number)"
+        guard case .section(let section) = naming else { return Table.Names(name) }
+        return Table.Names(name, latex: section, csv: isGuest ? subject : table.title)
+    }
+
     struct Measured {
         var group: Aggregate
         var metric: MetricInfo
         var member: PaperRow.Member
         /// `97.40`
         var text: String
-        /// ` [97.02, 97.80]`, or the standard error of a set: ` ± 3.1`.
         var margin: Table.Margin?
-        var isSet: Bool
     }
 
     /// One of our numbers from the report that most of them in a row or column come from; nil where none has the most.
@@ -58,19 +88,32 @@ struct PaperTable {
 
 extension PaperTable {
     private var byModel: Table {
-        let columns = table.columns.map { column in rows.map { measured(column, $0) } }
-        let cells = zip(table.columns, columns).map { column, found in
+        let found = table.columns.map { column in rows.map { measured(column, $0) } }
+        let cells = zip(table.columns, found).map { column, found in
             zip(marked(found), rows).map { $0 ?? derived(column, $1) }
         }
-        let ours = rows.indices.map { place in [Table.Cell(rows[place].title)] + cells.map { $0[place] } }
-        return Table(
-            fileNames, title: [.strong(table.title + ".")],
-            explanation: explanation(columns, subject: "Rows", by: "column"),
-            columns: Table.texts("Model")
-                + table.columns.map {
-                    .init($0.title + ($0.direction?.arrow ?? ""), $0.decimals == nil ? .leading : .trailing)
-                }, rows: ours + table.rows.map(published), groupStarts: ours.isEmpty ? [] : [ours.count],
-            note: rankingNote(columns))
+        let shown = table.columns.indices.filter { column in
+            showsPublished || cells[column].contains { $0.plain != NumberFormat.missing }
+        }
+        let ours = rows.indices.map { place in
+            [Table.Cell(rows[place].title)] + shown.map { cells[$0][place] }
+        }
+        let theirs = showsPublished ? table.rows.map(published) : []
+        var result = Table(
+            fileNames, title: [.strong(title + ".")],
+            explanation: explanation(found, subject: "Rows", by: "column"),
+            columns: Table.texts("Model") + shown.map { heading(table.columns[$0]) }, rows: ours + theirs,
+            groupStarts: ours.isEmpty || theirs.isEmpty ? [] : [ours.count], note: rankingNote(found))
+        result.keyColumns = 1
+        result.rowSources = rows.map(\.source) + theirs.map { _ in results.citation(of: table) }
+        return result
+    }
+
+    private func heading(_ column: PublishedTable.Column) -> Table.Column {
+        // The paper measured the memory of its GPU; we measure that of the process.
+        let title = column.cost == .memory ? "Peak memory, MB" : column.title
+        return Table.Column(
+            title + (column.direction?.arrow ?? ""), column.decimals == nil ? .leading : .trailing)
     }
 
     private func measured(_ column: PublishedTable.Column, _ row: PaperRow) -> Measured? {
@@ -93,20 +136,17 @@ extension PaperTable {
         guard let metric = content.metrics.first(where: { $0.id == id }),
             let group = aggregates.group(system: system, metric: id, category: category)
         else { return nil }
+        let decimals = decimals ?? metric.decimals
         func text(_ value: Double) -> String {
-            let decimals = decimals ?? metric.decimals
-            return rounding == .truncated
+            rounding == .truncated
                 ? NumberFormat.truncated(value, decimals: decimals, scale: scale)
                 : NumberFormat.fixed(value, decimals: decimals, scale: scale)
         }
-        let interval = aggregates.interval(system: system, metric: metric, category: category)
-        let set = content.set(system, id)
-        let margin =
-            interval.map { Table.Margin($0, around: group.summary.mean, text) }
-            ?? set?.standardError.map { .init(text: " ± \(text($0))", below: text($0), above: text($0)) }
+        let margin = aggregates.interval(system: system, metric: metric, category: category).map {
+            Table.Margin($0, around: group.summary.mean, step: pow(10, -Double(decimals)) / scale, text: text)
+        }
         return Measured(
-            group: group, metric: metric, member: member, text: text(group.summary.mean), margin: margin,
-            isSet: set != nil)
+            group: group, metric: metric, member: member, text: text(group.summary.mean), margin: margin)
     }
 
     /// Our numbers of a row or column. Those of the main report are marked as it marks them.
@@ -122,10 +162,11 @@ extension PaperTable {
         func text(_ system: String) -> String? {
             found.first { isRanked($0) && $0?.member.system.id == system }??.text
         }
+        let areAllEqual = Set(found.filter(isRanked).map { $0?.text }).count < 2
         return found.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
-                if isRanked($0), let leaders {
+                if isRanked($0), !areAllEqual, let leaders {
                     cell.emphasis = leaders.emphasis($0.member.system.id, bold, printed: text)
                 }
                 cell.remarks.margin = $0.margin
@@ -153,7 +194,7 @@ extension PaperTable {
         }.joined(separator: "; ")
         let start =
             apart.count == measured.count
-            ? "Ours are not ranked: " : "Not ranked with our other systems: "
+            ? "Your models are not ranked: " : "Not ranked with your other models: "
         return [.text(start + listed + ". " + ReportSections.rankingRule)]
     }
 
@@ -167,7 +208,6 @@ extension PaperTable {
             case .tflop: member.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
             case nil: column.total.flatMap { totals?[$0]?.value }
             }
-        // The paper measured the memory of its GPU; we measure that of the process.
         return Table.Cell(
             NumberFormat.fixed(value, decimals: column.decimals ?? 2, scale: column.scale ?? 1),
             suffix: column.cost == .memory && value != nil ? " (host memory)" : "")
@@ -186,7 +226,7 @@ extension PaperTable {
             return Table.Cell(row?.facts?[column.id] ?? NumberFormat.missing)
         }
         let meant = table.meant(column.id, of: row.name).map { " (misprint for \(text($0)))" }
-        return Table.Cell(text(value), suffix: meant ?? "")
+        return Table.Cell(text(value), suffix: meant ?? (column.cost == .memory ? " (GPU)" : ""))
     }
 }
 
@@ -206,7 +246,7 @@ extension PaperTable {
         }
         let direction = table.columns.first?.direction
         return Table(
-            fileNames, title: [.strong(table.title + ".")],
+            fileNames, title: [.strong(title + ".")],
             explanation: explanation(found, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { ReportSections.published($0.title) }),
@@ -250,24 +290,14 @@ extension PaperTable {
             return "N = \(count) of \(suite.title) (version \(suite.version))"
                 + (clips.map { ", \($0.name) \($0.value)" } ?? "")
         }.uniqued()
-        let isAblation = table.rows.contains { $0.toggles != nil }
-        let caveats = rows.flatMap(\.members).compactMap(\.run.content.suite.ablationNote).uniqued()
-        let level = measured.lazy.compactMap(\.group.interval).first?.level ?? 0.95
-        let legend = [
-            measured.contains { $0.margin != nil && !$0.isSet }
-                ? "\(NumberFormat.short(level * 100)) % intervals" : nil,
-            measured.contains { $0.margin != nil && $0.isSet } ? "jackknife standard errors" : nil,
-        ].compactMap(\.self)
         let sentences = [
             runs.isEmpty ? nil : runs.joined(separator: "; ") + ".",
-            legend.isEmpty ? nil : "Our numbers have \(legend.joined(separator: " or, for sets, ")).",
             rows.count > 1 && !measured.isEmpty
-                ? "Ours with the same suite and protocol: best of a \(line)"
+                ? "Bold: best of your models in a \(line)"
                     + (bold == .ties
-                        ? ", or not significantly worse, in bold."
-                        : " in bold; underlined: not significantly worse.") : nil,
-            results.note(on: table, subject: subject),
-            isAblation && !caveats.isEmpty ? caveats.joined(separator: " ") : nil,
+                        ? ", or not significantly worse." : "; italics: not significantly worse.")
+                : nil,
+            showsPublished ? results.note(on: table, subject: subject) : nil,
         ]
         return [.text(" " + sentences.compactMap(\.self).joined(separator: " "))]
     }
@@ -305,6 +335,16 @@ struct PaperRow {
 
     var title: String
     var members: [Member]
+
+    /// `Toy worlds, N = 32, demo weights`
+    var source: String {
+        members.map { member in
+            let content = member.run.content
+            let weights = Provenance.warning([member.system.weights] + content.metrics.map(\.weights))
+            return "\(content.suite.title), N = \(content.suite.videos(of: member.system))"
+                + (weights.map { ", \($0.words)" } ?? "")
+        }.joined(separator: "; ")
+    }
 
     /// The systems of all runs. Runs on different suites share the rows of systems with one title; a second run on
     /// a suite has rows of its own, called after the run.

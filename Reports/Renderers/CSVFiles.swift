@@ -46,14 +46,24 @@ package struct TablesCSV: Sendable {
     }
 
     package func files(_ document: Document) -> [File] {
-        document.tables.enumerated().map { place, table in
-            let number = (place < 9 ? "0" : "") + String(place + 1)
-            return File(path: "tables/\(number)-\(table.names.csv).csv", text: render(table))
+        let tables = document.tables
+        var slots: [String?] = document.csvOrder ?? []
+        return zip(tables, LaTeXRenderer.fileNames(of: tables)).map { table, plainName in
+            guard let name = table.names.csv else {
+                return File(path: "tables/\(plainName).csv", text: render(table))
+            }
+            if !slots.contains(name) { slots.append(name) }
+            let place = slots.firstIndex(of: name) ?? 0
+            slots[place] = nil
+            return File(path: "tables/\(place < 9 ? "0" : "")\(place + 1)-\(name).csv", text: render(table))
         }
     }
 
     package func render(_ table: Table) -> String {
-        CSVText.lines([table.columns.map(\.title)] + table.rows.map { $0.map { $0.plain + $0.suffix } })
+        let header = table.columns.map { $0.csvTitle ?? $0.title }
+        let rows = table.rows.map { $0.map { $0.plain + $0.suffix } }
+        guard let sources = table.rowSources else { return CSVText.lines([header] + rows) }
+        return CSVText.lines([header + ["Source"]] + zip(rows, sources).map { $0 + [$1] })
     }
 
     /// `aggregates.csv`: a row for every system, metric and category, unscaled; no category means all videos.

@@ -28,19 +28,20 @@ package struct HTMLRenderer: DocumentRenderer {
 
     package func render(_ document: Document) -> String {
         let content = gallery == nil ? document.blocks : Self.foldingPictures(document.blocks)
-        // The videos stand behind the first table and its chart, before a reader gets lost in further ones.
-        let place = content.firstIndex { if case .table = $0 { true } else { false } }
-        var split = place.map { $0 + 1 } ?? content.count
-        if split < content.count, case .figure = content[split] { split += 1 }
+        let split = Self.galleryPlace(in: content)
         let videos = """
-            <h2 id="gallery">Videos side by side</h2>
+            <h2 id="gallery">\(Self.galleryTitle)</h2>
             <div id="gallery-controls" hidden></div>
             <p id="gallery-count"></p>
             <div id="gallery-list"></div>
             <noscript><p>The videos need JavaScript.</p></noscript>
             """
+        let firstSection = content.firstIndex { Self.sectionTitle($0) != nil } ?? 0
+        let opening = min(firstSection, split)
         let body = [
-            part(Array(content[..<split])), gallery == nil ? "" : videos, part(Array(content[split...])),
+            part(Array(content[..<opening])), contents(of: content, galleryPlace: split),
+            part(Array(content[opening..<split])), gallery == nil ? "" : videos,
+            part(Array(content[split...])),
         ]
         // The script that shows where numbers come from, for pages with numbers that say so.
         let hasAddresses = document.tables.contains { $0.rows.joined().contains { $0.address != nil } }
@@ -56,6 +57,42 @@ package struct HTMLRenderer: DocumentRenderer {
         )
     }
 
+    private static let galleryTitle = "Videos side by side"
+
+    /// The videos follow the summary table and its chart; in other documents, the first table.
+    private static func galleryPlace(in blocks: [Block]) -> Int {
+        let start = blocks.firstIndex(of: .heading(2, ReportSections.summaryTitle)) ?? 0
+        guard let table = blocks[start...].firstIndex(where: { if case .table = $0 { true } else { false } })
+        else { return blocks.count }
+        if table + 1 < blocks.count, case .figure = blocks[table + 1] { return table + 2 }
+        return table + 1
+    }
+
+    private static func sectionTitle(_ block: Block) -> String? {
+        switch block {
+        case .heading(2, let title), .details(let title, _): title
+        default: nil
+        }
+    }
+
+    /// The table of contents; nothing for a page with one or two sections.
+    private func contents(of blocks: [Block], galleryPlace: Int) -> String {
+        func link(_ title: String, _ id: String) -> String {
+            "<li><a href=\"#\(id)\">\(HTMLText.escaped(title))</a></li>"
+        }
+        func links(_ blocks: ArraySlice<Block>) -> [String] {
+            blocks.compactMap(Self.sectionTitle).map { link($0, Self.id($0)) }
+        }
+        let items =
+            links(blocks[..<galleryPlace]) + (gallery == nil ? [] : [link(Self.galleryTitle, "gallery")])
+            + links(blocks[galleryPlace...])
+        return items.count > 2 ? "<nav aria-label=\"Contents\"><ul>\(items.joined())</ul></nav>" : ""
+    }
+
+    private static func id(_ title: String) -> String {
+        HTMLText.escaped(String(ReportSections.anchor(title).dropFirst()))
+    }
+
     /// Pictures of samples open on demand where the videos themselves are shown.
     private static func foldingPictures(_ blocks: [Block]) -> [Block] {
         guard let start = blocks.firstIndex(of: .heading(2, ReportSections.samplesTitle)) else {
@@ -68,7 +105,7 @@ package struct HTMLRenderer: DocumentRenderer {
             }
         }
         let section = start + 1..<(end ?? blocks.count)
-        return blocks[..<start] + [.details("Samples as pictures", Array(blocks[section]))]
+        return blocks[..<start] + [.details("Contact sheets", Array(blocks[section]))]
             + blocks[section.upperBound...]
     }
 
@@ -98,8 +135,7 @@ package struct HTMLRenderer: DocumentRenderer {
     private func block(_ block: Block) -> String {
         switch block {
         case .heading(let level, let text):
-            "<h\(level) id=\"\(HTMLText.escaped(String(ReportSections.anchor(text).dropFirst())))\">"
-                + "\(HTMLText.escaped(text))</h\(level)>"
+            "<h\(level) id=\"\(Self.id(text))\">\(HTMLText.escaped(text))</h\(level)>"
         case .paragraph(let spans): "<p>\(inline(spans))</p>"
         case .notice(let spans): "<p class=\"notice\">\(inline(spans))</p>"
         case .list(let items): "<ul>\(items.map { "<li>\(inline($0))</li>" }.joined())</ul>"
@@ -107,7 +143,9 @@ package struct HTMLRenderer: DocumentRenderer {
         case .figure(let path, let alternative, let caption): figure(path, alternative, caption)
         case .literal(let text): "<pre>\(HTMLText.escaped(text))</pre>"
         case .details(let title, let blocks):
-            "<details><summary>\(HTMLText.escaped(title))</summary>\n\(part(blocks))\n</details>"
+            "<details><summary>\(HTMLText.escaped(title))</summary>\n"
+                // Browsers unfold a section when a link leads to its content.
+                + "<div class=\"folded\" id=\"\(Self.id(title))\">\(part(blocks))</div>\n</details>"
         }
     }
 
@@ -158,7 +196,7 @@ package struct HTMLRenderer: DocumentRenderer {
         switch cell.emphasis {
         case .none: return text + suffix
         case .best: return "<strong>\(text)</strong>" + suffix
-        case .second: return "<u>\(text)</u>" + suffix
+        case .second: return "<em>\(text)</em>" + suffix
         }
     }
 

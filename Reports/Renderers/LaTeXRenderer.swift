@@ -24,14 +24,22 @@ package struct LaTeXRenderer: DocumentRenderer {
 
     /// One file per table, such as `tables/summary.tex`. They need only `booktabs`.
     package func tableFiles(_ document: Document) -> [TablesCSV.File] {
-        var counts: [String: Int] = [:]
-        return document.tables.map { table in
-            let number = (counts[table.names.latex] ?? 0) + 1
-            counts[table.names.latex] = number
-            let name = table.names.latex + (number == 1 ? "" : "-\(number)")
+        zip(document.tables, Self.fileNames(of: document.tables)).map { table, name in
+            var table = table
+            if !document.source.isEmpty { table.note += [" "] + document.source }
             let text =
                 "\(LaTeXTable.mark) needs \\usepackage{booktabs}.\n\(LaTeXTable(table, label: name).text)\n"
             return .init(path: "tables/\(name).tex", text: LaTeXText.withoutPackages(text))
+        }
+    }
+
+    /// A name for each table, without ending; the second table of a name gets `-2`.
+    static func fileNames(of tables: [Table]) -> [String] {
+        var counts: [String: Int] = [:]
+        return tables.map { table in
+            let number = (counts[table.names.latex] ?? 0) + 1
+            counts[table.names.latex] = number
+            return table.names.latex + (number == 1 ? "" : "-\(number)")
         }
     }
 
@@ -91,8 +99,8 @@ enum LaTeXText {
         ">": "\\textgreater{}", "|": "\\textbar{}", "\"": "\\textquotedbl{}", "`": "\\textasciigrave{}",
         // Signs of the reports that text fonts lack.
         "↑": "$\\uparrow$", "↓": "$\\downarrow$", "→": "$\\to$", "−": "$-$", "×": "$\\times$",
-        "±": "$\\pm$", "∞": "$\\infty$", "≥": "$\\geq$", "≤": "$\\leq$", "⌊": "$\\lfloor$",
-        "⌈": "$\\lceil$", "✓": "$\\checkmark$", "✗": "$\\times$", "†": "\\dag{}", "‡": "\\ddag{}",
+        "±": "$\\pm$", "∞": "$\\infty$", "≥": "$\\geq$", "≤": "$\\leq$",
+        "✓": "$\\checkmark$", "✗": "$\\times$", "†": "\\dag{}", "‡": "\\ddag{}",
         "τ": "$\\tau$", "σ": "$\\sigma$", "ρ": "$\\rho$", "₀": "$_0$", "²": "$^2$", "…": "\\ldots{}",
         "–": "--", "—": "---", "“": "``", "”": "''", "‘": "`", "’": "'", "\u{a0}": "~", "·": "$\\cdot$",
         "³": "$^3$", "⁴": "$^4$", "⁵": "$^5$", "⁶": "$^6$", "⁰": "$^0$",

@@ -31,7 +31,7 @@ struct LaTeXTable {
         }
         let size = size(within: Self.textWidth) ?? size(within: widest) ?? Size.all[Size.all.count - 1]
         let title = table.title.map(\.plain).joined()
-        let notes = [table.explanation, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
+        let notes = [table.details, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
             .map { "\n  \\par\\smallskip\\parbox{\\linewidth}{\\footnotesize\\raggedright \($0)}" }.joined()
         // With a star, a table is as wide as the page where an article has two columns.
         let (kind, place) = label == nil ? ("table", "H") : ("table*", "t")
@@ -224,9 +224,9 @@ struct LaTeXTable {
     private static func cell(_ cell: Table.Cell) -> String {
         let text = LaTeXText.inline(cell.spans.map(withMinus))
         let (remarks, margin) = (cell.remarks, cell.remarks.margin)
-        // `±1.2` as an index; the distances of the interval's ends where these differ.
+        // Intervals are set as an index.
         let spread = margin.map {
-            $0.below == $0.above ? "$_{\\pm \($0.below)}$" : "$^{+\($0.above)}_{-\($0.below)}$"
+            $0.showsEnds ? "$_{[\($0.lower),\\,\($0.upper)]}$" : "$_{\\pm \($0.halfWidth)}$"
         }
         let suffix =
             LaTeXText.escaped(remarks.signs) + (spread ?? "") + LaTeXText.escaped(withMinus(remarks.other))
@@ -235,7 +235,7 @@ struct LaTeXTable {
         // A bracket at the start of a row would be read as an option of the line break above it.
         case .none: return (text.hasPrefix("[") || text.hasPrefix("*") ? "{}" : "") + text + suffix
         case .best: return "\\textbf{\(text)}" + suffix
-        case .second: return "\\underline{\(text)}" + suffix
+        case .second: return "\\textit{\(text)}" + suffix
         }
     }
 
@@ -274,7 +274,7 @@ extension Span {
 extension Table.Remarks {
     /// Margins and counts are set smaller than the number.
     fileprivate var ems: Double {
-        let length = margin.map { 1 + max($0.below.count, $0.above.count) } ?? 0
+        let length = margin.map { $0.text.count - 1 } ?? 0
         return (signs + other).ems + 0.75 * 0.5 * Double(length + countText.count)
     }
 }

@@ -1,26 +1,34 @@
-import Foundation
-
-/// GitHub-flavoured Markdown.
+/// GitHub-flavoured Markdown that is also readable as plain text.
+///
+/// Links to places in the same page are printed as text, because they would lead nowhere once a table is pasted elsewhere.
 package struct MarkdownRenderer: DocumentRenderer {
     package let fileName = "report.md"
+    private let splitsTables: Bool
 
-    package init() {}
+    /// - Parameter splitsTables: whether tables that are wider than a page on GitHub are printed in parts.
+    package init(splitsTables: Bool = true) { self.splitsTables = splitsTables }
 
     package func render(_ document: Document) -> String {
         document.blocks.map(block).joined(separator: "\n\n") + "\n"
     }
 
+    /// One file for each name of a table, such as `tables/summary.md`.
+    package func tableFiles(_ document: Document) -> [TablesCSV.File] {
+        document.tablesByName.map { .init(path: "tables/\($0.name).md", text: render($0.document)) }
+    }
+
     private func block(_ block: Block) -> String {
         switch block {
         case .heading(let level, let text):
-            String(repeating: "#", count: level) + " " + MarkdownText.escaped(text)
-        case .paragraph(let spans): MarkdownText.paragraphStart(inline(spans))
-        case .notice(let spans): "> [!IMPORTANT]\n> " + inline(spans)
-        case .list(let items): items.map { "- " + inline($0) }.joined(separator: "\n")
-        case .table(let table): self.table(table)
+            String(repeating: "#", count: level) + " " + MarkdownText.escaped(text, also: "#")
+        case .paragraph(let spans): line(spans)
+        case .notice(let spans): "> [!IMPORTANT]\n> " + line(spans)
+        case .list(let items): items.map { "- " + line($0) }.joined(separator: "\n")
+        case .table(let table):
+            (splitsTables ? table.split() : [table]).map(self.table).joined(separator: "\n\n")
         case .figure(let path, let alternative, let caption):
-            "![\(MarkdownText.escaped(alternative))](\(MarkdownText.destination(path)))"
-                + (caption.isEmpty ? "" : "\n\n" + inline(caption))
+            "![\(MarkdownText.escaped(alternative, also: "[]"))](\(MarkdownText.destination(path)))"
+                + (caption.isEmpty ? "" : "\n\n" + line(caption))
         case .literal(let text): MarkdownText.fenced(text)
         case .details(let title, let blocks):
             (["<details><summary><b>\(HTMLText.escaped(title))</b></summary>"] + blocks.map(self.block)
@@ -28,124 +36,91 @@ package struct MarkdownRenderer: DocumentRenderer {
         }
     }
 
+    /// Longer cells, such as error messages, do not widen their column for all rows.
+    private static let widestPadding = 64
+
     private func table(_ table: Table) -> String {
-        let rules = table.columns.map { column in
-            switch column.alignment {
-            case .leading: ":---"
-            case .centre: ":---:"
-            case .trailing: "---:"
-            }
-        }
         let header = table.columns.map { column in
-            inline([column.link.map { .reference(column.title, to: $0) } ?? .text(column.title)])
+            inline(
+                [column.link.map { .reference(column.title, to: $0) } ?? .text(column.title)], inTable: true)
         }
-        let lines = ([header, rules] + table.rows.map { $0.map(cell) })
-            .map { "| " + $0.joined(separator: " | ") + " |" }
-        let note = table.note.isEmpty ? "" : "\n\n" + inline(table.note)
-        return inline(table.caption) + "\n\n" + lines.joined(separator: "\n") + note
+        let rows = [header] + table.rows.map { $0.map(cell) }
+        let widths = header.indices.map { column in
+            rows.map { TextWidth.characters($0[column]) }.filter { $0 <= Self.widestPadding }.reduce(3, max)
+        }
+        let rule = zip(table.columns, widths).map { column, width in
+            (column.alignment == .trailing ? "-" : ":") + String(repeating: "-", count: width - 2)
+                + (column.alignment == .leading ? "-" : ":")
+        }
+        let lines = ([header, rule] + rows.dropFirst()).map { row in
+            let cells = row.indices.map { Self.padded(row[$0], to: widths[$0], table.columns[$0].alignment) }
+            return "| " + cells.joined(separator: " | ") + " |"
+        }
+        return [line(table.caption), lines.joined(separator: "\n"), line(table.note)]
+            .filter { !$0.isEmpty }.joined(separator: "\n\n")
+    }
+
+    private static func padded(_ text: String, to width: Int, _ alignment: Table.Alignment) -> String {
+        let spaces = max(0, width - TextWidth.characters(text))
+        let before =
+            switch alignment {
+            case .leading: 0
+            case .centre: spaces / 2
+            case .trailing: spaces
+            }
+        return String(repeating: " ", count: before) + text + String(repeating: " ", count: spaces - before)
     }
 
     private func cell(_ cell: Table.Cell) -> String {
-        let text = inline(cell.spans, inTable: true)
-        let suffix = MarkdownText.escaped(cell.suffix)
-        switch cell.emphasis {
-        case .none: return text + suffix
-        case .best: return "**\(text)**" + suffix
-        case .second: return "<u>\(text)</u>" + suffix
-        }
+        guard cell.emphasis != .none else { return inline(cell.spans + [.text(cell.suffix)], inTable: true) }
+        let fence = cell.emphasis == .best ? "**" : "*"
+        return fence + inline(cell.spans, inTable: true) + fence
+            + MarkdownText.escaped(cell.suffix, also: "|")
     }
 
-    private func inline(_ spans: [Span], inTable: Bool = false) -> String {
-        spans.map { span in
+    /// Text at the start of a line, where more characters have a meaning.
+    private func line(_ spans: [Span]) -> String {
+        let text = inline(spans, inTable: false)
+        guard case .text? = Self.joiningTexts(spans).first else { return text }
+        return MarkdownText.lineStart(text)
+    }
+
+    private func inline(_ spans: [Span], inTable: Bool) -> String {
+        let bar = inTable ? "|" : ""
+        var result = ""
+        func appendLink(_ text: String, to address: String) {
+            // An exclamation mark before a link would make it an image.
+            if result.hasSuffix("!") { result = result.dropLast() + "\\!" }
+            result += "[\(text)](\(MarkdownText.destination(address)))"
+        }
+        for span in Self.joiningTexts(spans) {
             switch span {
-            case .text(let text): MarkdownText.escaped(text)
-            case .code(let text): MarkdownText.code(text, inTable: inTable)
-            case .strong(let text): MarkdownText.strong(text)
+            case .text(let text): result += MarkdownText.escaped(text, also: bar)
+            case .code(let text): result += MarkdownText.code(text, inTable: inTable)
+            case .strong(let text): result += MarkdownText.strong(text, also: bar)
             case .link(let text, let address):
-                "[\(MarkdownText.strong(text))](\(MarkdownText.destination(address)))"
+                appendLink(MarkdownText.strong(text, also: bar + "[]"), to: address)
             case .reference(let text, let address):
-                "[\(MarkdownText.escaped(text))](\(MarkdownText.destination(address)))"
-            }
-        }.joined()
-    }
-}
-
-/// Makes any text harmless in Markdown.
-enum MarkdownText {
-    /// Characters that could start or end markup; GitHub also reads `$` as mathematics and `~` as deletion.
-    private static let special = Set("\\`*_[]|~$#".unicodeScalars)
-
-    /// One line of plain text.
-    static func escaped(_ text: String) -> String {
-        var escaped = ""
-        for scalar in singleLine(text).unicodeScalars {
-            switch scalar {
-            case "<": escaped += "&lt;"
-            case ">": escaped += "&gt;"
-            case "&": escaped += "&amp;"
-            case _ where special.contains(scalar): escaped += "\\" + String(scalar)
-            default: escaped.unicodeScalars.append(scalar)
+                appendLink(MarkdownText.escaped(text, also: bar + "[]"), to: address)
             }
         }
-        return escaped
+        return result
     }
 
-    /// Bold text. Spaces at its ends stay outside: a fence next to a space is not a fence.
-    static func strong(_ text: String) -> String {
-        let line = singleLine(text)
-        guard let start = line.firstIndex(where: { $0 != " " }),
-            let end = line.lastIndex(where: { $0 != " " })
-        else { return line }
-        return "\(line[..<start])**\(escaped(String(line[start...end])))**\(line[end...].dropFirst())"
-    }
-
-    /// A code span whose fence is longer than any run of backticks inside. Inside a table a bar ends the cell
-    /// unless it is escaped, even in code.
-    static func code(_ text: String, inTable: Bool) -> String {
-        let line = singleLine(text)
-        let content = inTable ? line.replacing("|", with: "\\|") : line
-        let fence = String(repeating: "`", count: longestBacktickRun(in: content) + 1)
-        let padding = content.hasPrefix("`") || content.hasSuffix("`") || content.isEmpty ? " " : ""
-        return fence + padding + content + padding + fence
-    }
-
-    /// A block of literal text; its line breaks stay.
-    static func fenced(_ text: String) -> String {
-        let fence = String(repeating: "`", count: max(3, longestBacktickRun(in: text) + 1))
-        return fence + "text\n" + text + "\n" + fence
-    }
-
-    /// An address, a relative path or a place in the page as a link destination: percent-encoded but for what those
-    /// are made of. Only web addresses keep a scheme.
-    static func destination(_ path: String) -> String {
-        let scheme = ["https://", "http://", "#"].first { path.hasPrefix($0) } ?? ""
-        let letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/"
-        let plain = CharacterSet(charactersIn: letters + (scheme.isEmpty ? "" : ":?&=#%@+"))
-        let rest = String(path.dropFirst(scheme.count))
-        return scheme + (rest.addingPercentEncoding(withAllowedCharacters: plain) ?? "")
-    }
-
-    /// Keeps the first characters of a paragraph from starting a list or a rule.
-    static func paragraphStart(_ rendered: String) -> String {
-        guard let first = rendered.first else { return rendered }
-        if "-+=".contains(first) { return "\\" + rendered }
-        let digits = rendered.prefix { $0.isASCII && $0.isNumber }
-        guard !digits.isEmpty, let next = rendered.dropFirst(digits.count).first, ".)".contains(next) else {
-            return rendered
+    /// Replaces links within the page by their text, and joins adjacent texts: escaping depends on a character's neighbours.
+    private static func joiningTexts(_ spans: [Span]) -> [Span] {
+        spans.reduce(into: []) { joined, span in
+            let shown: Span =
+                switch span {
+                case .link(let text, let address) where address.hasPrefix("#"): .strong(text)
+                case .reference(let text, let address) where address.hasPrefix("#"): .text(text)
+                default: span
+                }
+            if case .text(let text) = shown, case .text(let before)? = joined.last {
+                joined[joined.count - 1] = .text(before + text)
+            } else if shown != .text("") {
+                joined.append(shown)
+            }
         }
-        return digits + "\\" + rendered.dropFirst(digits.count)
-    }
-
-    private static func singleLine(_ text: String) -> String {
-        var line = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
-            let breaks = scalar.value == 0x2028 || scalar.value == 0x2029
-            line.append(scalar.properties.generalCategory == .control || breaks ? " " : scalar)
-        }
-        return String(line)
-    }
-
-    private static func longestBacktickRun(in text: String) -> Int {
-        text.split { $0 != "`" }.map(\.count).max() ?? 0
     }
 }

@@ -27,9 +27,9 @@ extension ReportSections {
             .heading(2, "Correlation of metrics"),
             .table(
                 Table(
-                    .init(latex: "correlation-of-metrics", csv: "correlations-over-videos"),
+                    .init("correlations", latex: "correlation-of-metrics", csv: "correlations-over-videos"),
                     "Correlations over videos.",
-                    "Spearman's ρ above the diagonal, Pearson's r below, after subtracting each system's mean; "
+                    "Spearman's ρ above the diagonal, Pearson's r below, after subtracting each \(noun)'s mean; "
                         + "N = \(range) videos. Metrics with ρ near 1 measure nearly the same.",
                     Table.texts("") + Table.numbers(metrics.map(\.title)),
                     metrics.indices.map { row in
@@ -40,7 +40,7 @@ extension ReportSections {
                         ? []
                         : [
                             .text(
-                                "Only videos of \(Self.listed(systems.map(\.title))); the other systems are real "
+                                "Only videos of \(Self.listed(systems.map(\.title))); the others are reference "
                                     + "videos or have another protocol or kind of weights.")
                         ]
                 ).explained(nil)),
@@ -72,12 +72,13 @@ extension ReportSections {
             .heading(2, "Variance between samples and seeds"),
             .table(
                 Table(
-                    .init(latex: "variance-between-samples-and-seeds", csv: "sources-of-variance"),
+                    .init(
+                        "variance", latex: "variance-between-samples-and-seeds", csv: "sources-of-variance"),
                     "Sources of variance.",
                     "Standard deviations between samples and between seeds (one-way random-effects analysis of "
-                        + "variance), the share of the variance between samples, and how much the mean would change "
+                        + "variance), the percentage of the variance between samples, and how much the mean would change "
                         + "with other seeds.",
-                    Table.texts("Metric", "System")
+                    Table.texts("Metric") + [systemColumn]
                         + Table.numbers(
                             "Samples", "Seeds", "Between samples", "Between seeds", "Samples' share, %",
                             "Mean, by seeds"), rows

@@ -1,30 +1,6 @@
 import Statistics
 
 extension ReportSections {
-    /// One table and one chart for each metric: rows are categories, columns systems.
-    var categories: [Block] {
-        guard !videoMetrics.isEmpty, content.suite.categories.count > 1 else { return [] }
-        return [.heading(2, "By category")]
-            + videoMetrics.flatMap { metric in
-                let rows = content.suite.categories.map { category in
-                    [Table.Cell(category.name), "\(category.samples)"]
-                        + content.systems.map { cell(metric, $0, category: category.name) }
-                }
-                let all: [Table.Cell] = [
-                    Table.Cell([.strong("All")]), Table.Cell([.strong("\(content.suite.samples)")]),
-                ]
-                let table = Table(
-                    .init(latex: metric.title, csv: metric.fileName),
-                    title: [Self.name(metric), " by category."],
-                    explanation: [.text(" “All” is the mean over videos. \(countPhrase).")],
-                    columns: Table.texts("Category") + Table.numbers("Samples")
-                        + Table.numbers(content.systems.map(\.title)),
-                    rows: rows + [all + content.systems.map { cell(metric, $0) }], note: rankingNote())
-                return [.heading(3, metric.title), .table(table.explained(report.bold))]
-                    + figure(charts.bars[metric.id])
-            }
-    }
-
     var curveFigures: [Block] {
         charts.curves.isEmpty ? [] : [.heading(2, "Frame by frame")] + charts.curves.flatMap(figure)
     }
@@ -42,7 +18,9 @@ extension ReportSections {
         guard !content.pictures.isEmpty else { return [] }
         let weights = Provenance.warnings.compactMap { weights -> String? in
             let titles = content.systems.filter { $0.weights == weights }.map(\.title)
-            return titles.isEmpty ? nil : "Made with \(weights.words): \(Self.listed(titles))."
+            // The top of the report says what holds for all.
+            return titles.isEmpty || titles.count == content.systems.count
+                ? nil : "Made with \(weights.words): \(Self.listed(titles))."
         }
         return [.heading(2, Self.samplesTitle)]
             + content.pictures.map { picture in
@@ -58,10 +36,10 @@ extension ReportSections {
         guard !metrics.isEmpty else { return [] }
         let reference = content.reference.map { " Reference: \($0)." } ?? ""
         return [
-            .heading(2, "Set metrics"),
+            .heading(2, "Distribution metrics"),
             .paragraph([
                 .text(
-                    "These metrics have one value for all videos of a system, which depends on the number"
+                    "These metrics have one value for all videos of a \(noun), which depends on the number"
                         + " of videos N: compare only values with the same N, protocol and weights. The "
                         + "standard error is a delete-block jackknife. The bias-corrected value and the limit "
                         + "for infinitely many videos (a straight line over 1/N) show the effect of "
@@ -80,17 +58,17 @@ extension ReportSections {
             content.set(system.id, metric.id).map { (system, $0) }
         }
         let table = Table(
-            .init(latex: metric.title, csv: metric.fileName),
-            title: [.strong(Self.titleWithUnit(metric)), " per system."],
+            .init("distribution-metrics", latex: metric.title, csv: metric.fileName),
+            title: [.strong(Self.titleWithUnit(metric)), .text(" per \(noun).")],
             explanation: [" N: videos, with feature vectors in brackets."],
-            columns: Table.texts("System")
+            columns: [systemColumn]
                 + Table.numbers("Value", "Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"),
             rows: found.map { system, value in
-                let error = value.limitError.map { " ± " + text($0) } ?? ""
                 return [
-                    Table.Cell(system.title), cell(metric, system), Table.Cell(text(value.standardError)),
+                    Table.Cell(system.title), cellWithInterval(metric, system),
+                    Table.Cell(text(value.standardError)),
                     Table.Cell(text(value.biasCorrected)),
-                    Table.Cell(text(value.limit) + (value.limit == nil ? "" : error)),
+                    Table.Cell(text(value.limit)),
                     count(value.videos, value.vectors), count(value.referenceVideos, value.referenceVectors),
                 ]
             }, note: rankingNote())
@@ -136,22 +114,22 @@ extension ReportSections {
                 + scoredMetrics.map { metric in
                     let score = content.scores.first { $0.video == key && $0.metric == metric.id }
                     guard let value = score?.value else { return Table.Cell(NumberFormat.missing) }
-                    var cell = number(NumberFormat.cell(value, of: metric), metric, system)
+                    let text = NumberFormat.cell(value, of: metric, decimals: report.videoDecimals[metric.id])
+                    var cell = number(text, metric, system)
                     let sample = content.source(of: system, metric)?.samples?[key.sample] ?? key.sample
                     cell.address = address(
                         "videos", system, metric, "/\(sample)" + (key.seed.map { "/\($0)" } ?? ""))
                     return cell
                 }
         }
-        return [
-            .heading(2, "Video by video"),
-            .table(
-                Table(
-                    .init(latex: "video-by-video", csv: "scores-of-single-videos"),
-                    "Scores of single videos.", "",
-                    Table.texts("Sample", "Category") + (systems.count > 1 ? Table.texts("System") : [])
-                        + (hasSeeds ? Table.numbers("Seed") : []) + scoredMetrics.map(Self.heading), rows
-                ).explained(nil)),
-        ]
+        let keyColumns =
+            Table.texts("Sample", "Category") + (systems.count > 1 ? [systemColumn] : [])
+            + (hasSeeds ? Table.numbers("Seed") : [])
+        var table = Table(
+            .init("videos", latex: "video-by-video", csv: "scores-of-single-videos"),
+            "Scores of single videos.",
+            "", keyColumns + scoredMetrics.map(Self.heading), rows)
+        table.keyColumns = keyColumns.count
+        return [.heading(2, "Video by video"), .table(table.explained(nil))]
     }
 }

@@ -10,7 +10,7 @@ extension ReportSections {
             let missing = content.scores.filter {
                 $0.metric == metric.id && ($0.status == .skipped || $0.status == .unavailable)
             }
-            return Dictionary(grouping: missing) { [$0.status.rawValue] + Self.words($0.cause) }
+            return Dictionary(grouping: missing) { [$0.status.rawValue] + words($0.cause) }
                 .sorted { $0.key.lexicographicallyPrecedes($1.key) }
                 .map { Gap(metric.title, ["\($1.count)"] + $0) }
         }
@@ -18,7 +18,7 @@ extension ReportSections {
             content.setGaps.filter { $0.metric == metric.id && !$0.isFailure }.map {
                 Gap(
                     metric.title,
-                    ["all of “\(content.title(of: $0.system))”", "skipped"] + Self.words($0.cause))
+                    ["all of “\(content.title(of: $0.system))”", "skipped"] + words($0.cause))
             }
         }
         let gaps = unavailable + skipped + sets
@@ -43,7 +43,16 @@ extension ReportSections {
         init(_ metric: String, _ facts: [String]) { (self.metric, self.facts) = (metric, facts) }
     }
 
-    private static func words(_ reason: Reason?) -> [String] { [reason?.matter ?? "", reason?.remedy ?? ""] }
+    /// The reason and its remedy. Only `score`, whose suite is `videos`, has options for prompts and images.
+    private func words(_ reason: Reason?) -> [String] {
+        let remedy =
+            switch reason {
+            case .lacks(.prompt)? where content.suite.id != "videos": "add prompts to the test set"
+            case .lacks(.firstFrame)? where content.suite.id != "videos": "add images to the test set"
+            default: reason?.remedy ?? ""
+            }
+        return [reason?.matter ?? "", remedy]
+    }
 
     /// Longest list of failures that is printed; all of them are in `report.json`.
     private static let printedFailures = 50
@@ -73,7 +82,7 @@ extension ReportSections {
                         + "listed in "),
                 .code("report.json"), ".",
             ],
-            columns: Table.texts("Metric or stage", "System") + Table.numbers("Videos")
+            columns: Table.texts("Metric or stage") + [systemColumn] + Table.numbers("Videos")
                 + Table.texts("Which", "What happened"),
             rows: Array(shown))
         return [.heading(2, "Failures"), .table(table)]

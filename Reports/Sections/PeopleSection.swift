@@ -42,12 +42,12 @@ package struct PeopleSection {
             case .scale: ("mean-rating-1-to-5", "Mean rating, 1 to 5")
             }
         return Table(
-            .init(latex: "people-s-judgement", csv: name), "\(measure).",
+            .init("human-evaluation", latex: "people-s-judgement", csv: name), "\(measure).",
             "\(CountText.text(people.answers, "answer")) of \(CountText.text(people.raters, "person", "people")) about "
                 + "\(CountText.text(people.samples, "sample")); system names were hidden. Brackets: 95 % "
                 + "intervals (bootstrap over raters and samples). Bold: best, or not clearly "
                 + "different from the best.",
-            Table.texts("System") + Table.numbers(people.questions.map(\.text)),
+            [Table.Column.systems()] + Table.numbers(people.questions.map(\.text)),
             order.map { system in
                 [Table.Cell(content.title(of: system))]
                     + people.questions.map { question in
@@ -120,6 +120,7 @@ package struct PeopleSection {
             return first > other.1[0]?.value ?? belowAll
         }
         let names = Table.Names(
+            "human-agreement",
             latex: category == nil ? "which-metrics-agree-with-people" : "agreement-with-people-by-category",
             csv: category ?? "rank-correlation-of-each-metric-with-people")
         return Table(
@@ -163,7 +164,7 @@ package struct PeopleSection {
                             "Published: share of samples where a system was among the best, %.",
                             "\(published.citation(of: table)); \(table.setting). Other samples and raters: compare "
                                 + "the order, not the numbers.",
-                            Table.texts("System") + Table.numbers(columns.map(\.title)),
+                            [Table.Column.systems()] + Table.numbers(columns.map(\.title)),
                             table.rows.filter { row in columns.contains { row.values[$0.id] != nil } }.map {
                                 row in
                                 [Table.Cell(row.name)]

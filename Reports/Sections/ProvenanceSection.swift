@@ -26,11 +26,11 @@ extension ReportSections {
 
     private var weights: Table {
         Table(
-            .init(latex: "provenance", csv: "weights"), "Weights.", "",
+            .init("weights", latex: "provenance", csv: "weights"), "Weights.", "",
             Table.texts("Network", "Kind", "Name", "SHA-256"),
             content.provenance.weights.map {
                 [
-                    Table.Cell([.code($0.component)]), "\($0.weightClass.rawValue)\($0.weightClass.mark)",
+                    Table.Cell([.code($0.component)]), "\($0.weightClass.rawValue)",
                     Table.Cell([.code($0.name)]), Table.Cell([.code($0.sha256)]),
                 ]
             })
@@ -38,14 +38,14 @@ extension ReportSections {
 
     private var metricSources: Table {
         Table(
-            .init(latex: "provenance", csv: "metrics"), "Metrics.", "",
+            .init("metrics", latex: "provenance", csv: "metrics"), "Metrics.", "",
             Table.texts("Metric", "Id") + Table.numbers("Version")
                 + Table.texts("Better", "Weights", "Source"),
             content.metrics.map {
                 [
                     Table.Cell($0.title), Table.Cell([.code($0.id)]), "\($0.version)",
                     Table.Cell($0.direction.rawValue),
-                    Table.Cell($0.weights.map { $0.rawValue + $0.mark } ?? "none needed"),
+                    Table.Cell($0.weights?.rawValue ?? "none needed"),
                     Table.Cell($0.source),
                 ]
             })
@@ -83,7 +83,9 @@ extension ReportSections {
             .heading(3, Self.noteTitle(metric)),
             .paragraph([
                 .strong(metric.title), .text(": \(ends ?? "a number")\(unit), \(direction)\(scale). "),
-                .text("Source: \(metric.source). Version \(metric.version). Formula, protocol and quirks: "),
+                .text(
+                    "Source: \(metric.source). Version \(metric.version). Formula, protocol and implementation notes: "
+                ),
                 .code("Metrics/\(metric.card ?? "")/README.md"), .text("."),
             ]),
         ]
@@ -116,7 +118,7 @@ extension ReportSections {
         return Table(
             .init(latex: "runtime", csv: "generation-time"), "Generation time.",
             "Mean wall-clock seconds per stage. TFLOP: operations of all stages (two per multiply-add, without text "
-                + "encoding); GFLOP/s: operations divided by the measured time.",
+                + "encoding); GFLOP/s: operations divided by the measured time. Memory is host memory (RAM).",
             Table.texts("Generator") + Table.numbers("Videos")
                 + Table.numbers(
                     stages.flatMap { ["\($0.value), s"] + ($0.key == "denoise" ? ["Step, s"] : []) })
@@ -147,7 +149,7 @@ extension ReportSections {
     private var scoringTime: Table {
         Table(
             .init(latex: "runtime", csv: "scoring-time"), "Scoring time.",
-            "Mean wall-clock seconds per video: decoding, network features and metrics.",
+            "Mean wall-clock seconds per video: decoding, network features and metrics. Memory is host memory (RAM).",
             Table.texts("Stage") + Table.numbers("Videos", "Seconds per video", "Peak memory, GiB"),
             content.scoringStages.map { stage in
                 [

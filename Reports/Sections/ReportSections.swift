@@ -28,19 +28,42 @@ struct ReportSections {
 
     /// The result, the details, then folded sections.
     var document: Document {
-        let first: [Block] =
-            opening + summary + totals + subject + people + samples + ablation + grid + publishedTables
-            + notComputed + failures + Self.folded(differences)
-        let intervals = intervals
-        let means = intervals + termWeightedMeans(continuing: intervals.isEmpty ? first : [])
-        return Document(
-            first
-                + [
-                    means, distributions, categories, curveFigures, seedScatter, correlations, videos,
-                    runtime,
-                    metricNotes, provenance,
-                ].flatMap(Self.folded))
+        let (ablation, intervals) = (ablation, intervals)
+        let overview = summary + totals + subject + people + samples
+        let results = grid + publishedTables
+        let problems = notComputed + failures + Self.folded(differences)
+        let means =
+            intervals
+            + termWeightedMeans(continuing: intervals.isEmpty ? overview + ablation + results + problems : [])
+        let details = [
+            means, distributions, categories, curveFigures, seedScatter, correlations, videos, runtime,
+            metricNotes,
+            provenance,
+        ].flatMap(Self.folded)
+        var document = Document(
+            opening + (comparesVariants ? ablation + overview : overview + ablation) + results + problems
+                + details)
+        document.source = source
+        document.csvOrder =
+            Self.csvNames(overview + ablation + results) + withheldCSVNames
+            + Self.csvNames(problems + details)
+        document.removeWeightsNotes()
+        return document
     }
+
+    /// Scripts refer to CSV files by their numbers, so these do not follow changes in the order of the sections.
+    private static func csvNames(_ blocks: [Block]) -> [String] {
+        Document(blocks).tables.compactMap(\.names.csv)
+    }
+
+    /// Whether the report is about an ablation.
+    var comparesVariants: Bool { isAblation(content.systems.filter { $0.toggles != nil }) }
+
+    /// What the report calls the things that it compares.
+    var noun: String { comparesVariants ? "variant" : "model" }
+
+    /// The column with their names.
+    var systemColumn: Table.Column { .systems(comparesVariants ? "Variant" : "Model") }
 
     private static func folded(_ blocks: [Block]) -> [Block] {
         guard case .heading(_, let title)? = blocks.first else { return blocks }
@@ -84,14 +107,14 @@ extension ReportSections {
             ? group.summary.count < videoCounts[system.id] ?? 0 : !group.isComplete
     }
 
-    /// `N = 32 videos per system`.
+    /// `N = 32 videos per model`.
     var countPhrase: String {
         let counts = Set(videoCounts.values).sorted()
         let number = counts.count > 1 ? "\(counts[0]) to \(counts[counts.count - 1])" : "\(counts.first ?? 0)"
-        return "N = \(number) \(counts == [1] ? "video" : "videos") per system"
+        return "N = \(number) \(counts == [1] ? "video" : "videos") per \(noun)"
     }
 
-    /// `N = 32 videos per system (32 samples in 8 categories, 1 seed)`.
+    /// `N = 32 videos per model (32 samples in 8 categories, 1 seed)`.
     var countPhraseInFull: String {
         let count = content.suite.categories.count
         // Real videos have none.
@@ -107,23 +130,40 @@ extension ReportSections {
 // MARK: - Cells
 
 extension ReportSections {
-    /// - Parameter decimals: nil for those of the metric.
-    func cell(_ metric: MetricInfo, _ system: System, category: String? = nil, decimals: Int? = nil)
-        -> Table.Cell
-    {
+    /// The mean of a model, with the marks of its rank.
+    func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
         guard let group = group(system, metric, category) else { return Table.Cell(NumberFormat.missing) }
         func text(_ system: String) -> String {
             let mean = aggregates.group(system: system, metric: metric.id, category: category)?.summary.mean
-            return NumberFormat.cell(mean, of: metric, decimals: decimals)
+            return NumberFormat.cell(mean, of: metric)
         }
         var cell = number(text(system.id), metric, system, category: category)
-        if category == nil, let leaders = leaders[metric.id] {
+        let printed = Set((aggregates.common[metric.id]?.systems ?? []).map(text))
+        if category == nil, printed.count > 1, let leaders = leaders[metric.id] {
             cell.emphasis = leaders.emphasis(system.id, report.bold, printed: text)
         }
-        cell.remarks.end = rangeEnd(metric, category: category)
+        if category == nil, let end = rangeEnd(metric) {
+            cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
+        }
         if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
         return cell
     }
+
+    /// The same over all videos, with its confidence interval.
+    func cellWithInterval(_ metric: MetricInfo, _ system: System) -> Table.Cell {
+        var cell = cell(metric, system)
+        cell.remarks.margin = margin(metric, system)
+        return cell
+    }
+
+    /// The confidence interval of a value; nil if it has none, or one that is narrower than the last printed digit.
+    func margin(_ metric: MetricInfo, _ system: System) -> Table.Margin? {
+        guard let group = group(system, metric), let interval = group.interval else { return nil }
+        let margin = Table.Margin(interval, around: group.summary.mean, of: metric)
+        return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
+    }
+
+    func decimals(_ metric: MetricInfo) -> Int { metric.decimals }
 
     /// Any number of a system in a metric: it leads to what its mean is made of.
     func number(
@@ -137,10 +177,10 @@ extension ReportSections {
     }
 
     /// The end of the range that all systems are stuck at, unless they differ significantly.
-    func rangeEnd(_ metric: MetricInfo, category: String? = nil) -> RangeEnd? {
+    private func rangeEnd(_ metric: MetricInfo) -> RangeEnd? {
         let best = leaders[metric.id]?.systems.count ?? 0
         guard best == 0 || best == aggregates.common[metric.id]?.systems.count else { return nil }
-        let means = content.systems.compactMap { group($0, metric, category)?.summary.mean }
+        let means = content.systems.compactMap { group($0, metric)?.summary.mean }
         return RangeEnd.reached(by: means, range: metric.range)
     }
 
@@ -196,15 +236,24 @@ extension ReportSections {
         let rule = apart.allSatisfy(\.isShort) ? "" : " " + Self.rankingRule
         let scope =
             explainsScope && apart.contains(where: \.isShort)
-            ? " The mean of such a system is over its own samples, differences over those that both systems have."
+            ? " Its mean is over its own samples; differences are over the samples that both \(noun)s have."
             : ""
         return [.text(start + listed + "." + rule + scope)]
     }
 
     static let rankingRule =
-        "Only systems with the same suite, protocol and kind of weights are ranked."
+        "Only models with the same suite, protocol and kind of weights are ranked."
 
     static func listed(_ titles: [String]) -> String { titles.map { "“\($0)”" }.joined(separator: ", ") }
+}
+
+extension Table.Column {
+    /// The column with the names of models or variants.
+    static func systems(_ title: String = "Model") -> Table.Column {
+        var column = Table.Column(title)
+        column.csvTitle = "System"
+        return column
+    }
 }
 
 extension Direction {

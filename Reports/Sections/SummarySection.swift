@@ -1,6 +1,8 @@
 import Statistics
 
 extension ReportSections {
+    static let summaryTitle = "Summary"
+
     var opening: [Block] { [.heading(1, title)] + headline + warning }
 
     /// The report's own title, or the suite's with the names of the systems.
@@ -12,28 +14,25 @@ extension ReportSections {
             return "\(content.title): ablation of \(first.title)"
         }
         return content.title + ": "
-            + (systems.count > 4 ? "\(systems.count) systems" : systems.map(\.title).joined(separator: ", "))
+            + (systems.count > 4 ? "\(systems.count) models" : systems.map(\.title).joined(separator: ", "))
     }
 
-    /// How to read numbers of weights that say nothing about a published model.
     private var warning: [Block] {
-        let used =
-            content.systems.map(\.weights) + content.metrics.map(\.weights) + content.curves.map(\.weights)
-            + content.provenance.weights.map(\.weightClass)
-        let found = Provenance.warnings.filter(used.contains)
-        guard !found.isEmpty else { return [] }
-        let words = found.map(\.words).joined(separator: " and ")
-        let meanings = found.map {
-            $0 == .synthetic
-                ? "The numbers only show that the program works."
-                : "The numbers show how the program works; do not compare them with published ones."
-        }
-        return [
-            .notice([
-                .strong(words.prefix(1).uppercased() + words.dropFirst() + "."),
-                .text(" " + meanings.joined(separator: " ")),
-            ])
-        ]
+        let label = content.weightsLabel
+        guard !label.isEmpty else { return [] }
+        let hasDemoGenerator = content.systems.contains { $0.weights == .demo }
+        let limit =
+            hasDemoGenerator && content.suite.id != "demo"
+            ? " The demo generator was trained on toy clips and only suits toy images: it turns photos into toy "
+                + "scenes within a few frames." : ""
+        return [.notice(label + [.text(limit)])]
+    }
+
+    /// What a table needs to say about its data and weights when it is printed on its own.
+    var source: [Span] {
+        let label = content.weightsLabel
+        return [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
+            + (label.isEmpty ? [] : [" "] + label)
     }
 
     var subject: [Block] {
@@ -50,12 +49,13 @@ extension ReportSections {
         }
         return [
             .paragraph([
-                .text(CountText.text(content.systems.count, "system") + " on "),
+                .text(CountText.text(content.systems.count, noun) + " on "),
                 .strong(content.suite.title), .text(" ("), .code(content.suite.id),
                 .text(
                     " \(content.suite.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
                         + "\(countPhraseInFull). \(failures) Scores of single videos are in "),
-                .code("scores.csv"), ", all data of this report in ", .code("report.json"), ".",
+                .code("scores.csv"), ", all data of this report in ", .code("report.json"),
+                ", and each table as a Markdown file in ", .code("tables/"), ".",
             ])
         ] + (files.isEmpty ? [] : [.list(files)])
             + (content.suite.reading.map { [.paragraph([.text($0)])] } ?? [])
@@ -69,11 +69,15 @@ extension ReportSections {
 
     var summary: [Block] {
         let blocks = means.map { [.table($0)] + figure(charts.overview) + explanation }
-        return [.heading(2, "Summary")]
+        return [.heading(2, Self.summaryTitle)]
             + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])])
     }
 
-    var overview: [Block] { means.map { warning + [.table($0)] } ?? [.paragraph(["None yet."])] }
+    var overview: [Block] {
+        guard var table = means else { return [.paragraph(["None yet."])] }
+        table.weightsNote = ""
+        return warning + [.table(table)]
+    }
 
     /// The table that answers first: a row for each metric, by family, and a column for each system.
     private var means: Table? {
@@ -86,33 +90,33 @@ extension ReportSections {
             .init(latex: "summary", csv: "means-over-videos" + sets), metrics,
             count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
         ) { metric, system in
-            var cell = cell(metric, system, decimals: decimals(metric))
-            cell.remarks.margin = margin(metric, system)
+            var cell = cellWithInterval(metric, system)
             // The column N tells it.
             if comparesCommonSamples(system, metric) { cell.remarks.count = nil }
             return cell
         }
-        let hasMargins = metrics.contains { metric in
-            content.systems.contains { halfWidth($0, metric) != nil }
-        }
         table.title = [
             .strong(
                 "Means over videos"
-                    + (content.setValues.isEmpty ? "." : "; set metrics have one value per system."))
+                    + (content.setValues.isEmpty ? "." : "; distribution metrics have one value per \(noun).")
+            )
         ]
+        let scaled = metrics.filter { $0.scale != 1 }.grouped(by: \.scale).map { alike in
+            let names =
+                alike.count == metrics.count ? "all values" : alike.map(\.title).joined(separator: ", ")
+            return "Multiplied by \(NumberFormat.short(alike[0].scale)): \(names)."
+        }
         table.explanation = [
             .text(
-                " \(countPhraseInFull)."
-                    + (isPartial ? " Means are over the samples that all ranked systems have." : "")
-                    + table.legend(report.bold)
-                    + (hasMargins ? " With \(report.confidence) confidence intervals." : ""))
+                " \(countPhrase)."
+                    + (isPartial ? " Means are over the samples that all ranked \(noun)s have." : ""))
         ]
-        let notes: [[Span]] = [
-            [.text(String(table.explainRemarks().drop { $0 == " " }))], rankingNote(explainsScope: true),
-            [.text(shortNote(metrics))], [.text(report.ranking?.shortage ?? "")],
-        ]
-        table.note = Array(notes.filter { $0.contains { !$0.plain.isEmpty } }.joined(separator: [" "]))
-        return table
+        let notes =
+            scaled + rankingNote(explainsScope: true).map(\.plain)
+            + [shortNote(metrics), report.ranking?.shortage ?? ""]
+        let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
+        table.note = note.isEmpty ? [] : [.text(note)]
+        return table.explained(report.bold)
     }
 
     /// Samples behind a row of the summary.
@@ -147,37 +151,9 @@ extension ReportSections {
     }
 }
 
-// MARK: - Margins
+// MARK: - Intervals
 
 extension ReportSections {
-    /// ` ±1.2`, or the interval where one number would misstate it; nil for margins that round to zero.
-    func margin(_ metric: MetricInfo, _ system: System) -> Table.Margin? {
-        guard let group = group(system, metric), let half = halfWidth(system, metric) else { return nil }
-        let decimals = decimals(metric)
-        func text(_ value: Double) -> String { NumberFormat.cell(value, of: metric, decimals: decimals) }
-        var margin = Table.Margin(text: " ±\(text(half))", below: text(half), above: text(half))
-        if let interval = group.interval {
-            // An interval that one margin would misstate, such as 74 to 99 around 95.
-            let sides = [group.summary.mean - interval.lower, interval.upper - group.summary.mean].sorted()
-            if sides[1] > 2 * sides[0] { margin = Table.Margin(interval, around: group.summary.mean, text) }
-        }
-        return (margin.below + margin.above).contains { "123456789".contains($0) } ? margin : nil
-    }
-
-    private func halfWidth(_ system: System, _ metric: MetricInfo) -> Double? {
-        group(system, metric).flatMap { report.halfWidth(system: system.id, metric: metric.id, $0) }
-    }
-
-    /// Decimals of a metric: up to the first digit of the smallest margin.
-    func decimals(_ metric: MetricInfo) -> Int {
-        let margins = content.systems.compactMap { halfWidth($0, metric) }.filter { $0 > 0 && $0.isFinite }
-        guard let smallest = margins.min() else { return metric.decimals }
-        let decimals = NumberFormat.decimals(forMargin: smallest * metric.scale)
-        // Per cent with a margin below ten keep one, or a best value might look like the next.
-        let least = metric.scale == 100 && smallest * metric.scale < 10 ? 1 : 0
-        return min(metric.decimals, max(least, decimals))
-    }
-
     var intervals: [Block] {
         let metrics = videoMetrics
         let hasIntervals = metrics.contains { metric in
@@ -187,12 +163,14 @@ extension ReportSections {
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
         let level = NumberFormat.short(bootstrap.level * 100)
         let names = Table.Names(
-            latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
+            "intervals", latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
         var table = bySystem(names, metrics) { metric, system in
             guard let group = group(system, metric) else { return Table.Cell(NumberFormat.missing) }
-            func text(_ value: Double) -> String { NumberFormat.cell(value, of: metric) }
-            var cell = number(text(group.summary.mean), metric, system)
-            cell.remarks.margin = group.interval.map { Table.Margin($0, around: group.summary.mean, text) }
+            var cell = number(NumberFormat.cell(group.summary.mean, of: metric), metric, system)
+            cell.remarks.margin = group.interval.map {
+                Table.Margin($0, around: group.summary.mean, of: metric)
+            }
+            cell.remarks.margin?.showsEnds = true
             return cell
         }
         table.title = [
@@ -216,7 +194,7 @@ extension ReportSections {
         guard !metrics.isEmpty else { return [] }
         var section = "confidence-intervals"
         for case .heading(_, let title) in Document(before).unfolded { section = title }
-        let names = Table.Names(latex: section, csv: "means-over-frames")
+        let names = Table.Names("means-over-frames", latex: section, csv: "means-over-frames")
         var table = bySystem(names, metrics) { metric, system in
             let mean = group(system, metric)?.termWeightedMean
             return mean.map {
@@ -267,14 +245,6 @@ extension ReportSections {
             }
         }
         return table
-    }
-}
-
-extension Table.Margin {
-    init(_ interval: Interval, around mean: Double, _ text: (Double) -> String) {
-        self.init(
-            text: " [\(text(interval.lower)), \(text(interval.upper))]", below: text(mean - interval.lower),
-            above: text(interval.upper - mean))
     }
 }
 

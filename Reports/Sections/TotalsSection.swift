@@ -16,7 +16,7 @@ extension ReportSections {
                 + (isOwn
                     ? ""
                     : " The samples are not VBench-I2V's: do not compare the totals with its leaderboard."),
-            Table.texts("System") + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
+            [systemColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
             found.map { totals in
                 [Table.Cell(content.title(of: totals.system))]
                     + VBenchTotals.Part.allCases.map { part in

@@ -315,7 +315,7 @@ struct ScoreProcessTests {
         let result = try Tool.run(["report"] + runs + ["--out", workspace.path("both")])
         #expect(result.status == 0)
         let text = try String(contentsOfFile: workspace.path("both/report.md"), encoding: .utf8)
-        #expect(text.contains("| 98.46 (n=2) |"))
+        #expect(text.withoutPadding.contains("| 98.46 (n=2) |"))
         #expect(text.contains("matched by file name, ignoring letter case, punctuation and leading zeros"))
         #expect(text.contains("theirs has no video for this sample"))
         // What one run skipped is no failure because another had prompts.

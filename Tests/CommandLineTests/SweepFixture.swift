@@ -48,7 +48,9 @@ struct SweepFixture {
             case "report.json":
                 let value = try JSONSerialization.jsonObject(with: bytes)
                 files[name] = try JSONSerialization.data(withJSONObject: untimed(value), options: .sortedKeys)
-            case "report.md": files[name] = Data(untimed(String(decoding: bytes, as: UTF8.self)).utf8)
+            case "tables/runtime.md": files[name] = Data()
+            case _ where name.hasSuffix(".md"):
+                files[name] = Data(untimed(String(decoding: bytes, as: UTF8.self).withoutPadding).utf8)
             case "report.html":
                 // Its tables are report.md's; the videos that it plays stand in a script of their own.
                 let page = String(decoding: bytes, as: UTF8.self)

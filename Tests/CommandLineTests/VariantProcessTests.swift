@@ -7,7 +7,7 @@ import Testing
 struct VariantProcessTests {
     private static let common = ["--limit", "2", "--steps", "1", "--threads", "1", "--quiet"]
 
-    @Test("An ablation ends with the paper's table, published rows and paired differences")
+    @Test("An ablation ends with the paper's table and paired differences")
     func ablation() throws {
         let workspace = try Workspace()
         let out = workspace.path("out")
@@ -19,11 +19,7 @@ struct VariantProcessTests {
         for heading in ["## Ablation", "<b>Differences between systems</b>", "<b>Runtime</b>"] {
             #expect(report.contains(heading), "\(heading)")
         }
-        let lines = report.components(separatedBy: "\n")
-        let published = lines.filter { $0.hasPrefix("| ConsistI2V (published) | ✓ | ✓ | ✓ |") }
-        #expect(published.count == 1 && published[0].hasSuffix("| 18.48 | 9249 MB | – | 5.168 |"))
-        #expect(!published[0].contains("**") && !published[0].contains("<u>"))
-        #expect(lines.contains { $0.hasPrefix("| w/o FrameInit, T.Cond, S.Cond (published) | ✗ | ✗ | ✗ |") })
+        #expect(!report.contains("(published)"))
         // Two samples can never be told apart at 0.05.
         #expect(report.contains("cannot show a significant difference") && !report.contains("** p = "))
         // The same plan by the other command: everything is there.
@@ -60,7 +56,7 @@ struct VariantProcessTests {
                 "dynamic_degree,subject_consistency", "--out", out,
             ] + Self.common)
         #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/report.md", encoding: .utf8)
+        let report = try String(contentsOfFile: out + "/report.md", encoding: .utf8).withoutPadding
         #expect(report.contains("| tau 700, D0 0.5 | 700 | 0.5 |"))
         #expect(report.contains("| without FrameInit | – | – |"))
         #expect(report.contains("✓ |"))

@@ -111,7 +111,7 @@ import Testing
         #expect(asked.split(separator: "\n").count == 8)
         let report = try String(contentsOfFile: fixture.path("out/demo/report.md"), encoding: .utf8)
         #expect(report.contains("| with |") || report.contains("with") && report.contains("without"))
-        #expect(report.contains("N = 4 videos per system"), "\(report.prefix(2000))")
+        #expect(report.contains("N = 4 videos per model"), "\(report.prefix(2000))")
     }
 
     /// Two of the four samples show balls.

@@ -2,6 +2,7 @@ import Foundation
 import Records
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct ComparisonsTests {
@@ -114,7 +115,7 @@ import Testing
 
     @Test func theTableSaysWhatIsNotSignificant() throws {
         var content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
-        let text = MarkdownRenderer().render(try Report(content).document)
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(text.contains("| Subject consistency ↑ (×100) | **+18.75** p = 0.008 |"))
         #expect(text.contains("| Metric | B − A |"))
         for index in content.scores.indices where content.scores[index].video.sample != "s0" {
@@ -124,7 +125,7 @@ import Testing
                     $0.video.sample == content.scores[index].video.sample && $0.video.system == "full"
                 }?.value
         }
-        let weak = MarkdownRenderer().render(try Report(content).document)
+        let weak = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(weak.contains("| +0.78 n.s. |"))
     }
 
@@ -138,7 +139,7 @@ import Testing
             return copy
         }
         content.systems.indices.forEach { content.systems[$0].toggles = nil }
-        let text = MarkdownRenderer().render(try Report(content).document)
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(
             text.contains(
                 "**w/o FrameInit and third** are significantly better than the rest in subject consistency (")
@@ -155,7 +156,7 @@ import Testing
         several.systems[0].toggles = Ablation()
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         for (content, best) in [(small, "w/o FrameInit"), (several, "ConsistI2V")] {
-            let text = MarkdownRenderer().render(try Report(content).document)
+            let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
             #expect(text.contains("**\(best)** is significantly best in subject consistency ("))
             #expect(!text.contains("No significant difference between"))
         }
@@ -172,7 +173,9 @@ import Testing
         let columns = found.columns.indices.filter { column in
             found.rows.contains { $0[column].emphasis == .best }
         }
-        return (columns.map { found.columns[$0].title }, MarkdownRenderer().render(report.document))
+        return (
+            columns.map { found.columns[$0].title }, MarkdownRenderer().render(report.document).withoutPadding
+        )
     }
 
     @Test func theBestIsBoldAlone() throws {
@@ -180,7 +183,7 @@ import Testing
         #expect(clear.titles == ["w/o FrameInit"])
         let close = try bold(content((0..<8).map { [$0 % 2 == 0 ? 0.1 : -0.09] }))
         #expect(close.titles == ["w/o FrameInit"])
-        #expect(close.text.contains("Bold: best; underlined: not significantly worse."))
+        #expect(close.text.contains("Bold: best; italics: not significantly worse."))
     }
 
     @Test func fourSamplesCannotShowADifference() throws {
@@ -194,7 +197,7 @@ import Testing
         var content = content((0..<10).map { _ in [0.1] })
         content.scores.removeAll { $0.video.system == "full" && $0.video.sample == "s9" }
         let found = try bold(content)
-        #expect(found.text.contains("Means are over the samples that all ranked systems have."))
+        #expect(found.text.contains("Means are over the samples that all ranked variants have."))
         let mean = 54.0  // of 0.50, 0.51 … 0.58, times 100
         let row = try #require(found.text.split(separator: "\n").first { $0.hasSuffix(" | 9 |") })
         #expect(row.contains("| \(mean) ±") && row.contains("| **\(mean + 10)** ±"))

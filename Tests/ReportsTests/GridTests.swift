@@ -1,6 +1,7 @@
 import Foundation
 import FoundationXML
 import Reports
+import TestSupport
 import Testing
 
 @Suite struct GridTests {
@@ -12,7 +13,7 @@ import Testing
     }
 
     @Test func theTableMarksTheFront() throws {
-        let text = MarkdownRenderer().render(try Report(SampleContent.grid).document)
+        let text = MarkdownRenderer().render(try Report(SampleContent.grid).document).withoutPadding
         #expect(text.contains("## FrameInit grid"))
         let rows = text.components(separatedBy: "\n").filter {
             $0.hasPrefix("| tau") || $0.hasPrefix("| without")

@@ -108,6 +108,6 @@ import Testing
         let text = try HTMLRenderer(title: "t").render(Document([.table(table)]))
         #expect(text.contains("<th><a href=\"#a\">A</a></th><th class=\"r\">B</th>"))
         #expect(text.contains("<tr><td>x</td><td class=\"r\"><strong>1</strong><small>†</small></td></tr>"))
-        #expect(text.contains("<tr class=\"group\"><td>y</td><td class=\"r\"><u>2</u></td></tr>"))
+        #expect(text.contains("<tr class=\"group\"><td>y</td><td class=\"r\"><em>2</em></td></tr>"))
     }
 }

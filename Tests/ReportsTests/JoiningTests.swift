@@ -1,4 +1,5 @@
 import Reports
+import TestSupport
 import Testing
 
 /// Runs over the same samples become one table.
@@ -87,7 +88,7 @@ import Testing
             content.systems[place].title = "ConsistI2V (\(place))"
             content.systems[place].toggles = Ablation()
         }
-        let text = MarkdownRenderer().render(try Report(content).document)
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(!text.contains("blation") && text.contains("## Cost"))
     }
 

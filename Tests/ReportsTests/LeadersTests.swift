@@ -61,7 +61,7 @@ import Testing
         #expect(firstParagraph(report).hasPrefix("B is significantly best in CLIPSIM (88"))
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("Not ranked with the others: “C” (20 of 100 samples)."))
-        #expect(text.contains("differences over those that both systems have"))
+        #expect(text.contains("differences are over the samples that both models have"))
         let tests = report.comparisons
         #expect(abs((tests.comparison("B", with: "A", in: "clipsim")?.difference ?? 0) - 0.3) < 1e-12)
         #expect(tests.comparison("C", with: "A", in: "clipsim")?.count == 20)
@@ -112,7 +112,7 @@ import Testing
         #expect(try cells(report).map(\.emphasis) == [.second, .best, .none])
         #expect(
             MarkdownRenderer().render(report.document).contains(
-                "Bold: best; underlined: not significantly worse."))
+                "Bold: best; italics: not significantly worse."))
         report.bold = .ties
         #expect(try cells(report).map(\.emphasis) == [.best, .best, .none])
         #expect(

@@ -1,5 +1,6 @@
 import Foundation
 import Reports
+import TestSupport
 import Testing
 
 @Suite struct MarkdownTests {
@@ -10,15 +11,37 @@ import Testing
     private func cell(_ spans: [Span]) -> String {
         let table = Table(
             .init(latex: "t", csv: "t"), title: ["c"], columns: [.init("h")], rows: [[.init(spans)]])
-        return render(.table(table)).components(separatedBy: "\n")[4]
+        return render(.table(table)).withoutPadding.components(separatedBy: "\n")[4]
     }
 
     @Test func cellsSurviveAnyText() {
-        #expect(cell([.text("a|b\nc\r\nd")]) == "| a\\|b c  d |")
-        #expect(cell([.text("<script>*_`$1~")]) == "| &lt;script&gt;\\*\\_\\`\\$1\\~ |")
+        #expect(cell([.text("a|b\nc\r\nd")]) == "| a\\|b c d |")
+        #expect(cell([.text("<script>*_`$1~")]) == "| \\<script>\\*\\_\\`\\$1\\~ |")
         #expect(cell([.text("🐕‍🦺 ünï")]) == "| 🐕‍🦺 ünï |")
-        #expect(cell([.text("\u{1B}[31m\u{7}")]) == "|  \\[31m  |")
+        #expect(cell([.text("\u{1B}[31m\u{7}")]) == "| [31m |")
         #expect(cell([.code("a|b `x`")]) == "| `` a\\|b `x` `` |")
+    }
+
+    @Test func ordinaryTextIsNotEscaped() {
+        let text = "my_model [1.5, 2], R & D, p < 0.001 #3"
+        #expect(cell([.text(text)]) == "| \(text) |")
+    }
+
+    @Test func columnsAreAligned() {
+        let table = Table(
+            Table.Names("t"), title: [],
+            columns: [.init("Model"), .init("On", .centre), .init("FVD", .trailing)],
+            rows: [
+                ["雪", "✓", Table.Cell("1", emphasis: .best)], ["a", "", Table.Cell("2", emphasis: .second)],
+            ])
+        let expected = """
+            | Model | On  |   FVD |
+            | :---- | :-: | ----: |
+            | 雪    |  ✓  | **1** |
+            | a     |     |   *2* |
+
+            """
+        #expect(render(.table(table)) == expected)
     }
 
     @Test func boldKeepsSpacesOutside() {

@@ -163,7 +163,7 @@ import Testing
         let run = try Self.run("mine", metric: "subject_consistency", values: [("x", 0.9, 0.5)])
         let document = PaperDocument([run])
         #expect(document.tables.count == 1)
-        let table = try table(document, "I2V-Bench")
+        let table = try table(document, "Video quality and consistency on MINE")
         #expect(text(table.rows[0][5]) == "90.00")
         let caption = MarkdownRenderer().render(Document([.paragraph(table.caption)]))
         #expect(caption.contains("1 video of MINE (version 1)") && caption.contains("not ranked"))

@@ -1,5 +1,6 @@
 import Foundation
 import Reports
+import TestSupport
 import Testing
 
 @Suite struct RangeEndTests {
@@ -26,38 +27,29 @@ import Testing
         #expect(ValueRange(lower: -.infinity, upper: 2).lower == nil)
     }
 
-    @Test func tablesMarkTheirCellsAndSayWhy() throws {
+    @Test func tablesNameSaturatedMetrics() throws {
         var content = SampleContent.make(
             categories: ["Pet": 2, "Food": 1], metrics: Array(SampleContent.metrics.prefix(2)))
         for index in content.metrics.indices { content.metrics[index].range = unit }
         content.scores = content.scores.map { score in
             var score = score
             if score.metric == "temporal_flickering" { score.value = 0.996 }
-            if score.metric == "subject_consistency", score.video.category == "Food" { score.value = 0.002 }
             return score
         }
         let report = try Report(content)
-        let text = MarkdownRenderer().render(report.document)
-        let lines = text.components(separatedBy: "\n")
-        let summary = try #require(lines.first { $0.hasPrefix("| ConsistI2V") })
-        #expect(summary.contains("99.60⌈ |"))
+        let text = MarkdownRenderer().render(report.document).withoutPadding
         #expect(
             text.contains(
-                "⌈ all systems within 1 % of the high end of the metric's range: the metric does not tell"))
-        let food = try #require(lines.first { $0.hasPrefix("| Food | 1 | 0.20") })
-        #expect(food.components(separatedBy: "0.20⌊").count == 5)
-        let pet = try #require(lines.first { $0.hasPrefix("| Pet") })
-        #expect(!pet.contains("⌊"))
-        #expect(text.contains("⌊ all systems within 1 % of the low end"))
-        // The mark stands beside the number; the record keeps the number alone.
+                "All values are near the maximum (within 1 % of the range) for: Temporal flickering."))
+        #expect(!text.contains("near the minimum"))
         #expect(try JSONRenderer().read(JSONRenderer().render(report)).content == content)
     }
 
     @Test func nothingIsSaidWithoutAMark() throws {
         var content = SampleContent.small
         for index in content.metrics.indices { content.metrics[index].range = unit }
-        let text = MarkdownRenderer().render(try Report(content).document)
-        #expect(!text.contains("⌈") && !text.contains("⌊") && !text.contains("end of the metric's range"))
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
+        #expect(!text.contains("All values are near"))
     }
 }
 
@@ -67,20 +59,14 @@ import Testing
         for index in content.metrics.indices {
             content.metrics[index].card = "Folder"
         }
-        let text = MarkdownRenderer().render(try Report(content).document)
-        let lines = text.components(separatedBy: "\n")
-        let rows = lines.filter {
-            $0.hasPrefix("| [Subject consistency ↑](#about-subject_consistency) |")
-        }
-        #expect(rows.count >= 2)
-        #expect(lines.contains { $0.hasPrefix("| [ISIM decay ↓](#about-isimdecay) |") })
-        #expect(text.contains("[**CLIPSIM ↑ (×100)**](#about-clipsim) by category."))
+        let document = try Report(content).document
+        let page = try HTMLRenderer(title: "t").render(document)
+        #expect(page.contains("<a href=\"#about-subject_consistency\">Subject consistency ↑</a>"))
+        #expect(page.contains("<a href=\"#about-isimdecay\">ISIM decay ↓</a>"))
         for metric in content.metrics {
-            #expect(
-                text.contains("### About \(metric.id.replacingOccurrences(of: "_", with: "\\_"))\n"),
-                "\(metric.id)"
-            )
+            #expect(page.contains("id=\"about-\(metric.id.replacing("@", with: ""))\""), "\(metric.id)")
         }
+        #expect(!MarkdownRenderer().render(document).contains("](#"), "such links die when a table is pasted")
     }
 
     @Test func addressesKeepTheirScheme() {

@@ -1,5 +1,6 @@
 import Foundation
 import Reports
+import TestSupport
 import Testing
 
 /// Numbers of different protocols, or of real weights and demo ones, stand side by side and are never ranked.
@@ -123,8 +124,8 @@ import Testing
         #expect(found.videos == 20)
         let alone = content([ours, imported("One", rule)], metrics: 2)
         #expect(MetricCorrelation.all(in: alone) == [found])
-        let text = MarkdownRenderer().render(try Report(all).document)
-        #expect(text.contains("Only videos of “Ours”, “One”; the other systems"))
+        let text = MarkdownRenderer().render(try Report(all).document).withoutPadding
+        #expect(text.contains("Only videos of “Ours”, “One”; the others"))
     }
 
     @Test func runsAreComparedOnlyUnderOneProtocol() throws {
@@ -171,7 +172,7 @@ import Testing
         let demo = try run("1") { $0.systems[0].weights = .demo }
         let table = try #require(PaperDocument([demo]).tables.first)
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
-        let text = MarkdownRenderer().render(Document([.table(table)]))
+        let text = MarkdownRenderer().render(Document([.table(table)])).withoutPadding
         #expect(text.contains("Ours are not ranked: “Ours” (made with demo weights"))
         // Another metric's weights are another metric.
         let other = try run("2") { $0.metrics[0].identity = "bb" }

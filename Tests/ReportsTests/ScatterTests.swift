@@ -1,6 +1,7 @@
 import Foundation
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct ScatterTests {
@@ -53,7 +54,7 @@ import Testing
         #expect(found.seeds == 2 && found.split.samples == 4 && found.split.withinSamples == 2)
         let one = content(["a": [1, 2, 3, 4]])
         #expect(SeedScatter.all(in: one, Aggregates(one)).isEmpty)
-        let text = MarkdownRenderer().render(try Report(two).document)
+        let text = MarkdownRenderer().render(try Report(two).document).withoutPadding
         #expect(text.contains("Variance between samples and seeds"))
     }
 }

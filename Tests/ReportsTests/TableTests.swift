@@ -1,6 +1,7 @@
 import Foundation
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct TableTests {
@@ -42,7 +43,7 @@ import Testing
     }
 
     private func summary(_ content: ReportContent) throws -> [String] {
-        let text = MarkdownRenderer().render(try Report(content).document)
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         return Array(try #require(rows(text, after: "## Summary").dropFirst(2).first).dropFirst())
     }
 
@@ -77,9 +78,9 @@ import Testing
     @Test func marksTellMixedWeightsApart() throws {
         let mixed = content([[0.5], [0.6], [0.7]], weights: [.synthetic, .demo, .official])
         #expect(try summary(mixed) == ["50.00†", "60.00‡", "70.00"])
-        let text = MarkdownRenderer().render(try Report(mixed).document)
+        let text = MarkdownRenderer().render(try Report(mixed).document).withoutPadding
         #expect(text.contains("† made with synthetic weights, ‡ made with demo weights."))
-        let clean = MarkdownRenderer().render(try Report(content([[0.5], [0.6]])).document)
+        let clean = MarkdownRenderer().render(try Report(content([[0.5], [0.6]])).document).withoutPadding
         #expect(!clean.contains("†") && !clean.contains("synthetic") && !clean.contains("IMPORTANT"))
     }
 
@@ -87,7 +88,7 @@ import Testing
         var uneven = content([[0.1, 0.2, 0.3, 1.0]])
         uneven.suite.categories = [.init(name: "c", samples: 3), .init(name: "d", samples: 1)]
         uneven.scores[3].video.category = "d"
-        let text = MarkdownRenderer().render(try Report(uneven).document)
+        let text = MarkdownRenderer().render(try Report(uneven).document).withoutPadding
         let table = rows(text, after: "### M").dropFirst(2)
         #expect(table.map { $0[2] } == ["20.00", "100.00", "40.00"])
         #expect(table.map { $0[1] } == ["3", "1", "**4**"])
@@ -104,7 +105,7 @@ import Testing
             .init(video: content.scores[0].video, stage: "generate", reason: "whole"),
             .init(video: content.scores[1].video, stage: "m", reason: "reason 1"),
         ]
-        let text = MarkdownRenderer().render(try Report(content).document)
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         let table = rows(text, after: "## Failures").dropFirst(2)
         #expect(
             table.map { [$0[0], $0[2], $0[4]].joined(separator: ":") } == [
@@ -179,10 +180,10 @@ import Testing
 
 @Suite struct VideoTableTests {
     @Test func fewVideosAreListedAndManyAreNot() throws {
-        let small = MarkdownRenderer().render(try Report(SampleContent.small).document)
+        let small = MarkdownRenderer().render(try Report(SampleContent.small).document).withoutPadding
         #expect(small.contains("<b>Video by video</b>"))
         #expect(small.contains("| `food-1` | Food\\_\\* | ConsistI2V | 89.12 | – |"))
-        let demo = MarkdownRenderer().render(try Report(SampleContent.demo).document)
+        let demo = MarkdownRenderer().render(try Report(SampleContent.demo).document).withoutPadding
         #expect(!demo.contains("Video by video"))
     }
 
@@ -197,8 +198,8 @@ import Testing
         content.failures = []
         content.provenance.weights = []
         content.provenance.seeds = []
-        let text = MarkdownRenderer().render(try Report(content).document)
-        #expect(text.contains("1 system on"))
+        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
+        #expect(text.contains("1 model on"))
         #expect(!text.contains("synthetic") && !text.contains("Ablation") && !text.contains("**9"))
         #expect(text.contains("- **Seeds:** none (finished videos)"))
     }

@@ -1,6 +1,7 @@
 import Foundation
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct VBenchTotalsTests {
@@ -60,7 +61,7 @@ import Testing
         let totals = try #require(VBenchTotals.all(in: report.content, report.aggregates).first)
         #expect(totals.missing == ["camera_motion"] && totals.total == nil && totals.i2v == nil)
         #expect(abs(totals.highest - totals.lowest - 0.1 / 2.1 / 2) < 1e-12)
-        let text = MarkdownRenderer().render(report.document)
+        let text = MarkdownRenderer().render(report.document).withoutPadding
         #expect(text.contains("lacks values of camera") && text.contains("Its total lies between"))
     }
 

@@ -10,6 +10,9 @@ struct ReportCommand: ExampleCommand {
             Several runs over the same samples are combined into one report. Runs on different suites, such \
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
+            Every table is also a Markdown file in the report's tables folder. --table prints one of them, and \
+            --metrics chooses its metrics.
+
             --with-published adds the results of published papers. They are marked, keep the paper's \
             rounding, and are never ranked with yours.
             """)
@@ -17,6 +20,7 @@ struct ReportCommand: ExampleCommand {
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
         i2vbench score my-videos --weights demo --metrics clipsim
+        i2vbench report runs/my-videos --table summary --metrics clipsim
         i2vbench report runs/my-videos --formats latex --out tables
         i2vbench report runs/my-videos --bundle --out to-send
         """
@@ -24,22 +28,23 @@ struct ReportCommand: ExampleCommand {
     @Argument(help: .value("run", RunReference.help))
     var runs: [RunReference]
 
-    @Option(help: .value("file", "Store to use when runs are given by number."))
+    @Option(help: .value("file", "SQLite database to use when runs are given by number."))
     var store: String?
 
-    @Option(help: .value("folder", "Output folder (default: the run's own)."))
+    @Option(help: .value("folder", "Output folder (default: the run's results folder)."))
     var out: String?
 
     @Flag(help: "Add published results from papers.")
     var withPublished = false
 
-    @Flag(help: "Write only tables in the layout of published papers, with your numbers.")
+    @Flag(help: "Write only tables in the layout of published papers, with your results.")
     var paper = false
 
     @Option(
         help: .value(
             "best|ties",
-            "Numbers in bold: best, with those that are not significantly worse underlined, or ties, all of them."
+            "Which values are bold. best: only the best one; those that are not significantly worse are in italics. "
+                + "ties: these, too."
         ))
     var bold = Report.Bold.best
 
@@ -53,8 +58,15 @@ struct ReportCommand: ExampleCommand {
                 + " or all."))
     var formats = "all"
 
+    @OptionGroup var single: TableOptions
+
     func validate() throws {
         if bundle, paper { throw ValidationError("--bundle copies videos, which --paper does not show.") }
+        if single.table != nil, out != nil || bundle || formats != "all" {
+            throw ValidationError(
+                "--table prints Markdown and writes no files, so it takes no --out, --bundle or --formats. To save the "
+                    + "table, add `> FILE`.")
+        }
     }
 
     func run() throws {
@@ -63,6 +75,7 @@ struct ReportCommand: ExampleCommand {
             let found = try run.open(store: store)
             return (report: try found.report(), home: found.home)
         }
+        if single.table != nil { return print(try table(of: runs), terminator: "") }
         let own = runs.count == 1 && !paper ? runs[0].home : nil
         guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? own else {
             throw RunnerError.option(
@@ -76,6 +89,22 @@ struct ReportCommand: ExampleCommand {
         {
             return print("report: \(formats.contains(.markdown) ? page.relativePath : folder.relativePath)")
         }
+        try Report.write(
+            try paperDocument(runs), to: folder, formats: formats.intersection(ReportFormat.text))
+        print("tables: \(folder.relativePath)")
+    }
+
+    private func table(of runs: [(report: RunReport, home: URL)]) throws -> String {
+        guard !paper, let joined = try JoinedReport(runs, withPublished: withPublished) else {
+            return try single.markdown(of: paperDocument(runs))
+        }
+        var report = try Report(joined.content)
+        report.bold = bold
+        return try single.markdown(of: report)
+    }
+
+    /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
+    private func paperDocument(_ runs: [(report: RunReport, home: URL)]) throws -> Document {
         let reports = try reportsBySuite(runs)
         guard paper || Set(reports.map(\.content.suite.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
@@ -86,16 +115,14 @@ struct ReportCommand: ExampleCommand {
                 "runs", expected: "runs over the same samples",
                 found: names.isEmpty
                     ? "others"
-                    : common.isEmpty ? "none that all have" : "samples that some runs lack: \(names)",
+                    : common.isEmpty
+                        ? "no sample that all runs have" : "samples that some runs lack: \(names)",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
-        try Report.write(
-            PaperDocument(reports).document, to: folder,
-            formats: formats.intersection(ReportFormat.text))
-        print("tables: \(folder.relativePath)")
+        return PaperDocument(reports, withPublished: withPublished).document
     }
 
-    /// One report for the runs on each suite, so that their systems are ranked together; one for each run where they cannot be.
+    /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
     private func reportsBySuite(_ runs: [(report: RunReport, home: URL)]) throws -> [Report] {
         let reports = try runs.map(\.report.record.suite.name).uniqued().flatMap { suite -> [Report] in
             let own = runs.filter { $0.report.record.suite.name == suite }

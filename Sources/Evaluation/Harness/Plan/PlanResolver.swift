@@ -64,6 +64,7 @@ public struct PlanResolver: Sendable {
         var plan = RunPlan(
             configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
         plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings
+        plan.suite.nameData(of: configuration.task)
         plan.files = suite.files
         plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
         for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }

@@ -23,6 +23,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var omits: [String: [String]]?
         /// The stride of the samples' reference clips; nil if the suite's protocol has none.
         var clipStride: Int?
+        /// The name of a custom test set's folder or manifest, for the titles of reports.
+        var dataName: String?
 
         /// Whether the samples come from a manifest or folder of the user.
         var areUserFiles: Bool { ["folder", "videos"].contains(id) }

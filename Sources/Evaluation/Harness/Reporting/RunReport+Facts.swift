@@ -45,7 +45,7 @@ extension RunReport {
                 [ReportContent.Setting(ReportContent.Setting.referenceClips, $0)]
             } ?? []
         return ReportContent.Suite(
-            id: plan.suite.id, version: plan.suite.version, title: plan.suite.title,
+            id: plan.suite.id, version: plan.suite.version, title: plan.suite.dataName ?? plan.suite.title,
             categories: samples.map(\.category).grouped(by: \.self).map {
                 ReportContent.Category(name: $0[0], samples: $0.count)
             },

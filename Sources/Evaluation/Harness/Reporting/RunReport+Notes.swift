@@ -146,7 +146,7 @@ extension RunReport {
             return "\(row.label) \(sole ?? "\(row.forms.count) sizes and lengths")"
         }
         return
-            "Systems differ in the size, length or frame rate of their videos, which affects scores: "
+            "The models differ in the size, length or frame rate of their videos, which affects scores: "
             + "\(list.joined(separator: "; ")). `i2vbench import --protocol` converts imported videos to "
             + "one protocol."
     }
@@ -178,7 +178,7 @@ extension [EngineRecord] {
         let codes = Set(map(\.code)).sorted()
         var parts: [String] = []
         if codes.count > 1 { parts.append("versions of i2vbench (\(codes.joined(separator: "; ")))") }
-        if kernels.count > 1 { parts.append("processor kernels (\(kernels.joined(separator: ", ")))") }
+        if kernels.count > 1 { parts.append("CPU kernels (\(kernels.joined(separator: ", ")))") }
         guard !parts.isEmpty else { return nil }
         return
             "Values were computed with different \(parts.joined(separator: " and ")), which can change "
@@ -190,14 +190,13 @@ extension [EngineRecord] {
 extension RunReport {
     /// Tables of papers that belong beside this run.
     ///
-    /// - Parameter all: every table with a metric of the run, instead of those that explain its own sections.
+    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
     func published(all: Bool) -> PublishedResults? {
         var tables: [String] = []
-        if plan.systems.count(where: { $0.toggles != nil }) > 1 {
-            tables.append(PublishedResults.TableID.ablation)
-        }
-        if isGenerating, plan.metrics.contains(where: { $0.id.hasPrefix("isim_") && $0.unavailable == nil }) {
-            tables.append(PublishedResults.TableID.inputSimilarity)
+        let ablation = PublishedResults.TableID.ablation
+        let isOnPapersSuite = PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
+        if all || isOnPapersSuite, plan.systems.count(where: { $0.toggles != nil }) > 1 {
+            tables.append(ablation)
         }
         if plan.suite.id == PublishedResults.TableID.vbenchSuite {
             tables.append(PublishedResults.TableID.vbenchI2V)

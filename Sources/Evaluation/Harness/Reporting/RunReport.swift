@@ -113,7 +113,7 @@ package struct RunReport {
         pictures: [ReportContent.Picture] = [], withPublished: Bool = false, withPeople: Bool = false
     ) throws -> ReportContent {
         var content = ReportContent(
-            title: plan.suite.title, suite: suite, systems: plan.systems.map(row),
+            title: suite.title, suite: suite, systems: plan.systems.map(row),
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,

@@ -1,0 +1,43 @@
+extension ReportContent {
+    /// Says which numbers come from demo or synthetic weights, and what follows from that; empty if none do.
+    var weightsLabel: [Span] {
+        let used =
+            systems.map(\.weights) + metrics.map(\.weights) + curves.map(\.weights)
+            + provenance.weights.map(\.weightClass)
+        let found = Records.Provenance.warnings.filter(used.contains)
+        guard !found.isEmpty else { return [] }
+        let isMixed = Set(used.compactMap(\.self)).count > 1
+        let kinds = found.map { kind in
+            let users = users(of: kind)
+            return kind.words + (isMixed && !users.isEmpty ? " (\(users.joined(separator: ", ")))" : "")
+        }
+        let meanings = found.map {
+            $0 == .synthetic
+                ? "The numbers only show that the program works."
+                : "The numbers show how the program works; do not compare them with published ones."
+        }
+        return [
+            .strong("Made with \(kinds.joined(separator: " and "))."),
+            .text(" " + meanings.joined(separator: " ")),
+        ]
+    }
+
+    /// The generators and metrics that have this kind of weights.
+    private func users(of kind: Records.Provenance) -> [String] {
+        let generators = systems.filter { $0.weights != nil }
+        let titles = generators.filter { $0.weights == kind }.map(\.title)
+        return (titles.count > 1 && titles.count == generators.count ? ["the generator"] : titles)
+            + metrics.filter { $0.weights == kind }.map(\.title)
+    }
+
+    /// The data behind the numbers: `Toy worlds (suite demo, version 1.2)`, or the name of a custom test set.
+    var dataLabel: String {
+        switch suite.id {
+        case "folder": return "\(suite.title) (custom test set)"
+        case "videos":
+            let folders = systems.compactMap(\.folderName).uniqued()
+            return folders.isEmpty ? suite.title : "videos in \(folders.joined(separator: ", "))"
+        default: return "\(suite.title) (suite \(suite.id), version \(suite.version))"
+        }
+    }
+}

@@ -1,0 +1,95 @@
+extension Table {
+    /// The width of a README on GitHub, in pixels.
+    package static let pageWidth = 830.0
+
+    /// Splits the table into parts that each fit a page, with the key columns repeated. The parts are as few, and then as
+    /// even, as possible. Only the first has the caption, and only the last has the note.
+    package func split(toFit width: Double = Table.pageWidth) -> [Table] {
+        let widths = columns.indices.map(narrowestWidth)
+        let keyCount = keyColumns ?? columns.prefix { $0.alignment == .leading }.count
+        let keys = Array(columns.indices.prefix(keyCount))
+        let others = columns.indices.dropFirst(keyCount)
+        func groups(within room: Double) -> [[Int]] {
+            var groups: [[Int]] = []
+            for column in others {
+                if let last = groups.last, (last + [column]).reduce(0, { $0 + widths[$1] }) <= room {
+                    groups[groups.count - 1].append(column)
+                } else {
+                    groups.append([column])
+                }
+            }
+            return groups
+        }
+        var room = width - keys.reduce(1) { $0 + widths[$1] }
+        let count = groups(within: room).count
+        // Splitting does not help if the key columns fill the page by themselves.
+        guard count > 1, others.allSatisfy({ widths[$0] <= room }) else { return [self] }
+        while room > 0, groups(within: room - 10).count == count { room -= 10 }
+        return groups(within: room).enumerated().map { number, group in
+            var part = self
+            part.columns = (keys + group).map { columns[$0] }
+            part.rows = rows.map { row in (keys + group).map { row[$0] } }
+            if number > 0 {
+                part.title = []
+                part.explanation = []
+                part.weightsNote = ""
+            }
+            if number < count - 1 { part.note = [] }
+            return part
+        }
+    }
+
+    /// The pixels that a column needs on GitHub. Browsers break text at spaces, but an interval should stay on one line.
+    private func narrowestWidth(of column: Int) -> Double {
+        let padding = 27.0
+        var widest = TextWidth.ofLongestWord(in: columns[column].title, isBold: true)
+        for row in rows {
+            let cell = row[column]
+            for span in cell.spans {
+                let isBold = if case .strong = span { true } else { cell.emphasis == .best }
+                widest = max(
+                    widest, TextWidth.ofLongestWord(in: span.plain + cell.remarks.signs, isBold: isBold))
+            }
+            widest = max(
+                widest, TextWidth.pixels((cell.remarks.margin?.text ?? "").dropFirst(), isBold: false),
+                TextWidth.ofLongestWord(in: cell.remarks.other + cell.remarks.countText, isBold: false))
+        }
+        return widest + padding
+    }
+}
+
+/// Estimates how much room a text takes.
+enum TextWidth {
+    static func ofLongestWord(in text: String, isBold: Bool) -> Double {
+        text.split(separator: " ").map { pixels($0, isBold: isBold) }.max() ?? 0
+    }
+
+    /// The width in DejaVu Sans at 16 pixels, the widest of the fonts that browsers use for GitHub's pages.
+    static func pixels(_ text: Substring, isBold: Bool) -> Double {
+        let regular = text.reduce(0.0) { sum, character in
+            switch character {
+            case "i", "j", "l", "I", ".", ",", " ", "'", ":", ";": sum + 5.1
+            case "f", "r", "t", "/", "-", "(", ")", "[", "]": sum + 6.5
+            case "c", "s", "z", "_": sum + 8.6
+            case "m", "M", "W", "%", "@": sum + 15.8
+            case "w": sum + 13.1
+            case "A"..."Z": sum + 11.4
+            case _ where character.isASCII: sum + 10.2
+            default: sum + (isWide(character) ? 20 : 13.4)
+            }
+        }
+        return regular * (isBold ? 1.13 : 1)
+    }
+
+    /// The width in a fixed-width font, in characters.
+    static func characters(_ text: String) -> Int { text.reduce(0) { $0 + (isWide($1) ? 2 : 1) } }
+
+    /// Emoji and the scripts of East Asia.
+    private static func isWide(_ character: Character) -> Bool {
+        guard !character.isASCII, let scalar = character.unicodeScalars.first else { return false }
+        let ranges: [ClosedRange<UInt32>] = [
+            0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFF00...0xFF60,
+        ]
+        return scalar.properties.isEmojiPresentation || ranges.contains { $0.contains(scalar.value) }
+    }
+}
