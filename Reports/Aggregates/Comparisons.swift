@@ -1,116 +1,134 @@
-import Foundation
 import Statistics
 
 /// All pairwise comparisons of a report. Only systems with the same protocol and kind of weights are compared.
 ///
-/// Scores of single videos are compared by permutation, values of sets by a jackknife of the difference. Ranked systems
-/// are compared on the samples that their means are about, others on those that both have. Every metric is a question of
-/// its own: p values are corrected over the pairs of systems in one metric.
+/// Scores of single videos are compared by permutation, distribution metrics by a jackknife of the difference. Ranked
+/// systems are compared on the samples that their means are about, others on those that both have. Every metric is a
+/// question of its own: p values are corrected over the pairs of systems in one metric. In an ablation, the planned
+/// contrasts are corrected separately from all other pairs.
 public struct Comparisons: Sendable {
     /// Sorted by pair of systems, then by metric.
     public private(set) var all: [Comparison] = []
     /// Every row with each comparable row above it, real videos left out.
-    private(set) var pairs: [(system: String, baseline: String)] = []
-    private var byNames: [Comparison.Names: Comparison] = [:]
-    /// Pairs of systems that are compared in one metric.
-    private var pairsPerMetric = 1
+    private(set) var pairs: [Pair] = []
+    /// The ablations among the systems.
+    package private(set) var designs: [AblationDesign] = []
+    /// Their planned contrasts between ranked variants, by metric.
+    package private(set) var contrasts: [Contrast] = []
+    /// The main effects and interactions of the factorial ones, by metric.
+    package private(set) var effects: [FactorialEffect] = []
+    /// By metric. A pair is there in one of its two orders.
+    private var assessments: [String: [Pair: Assessment]] = [:]
+
+    /// Ids of two systems.
+    struct Pair: Hashable {
+        var system: String
+        var baseline: String
+
+        var reversed: Pair { Pair(system: baseline, baseline: system) }
+    }
 
     /// None, for a system that is alone.
     init() {}
 
     public init(_ content: ReportContent, test: PairedPermutationTest = PairedPermutationTest()) {
-        self.init(content.metrics, in: nil, content, Aggregates(content), test)
+        self.init(content.metrics, in: nil, content, Aggregates(content), ClusterBootstrap(), test)
     }
 
     /// - Parameter category: nil for all videos. Within a category, only ranked systems are compared.
     init(
         _ metrics: [MetricInfo], in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
-        _ test: PairedPermutationTest = PairedPermutationTest()
+        _ bootstrap: ClusterBootstrap, _ test: PairedPermutationTest = PairedPermutationTest()
     ) {
         let rows = content.systems.filter { $0.isReal != true }
-        pairs = rows.enumerated().flatMap { place, row in
-            rows[..<place].filter { Mismatch.all($0, row).isEmpty }.map { (row.id, $0.id) }
+        pairs = rows.enumerated().flatMap { index, row in
+            rows[..<index].filter { Mismatch.all($0, row).isEmpty }
+                .map { Pair(system: row.id, baseline: $0.id) }
         }
-        for metric in metrics.map(\.id) {
-            let ranked = aggregates.common[metric]?.systems ?? []
-            // Systems that are not ranked make no difference to those that are: their tests are corrected apart.
-            let families = Dictionary(grouping: pairs) {
-                ranked.contains($0.system) && ranked.contains($0.baseline)
+        designs = AblationDesign.all(in: rows)
+        for metric in metrics {
+            var method = Assessment.Method(metric, content.margins, bootstrap)
+            method.test = test
+            let ranked = aggregates.common[metric.id]?.systems ?? []
+            func isRanked(_ pair: Pair) -> Bool { ranked.contains(pair.system) && ranked.contains(pair.baseline) }
+            for family in families(of: pairs.filter(isRanked)) {
+                assess(family, in: metric.id, method) {
+                    MeanSource($0, metric.id, content, scores: aggregates.compared($0, metric.id, category: category))
+                }
             }
-            for (areRanked, family) in families where areRanked || category == nil {
-                func source(_ id: String) -> MeanSource {
-                    MeanSource(
-                        scores: areRanked
-                            ? aggregates.compared(id, metric, category: category)
-                            : aggregates.all(id, metric),
-                        set: content.set(id, metric))
-                }
-                let tests = family.compactMap { system, baseline in
-                    source(system).test(
-                        against: source(baseline), .init(metric: metric, system: system, baseline: baseline),
-                        by: test)
-                }
-                for comparison in Comparison.corrected(tests) { byNames[comparison.names] = comparison }
-                pairsPerMetric = max(pairsPerMetric, tests.count)
+            guard category == nil else { continue }
+            // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
+            assess(pairs.filter { !isRanked($0) }, in: metric.id, method) {
+                MeanSource($0, metric.id, content, scores: aggregates.all($0, metric.id))
+            }
+            for step in designs.flatMap(\.steps) where isRanked(Pair(step)) {
+                guard let found = assessments[metric.id]?[Pair(step)] else { continue }
+                contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
+            }
+            effects += designs.flatMap {
+                FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
         }
-        all = pairs.flatMap { system, baseline in
-            metrics.compactMap { comparison(system, with: baseline, in: $0.id) }
+        all = pairs.flatMap { pair in
+            metrics.compactMap { comparison(pair.system, with: pair.baseline, in: $0.id) }
+        }
+    }
+
+    /// Divides pairs into the planned contrasts of each ablation, and the rest. The baseline of a contrast is the variant
+    /// that has the component, whatever the order of the rows.
+    private func families(of pairs: [Pair]) -> [[Pair]] {
+        let available = Set(pairs + pairs.map(\.reversed))
+        let planned = designs.flatMap(\.families).map { $0.map(Pair.init).filter(available.contains) }
+        let taken = Set(planned.joined())
+        return planned + [pairs.filter { !taken.contains($0) && !taken.contains($0.reversed) }]
+    }
+
+    private mutating func assess(
+        _ family: [Pair], in metric: String, _ method: Assessment.Method, source: (String) -> MeanSource
+    ) {
+        let measured = family.compactMap { pair in
+            Assessment(source(pair.system), against: source(pair.baseline), method).map { (pair, $0) }
+        }
+        for (pair, assessment) in zip(measured.map(\.0), Assessment.corrected(measured.map(\.1))) {
+            assessments[metric, default: [:]][pair] = assessment
         }
     }
 
     /// The comparison of two systems in one metric, if any.
     public func comparison(_ system: String, with baseline: String, in metric: String) -> Comparison? {
-        byNames[.init(metric: metric, system: system, baseline: baseline)]
+        let pair = Pair(system: system, baseline: baseline)
+        guard pairs.contains(pair) else { return nil }
+        return assessment(of: system, against: baseline, in: metric).map { Comparison(metric, pair, $0) }
     }
 
-    /// The comparison of two rows, whichever comes first.
-    func between(_ one: String, _ other: String, in metric: String) -> Comparison? {
-        comparison(one, with: other, in: metric) ?? comparison(other, with: one, in: metric)
+    /// One system minus another, whichever comes first in the tables; nil if they have no videos in common.
+    package func assessment(of system: String, against baseline: String, in metric: String) -> Assessment? {
+        let pair = Pair(system: system, baseline: baseline)
+        return assessments[metric]?[pair] ?? assessments[metric]?[pair.reversed]?.reversed
     }
 
-    /// 1 where one system is significantly better than another, −1 where it is worse, 0 where neither is; nil without a
-    /// test. Higher is better where the metric does not say.
-    func verdict(_ one: String, _ other: String, in metric: MetricInfo) -> Int? {
-        guard let test = between(one, other, in: metric.id) else { return nil }
-        guard test.isSignificant, test.difference != 0 else { return 0 }
-        let isHigher = (test.difference > 0) == (one == test.system)
-        return isHigher == (metric.direction != .lower) ? 1 : -1
+    /// Of all pairs of some systems.
+    func assessments(among systems: [String], in metric: String) -> [Assessment] {
+        pairs.filter { systems.contains($0.system) && systems.contains($0.baseline) }
+            .compactMap { assessment(of: $0.system, against: $0.baseline, in: metric) }
     }
 
-    /// Fewest samples for which a difference could be significant among so many pairs.
-    var fewestSamples: Int {
-        (2...).first { pow(0.5, Double($0 - 1)) * Double(pairsPerMetric) < Comparison.level } ?? 2
+    /// A main effect or an interaction; nil unless the design is factorial.
+    func effect(_ components: [Ablation.Component], of design: AblationDesign, in metric: String) -> Assessment? {
+        effects.first { $0.metric == metric && $0.model == design.model && $0.components == components }?.assessment
     }
-}
 
-/// What a mean is made from: scores of single videos, or the value of a set.
-private struct MeanSource {
-    var scores: [ReportContent.Score]
-    var set: ReportContent.SetValue?
-
-    /// A comparison before its correction, with what p is at least, whatever the scores.
-    typealias Test = (comparison: Comparison, smallestPValue: Double)
-
-    /// Tests the difference from another mean; nil where nothing can be paired. The seeds of a sample stay together.
-    func test(against other: MeanSource, _ names: Comparison.Names, by test: PairedPermutationTest) -> Test? {
-        if let set, let value = other.set {
-            return set.jackknife(against: value).map {
-                (Comparison(names, $0.difference, count: $0.blocks, .jackknife, $0.pValue), 0)
-            }
-        }
-        let differences = PairedScores(scores, other.scores).differences
-        return test.outcome(ofDifferences: differences).map {
-            (
-                Comparison(names, $0.difference, count: $0.pairs, $0.method, $0.pValue),
-                pow(0.5, Double($0.clusters - 1))
-            )
-        }
+    /// Why none of the tests among some systems could be significant: the shortfall of the planned contrasts if there
+    /// are any, since the conclusions rest on these.
+    func shortfall(among systems: [String], in metric: String) -> Shortfall? {
+        let planned = contrasts.filter { $0.metric == metric }.compactMap(\.assessment.notTested)
+        let all = planned.isEmpty ? assessments(among: systems, in: metric).compactMap(\.notTested) : planned
+        return all.max { $0.needed ?? 0 < $1.needed ?? 0 }
     }
 }
 
-extension PairedPermutationTest.Outcome {
-    var method: Comparison.Method { isExact ? .permutation : .drawnPermutation }
+extension Comparisons.Pair {
+    init(_ step: AblationDesign.Step) { self.init(system: step.without, baseline: step.with) }
 }
 
 /// The difference between two systems in one metric, on the same samples and seeds.
@@ -134,49 +152,44 @@ public struct Comparison: Sendable, Codable, Equatable {
     /// Number of pairs of videos, or of blocks for set values.
     public var count: Int
     public var method: Method
-    /// Two-sided.
+    /// Two-sided; 1 if no test holds for these data.
     public var pValue: Double
-    /// The p-value after Holm's correction over all pairs of systems in this metric.
+    /// The p-value after Holm's correction in this metric: over the planned contrasts of an ablation, or over the other pairs.
     public var adjustedPValue: Double
     /// Whether there are enough samples for a significant result.
     public var isDecidable: Bool
+    /// As in ``Assessment``. Files of earlier versions have none of these.
+    package var verdict: Verdict?
+    package var interval: Interval?
+    package var margin: Double?
+    package var tests: Int?
+    package var notTested: Shortfall?
 
     private enum CodingKeys: String, CodingKey {
         case metric, system = "variant", baseline, difference, count, method, pValue, adjustedPValue,
-            isDecidable
+            isDecidable, verdict, interval, margin, tests, notTested
     }
 
     /// Significance level.
     public static let level = 0.05
 
-    public var isSignificant: Bool { adjustedPValue < Self.level }
+    public var isSignificant: Bool { isDecidable && adjustedPValue < Self.level }
 
-    struct Names: Hashable {
-        var metric: String
-        var system: String
-        var baseline: String
-    }
-
-    var names: Names { Names(metric: metric, system: system, baseline: baseline) }
-
-    fileprivate init(
-        _ names: Names, _ difference: Double, count: Int, _ method: Method, _ pValue: Double
-    ) {
-        (metric, system, baseline) = (names.metric, names.system, names.baseline)
-        (self.difference, self.count, self.method) = (difference, count, method)
-        (self.pValue, adjustedPValue, isDecidable) = (pValue, pValue, true)
-    }
-
-    /// The tests of one question, corrected as one family.
-    fileprivate static func corrected(_ tests: [MeanSource.Test]) -> [Comparison] {
-        zip(tests, Holm.adjusted(tests.map(\.comparison.pValue))).map { test, adjusted in
-            var comparison = test.comparison
-            comparison.adjustedPValue = adjusted
-            // Holm's first step multiplies by the size of the family; what fails it even at its smallest never passes.
-            comparison.isDecidable =
-                comparison.isSignificant || test.smallestPValue * Double(tests.count) < level
-            return comparison
-        }
+    fileprivate init(_ metric: String, _ pair: Comparisons.Pair, _ assessment: Assessment) {
+        self.metric = metric
+        system = pair.system
+        baseline = pair.baseline
+        difference = assessment.difference
+        count = assessment.count
+        method = assessment.method
+        pValue = assessment.pValue ?? 1
+        adjustedPValue = assessment.adjustedPValue ?? 1
+        isDecidable = assessment.isTested
+        verdict = assessment.verdict
+        interval = assessment.interval
+        margin = assessment.margin
+        tests = assessment.tests
+        notTested = assessment.notTested
     }
 }
 
@@ -218,19 +231,9 @@ struct PairedScores {
 }
 
 extension ReportContent.SetValue {
-    /// Of the difference. Only sets of the same samples, seeds and reference have blocks that belong together; nil for
-    /// others.
-    func jackknife(against other: Self) -> PairedJackknife? {
-        guard let pairing, pairing == other.pairing, let blocks = result.blocks,
-            let others = other.result.blocks,
-            blocks.count == others.count
-        else { return nil }
-        return PairedJackknife(zip(blocks, others).map { ($0, $1) })
-    }
-
     /// Whether more than half of the value comes from the set being small, or its 95 % margin is more than half of it.
     var isMostlyNoise: Bool {
-        let bias = result.biasCorrected.map { abs(result.value - $0) > abs(result.value) / 2 } ?? false
+        let bias = result.approximateBias.map { abs($0) > abs(result.value) / 2 } ?? false
         return bias || 2 * (result.standardError ?? 0) > abs(result.value) / 2
     }
 }

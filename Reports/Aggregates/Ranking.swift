@@ -13,28 +13,34 @@ package struct Ranking: Sendable {
     /// What to do where samples are too few for a leader in any metric.
     package private(set) var shortage: String?
     private let content: ReportContent
+    private let bootstrap: ClusterBootstrap
 
     /// - Returns: nil where there is nothing to compare.
     init?(_ content: ReportContent, _ bootstrap: ClusterBootstrap) {
         guard content.systems.count > 1 else { return nil }
         self.content = content
+        self.bootstrap = bootstrap
         systems = RankedSystems(content)
         aggregates = Aggregates(content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
-        comparisons = Comparisons(content.metrics, in: nil, content, aggregates)
+        comparisons = Comparisons(content.metrics, in: nil, content, aggregates, bootstrap)
         for metric in content.metrics {
             leaders[metric.id] = Leaders(metric, in: nil, content, aggregates, comparisons)
         }
-        var few: [(title: String, samples: Int)] = []
+        var few: [MetricInfo] = []
         for metric in content.metrics {
             switch leaders[metric.id]?.undecided {
-            case .fewSamples(let samples) where !hasLeaders: few.append((metric.title, samples))
+            case .fewSamples where !hasLeaders: few.append(metric)
             case let reason: unranked[metric.id] = reason?.text
             }
         }
-        shortage = few.map(\.samples).max().map { most in
-            "No best system for \(ReportSections.listed(few.map(\.title))): with \(CountText.text(most, "sample")), "
-                + "no difference can be significant; at least \(comparisons.fewestSamples) are needed."
-        }
+        let shortfalls = few.compactMap { comparisons.shortfall(among: systems.ranked, in: $0.id) }
+        guard let samples = shortfalls.map(\.samples).max(), let needed = shortfalls.compactMap(\.needed).max()
+        else { return }
+        // Main effects need fewer samples than contrasts do.
+        let subject = comparisons.effects.isEmpty ? "no difference" : "no difference between two variants"
+        shortage =
+            "No best model for \(ReportSections.listed(few.map(\.title))): with \(CountText.text(samples, "sample")), "
+            + "\(subject) can be significant; at least \(needed) are needed."
     }
 
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }
@@ -42,7 +48,7 @@ package struct Ranking: Sendable {
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
     func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
-        let comparisons = Comparisons([metric], in: category, content, aggregates)
+        let comparisons = Comparisons([metric], in: category, content, aggregates, bootstrap)
         return Leaders(metric, in: category, content, aggregates, comparisons)
     }
 }
@@ -61,12 +67,15 @@ package struct Leaders: Sendable {
         case noise(videos: Int)
         /// The systems do not have the same videos; no test is about their means.
         case differentVideos
+        /// No test holds for these data.
+        case noTest
 
         var text: String {
             switch self {
             case .fewSamples(let count): "too few samples: \(count)"
             case .noise(let videos): "mostly noise with \(CountText.text(videos, "video"))"
             case .differentVideos: "different videos"
+            case .noTest: Verdict.notEnoughData.words
             }
         }
     }
@@ -75,8 +84,6 @@ package struct Leaders: Sendable {
     private(set) var systems: [String] = []
     /// How many of them have the best mean.
     private var best = 0
-    /// Whether all that are not marked are significantly worse than all that are.
-    private(set) var isClear = false
     private(set) var undecided: Undecided?
 
     /// - Parameter category: nil for all videos; the comparisons are of the same videos.
@@ -89,40 +96,32 @@ package struct Leaders: Sendable {
             aggregates.group(system: $0, metric: metric.id, category: category)
         }
         guard groups.count > 1 else { return }
-        // A model close to the real videos has a value that is not above its error, and is still told from worse ones.
+        let tests = comparisons.assessments(among: common.systems, in: metric.id)
         let sets = groups.compactMap { content.set($0.system, metric.id) }
-        let noisy =
-            sets.first { $0.vectors < StatisticsWarning.fewVectors }
-            ?? (sets.allSatisfy(\.isMostlyNoise) ? sets.first : nil)
-        if let noisy {
-            undecided = .noise(videos: noisy.videos)
+        guard tests.contains(where: \.isTested) else {
+            if Shortfall(sets: sets, samples: content.suite.samples) != nil {
+                undecided = .noise(videos: sets[0].videos)
+            } else if let samples = tests.compactMap(\.notTested?.samples).max() {
+                undecided = .fewSamples(samples)
+            } else {
+                undecided = tests.isEmpty ? .differentVideos : .noTest
+            }
             return
         }
         let sign = metric.direction == .higher ? 1.0 : -1.0
         let order = groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
-        /// 1 where the first is significantly better, 0 where it is not, nil where no test is about these means.
-        func verdict(_ one: Aggregate, _ other: Aggregate) -> Int? {
-            guard let verdict = comparisons.verdict(one.system, other.system, in: metric) else {
-                return one.summary.mean == other.summary.mean ? 0 : nil
-            }
-            return verdict < 0 ? nil : verdict
+        let leads = order.dropFirst().compactMap {
+            comparisons.assessment(of: order[0].system, against: $0.system, in: metric.id)
         }
-        let verdicts = order.dropFirst().map { verdict(order[0], $0) }
-        guard !verdicts.contains(nil) else {
+        // A test that contradicts the order of the means is about other videos than these are.
+        guard leads.count == order.count - 1, leads.allSatisfy({ $0.lead >= 0 }) else {
             undecided = .differentVideos
             return
         }
-        let tests = order.compactMap { comparisons.between(order[0].system, $0.system, in: metric.id) }
-        if !verdicts.contains(1), !tests.allSatisfy(\.isDecidable) {
-            undecided = .fewSamples(category == nil ? common.names.count : groups[0].samples)
-            return
-        }
-        let marked = 1 + verdicts.prefix { $0 == 0 }.count
-        systems = order[..<marked].map(\.system)
         best = order.prefix { $0.summary.mean == order[0].summary.mean }.count
-        isClear = order[..<marked].allSatisfy { one in
-            order[marked...].allSatisfy { verdict(one, $0) == 1 }
-        }
+        // Only a test can earn the mark for "not significantly worse".
+        let marked = max(best, 1 + leads.prefix { $0.isTested && $0.lead == 0 }.count)
+        systems = order[..<marked].map(\.system)
     }
 
     var isNoise: Bool { if case .noise = undecided { true } else { false } }

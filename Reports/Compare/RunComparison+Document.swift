@@ -14,17 +14,25 @@ extension RunComparison {
     }
 
     private var explanation: Span {
-        let (drawn, bootstrap) = (PairedPermutationTest(), run.bootstrap)
+        let test = PairedPermutationTest()
         return .text(
             "Videos of the same sample and seed are paired. Difference: first minus second, with its "
-                + "\(run.confidence) confidence interval (BCa bootstrap over samples, "
-                + "\(bootstrap.resamples) resamples, seed \(bootstrap.seed)). d: mean difference divided by the standard "
-                + "deviation of the differences between samples (Cohen's d of paired values). Higher in: share of pairs "
-                + "with the higher first value, ties counting half. p: two-sided sign permutation of paired scores, the "
-                + "seeds of a sample together (all patterns up to \(drawn.exactLimit) samples that differ, else "
-                + "\(drawn.draws) draws, seed \(drawn.seed)); for set metrics a paired delete-block jackknife with "
-                + "Student's t. p values have Holm's correction over the pairs of systems in one metric, and over its "
-                + "categories. Bold: p < \(NumberFormat.exact(Comparison.level)).")
+                + "\(run.confidence) confidence interval. \(legend.joined(separator: " ")) "
+                + "The tests by category are corrected separately. d: mean difference divided by the standard "
+                + "deviation of the differences between samples (Cohen's d of paired values). Higher in: percentage of "
+                + "pairs with the higher first value, ties counting half. The test is a two-sided sign-flip permutation "
+                + "test that keeps the seeds of a sample together (exact for up to \(test.exactLimit) samples that differ, "
+                + "otherwise \(test.draws) draws, seed \(test.seed)); for distribution metrics it is a paired "
+                + "delete-block jackknife with Student's t.")
+    }
+
+    /// Sentences that explain the verdicts and p values over all videos.
+    package var legend: [String] {
+        let overall = findings.filter { $0.category == nil }
+        guard !overall.isEmpty else { return [] }
+        let metrics = run.content.metrics.filter { metric in overall.contains { $0.metric == metric.id } }
+        let legend = VerdictLegend(overall.map(\.assessment), margins: margins, metrics: metrics)
+        return ["The verdict is about the first model, compared with the second."] + legend.sentences
     }
 
     private func section(_ pair: Pair) -> [Block] {
@@ -39,7 +47,8 @@ extension RunComparison {
             let table = Table(
                 pair.names(csv: csv), title, "",
                 Table.texts(first)
-                    + Table.numbers(names + ["Difference", "Interval", "d", "Higher in, %", "p", "Pairs"]),
+                    + Table.numbers(names + ["Difference", "Interval", "d", "Higher in, %", "p", "Pairs"])
+                    + Table.texts("Verdict"),
                 rows.map { [Table.Cell($0)] + cells($1, $2) })
             return .table(table.explained(nil))
         }
@@ -101,13 +110,13 @@ extension RunComparison {
             mean(finding.baselineMean, baselineRun, finding.baseline),
             Table.Cell(
                 NumberFormat.signed(finding.difference, of: metric),
-                emphasis: finding.isSignificant ? .best : .none),
+                emphasis: finding.verdict.isDifference ? .best : .none),
         ]
             + [
                 NumberFormat.interval(finding.interval, of: metric),
                 NumberFormat.fixed(finding.effect?.standardised, decimals: 2),
                 NumberFormat.fixed(finding.effect?.superiority, decimals: 0, scale: 100),
-                NumberFormat.pValue(finding.adjustedPValue), "\(finding.pairs)",
+                finding.pValueText, "\(finding.pairs)", finding.words,
             ].map { Table.Cell($0) }
     }
 
@@ -156,7 +165,7 @@ extension RunComparison {
             "format": "i2vbench.comparison", "format_version": 1, "run": facts(run.content),
             "baseline_run": facts(baselineRun.content), "findings": findings,
             "totals": totals.isEmpty ? nil : totals, "gaps": gaps, "apart": apart.isEmpty ? nil : apart,
-            "notices": notices,
+            "notices": notices, "margins": margins,
         ]
         return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
     }

@@ -36,12 +36,15 @@ package struct RunComparison: Sendable {
     package let apart: [Apart]
     /// What a reader must know before trusting a difference: other settings, versions, files.
     package let notices: [String]
+    package let margins: Margins
 
-    /// - Parameter named: none for all rows with one title in both runs, or the only row of each.
+    /// - Parameters:
+    ///   - named: none for all rows with one title in both runs, or the only row of each.
+    ///   - margins: nil for those of the first run.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
-    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = []) throws {
+    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil) throws {
         let (one, other) = (run.content, baseline.content)
         guard one.suite.id == other.suite.id else {
             throw ReportError.incomparable(
@@ -68,7 +71,10 @@ package struct RunComparison: Sendable {
             try named.isEmpty
             ? Self.pairs(one, other)
             : named.map { (try system($0.system, one), try system($0.baseline, other)) }
-        let isOneRun = one == other
+        // A system can be compared with itself, for which a report has no test.
+        let isOneRun = one == other && candidates.allSatisfy { $0.id != $1.id }
+        let margins = margins ?? one.margins ?? Margins()
+        self.margins = margins
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         for (system, unlike) in candidates {
             if let reason = Self.obstacle(system, one, unlike, other) {
@@ -76,7 +82,7 @@ package struct RunComparison: Sendable {
             } else {
                 works.append(
                     PairedWork(
-                        run: run, system: system, baselineRun: baseline, baseline: unlike, isOneRun: isOneRun)
+                        run: run, system: system, baselineRun: baseline, baseline: unlike, isOneRun: isOneRun, margins: margins)
                 )
             }
         }
@@ -92,7 +98,7 @@ package struct RunComparison: Sendable {
         gaps = Self.gaps(one, other)
         notices = Self.notices(one, other)
         let missing = Set(gaps.map(\.metric))
-        let metrics = one.metrics.map(\.id).filter { !missing.contains($0) }
+        let metrics = one.metrics.filter { !missing.contains($0.id) }
         findings = Self.corrected(works.flatMap { work in metrics.flatMap(work.findings) }, isOneRun)
         totals =
             VBenchTotals.dimensions.contains { missing.contains($0.metric) }
@@ -111,8 +117,8 @@ package struct RunComparison: Sendable {
             grouping: open,
             by: { [findings[$0].metric, findings[$0].category == nil ? "all" : "categories"] }
         ).values {
-            let adjusted = Holm.adjusted(places.map { findings[$0].pValue })
-            for (place, value) in zip(places, adjusted) { findings[place].adjustedPValue = value }
+            let corrected = Assessment.corrected(places.map { findings[$0].assessment })
+            for (place, assessment) in zip(places, corrected) { findings[place].assessment = assessment }
         }
         return findings
     }
@@ -197,40 +203,49 @@ extension RunComparison {
 }
 
 /// The difference in a metric between systems of two runs, over all samples or one category.
-package struct PairedFinding: Sendable, Codable, Equatable {
+@dynamicMemberLookup
+package struct PairedFinding: Sendable, Equatable {
     package var metric: String
     /// Titles of the two rows.
     package var system: String
     package var baseline: String
     /// nil for all videos.
     package var category: String?
-    /// Means over the pairs, unscaled; for set metrics, the values of the sets.
-    package var mean: Double
-    package var baselineMean: Double
-    /// System minus baseline.
-    package var difference: Double
-    /// Confidence interval of the mean difference: a BCa bootstrap over samples; for set metrics, from the jackknife
-    /// and Student's t.
-    package var interval: Interval?
-    /// Effect size over single videos; nil for set metrics.
+    /// Tables print the values multiplied by this.
+    package var scale: Double
+    /// Effect size over single videos; nil for distribution metrics.
     package var effect: EffectSize?
-    /// Number of pairs of videos, or of blocks for set metrics.
-    package var pairs: Int
-    /// Number of samples behind the pairs; nil for set metrics.
-    package var samples: Int?
-    package var method: Comparison.Method
-    /// Two-sided.
-    package var pValue: Double
-    /// The p-value after Holm's correction. Findings over all videos are corrected separately from those of
-    /// categories.
-    package var adjustedPValue: Double
+    /// Findings over all videos are corrected separately from those of categories.
+    package var assessment: Assessment
 
+    /// Number of pairs of videos, or of blocks for distribution metrics.
+    package var pairs: Int { assessment.count }
+
+    package subscript<Value>(dynamicMember field: KeyPath<Assessment, Value>) -> Value {
+        assessment[keyPath: field]
+    }
+}
+
+extension PairedFinding: Encodable {
     private enum CodingKeys: String, CodingKey {
-        case metric, system = "variant", baseline, category, mean, baselineMean, difference, interval, effect,
-            pairs, samples, method, pValue, adjustedPValue
+        case metric, variant, baseline, category, scale, effect, pairs, pValue, adjustedPValue
     }
 
-    package var isSignificant: Bool { adjustedPValue < Comparison.level }
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(metric, forKey: .metric)
+        try fields.encode(system, forKey: .variant)
+        try fields.encode(baseline, forKey: .baseline)
+        try fields.encodeIfPresent(category, forKey: .category)
+        try fields.encode(scale, forKey: .scale)
+        try fields.encodeIfPresent(effect, forKey: .effect)
+        try fields.encode(pairs, forKey: .pairs)
+        try assessment.encode(to: encoder)
+        // Programs rely on every finding having p values.
+        guard assessment.pValue == nil else { return }
+        try fields.encode(1.0, forKey: .pValue)
+        try fields.encode(1.0, forKey: .adjustedPValue)
+    }
 }
 
 private struct PairedWork {
@@ -239,66 +254,39 @@ private struct PairedWork {
     let baselineRun: Report
     let baseline: System
     let isOneRun: Bool
+    let margins: Margins
 
     var pair: RunComparison.Pair { .init(system: system.title, baseline: baseline.title) }
 
-    /// The p value over all videos as the run's own report has it, or the one that was found.
-    private func reported(_ metric: String, _ found: Double) -> Double {
-        let own = isOneRun ? run.comparisons.between(system.id, baseline.id, in: metric) : nil
-        return own?.adjustedPValue ?? found
-    }
-
     /// Over all videos, then by category; none without a pair.
-    func findings(_ metric: String) -> [PairedFinding] {
-        if let value = run.content.set(system.id, metric),
-            let other = baselineRun.content.set(baseline.id, metric)
-        {
-            return finding(metric, value, other).map { [$0] } ?? []
-        }
+    func findings(_ metric: MetricInfo) -> [PairedFinding] {
         // What a run's report compares, or all scores where the systems come from two runs.
-        func scores(_ run: Report, _ system: System) -> [ReportContent.Score] {
-            isOneRun ? run.aggregates.compared(system.id, metric) : run.aggregates.all(system.id, metric)
+        func source(_ run: Report, _ system: System) -> MeanSource {
+            let scores =
+                isOneRun ? run.aggregates.compared(system.id, metric.id) : run.aggregates.all(system.id, metric.id)
+            return MeanSource(system.id, metric.id, run.content, scores: scores)
         }
-        let clusters = PairedScores(scores(run, system), scores(baselineRun, baseline)).clusters
-        let categories = Dictionary(grouping: clusters, by: \.category)
-        return ([nil] + run.content.suite.categories.map(\.name)).compactMap { category in
-            finding(metric, category, category.map { categories[$0] ?? [] } ?? clusters)
-        }
-    }
-
-    private func finding(
-        _ metric: String, _ category: String?, _ clusters: [PairedScores.Cluster]
-    ) -> PairedFinding? {
-        let differences = clusters.map(\.differences)
-        let pairs = clusters.flatMap(\.pairs)
-        return PairedPermutationTest().outcome(ofDifferences: differences).map { outcome in
+        func finding(_ assessment: Assessment, _ category: String?, _ clusters: [PairedScores.Cluster])
+            -> PairedFinding
+        {
             PairedFinding(
-                metric: metric, system: system.title, baseline: baseline.title, category: category,
-                mean: pairs.reduce(0) { $0 + $1.value } / Double(pairs.count),
-                baselineMean: pairs.reduce(0) { $0 + $1.baseline } / Double(pairs.count),
-                difference: outcome.difference, interval: run.bootstrap.interval(ofMean: differences),
-                effect: EffectSize(ofDifferences: differences), pairs: outcome.pairs,
-                samples: outcome.clusters,
-                method: outcome.method, pValue: outcome.pValue,
-                adjustedPValue: category == nil ? reported(metric, outcome.pValue) : outcome.pValue)
+                metric: metric.id, system: system.title, baseline: baseline.title, category: category,
+                scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)), assessment: assessment)
         }
-    }
-
-    private func finding(
-        _ metric: String, _ value: ReportContent.SetValue, _ other: ReportContent.SetValue
-    ) -> PairedFinding? {
-        value.jackknife(against: other).map { found in
-            let level = run.bootstrap.level
-            let reach =
-                found.standardError
-                * StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: found.degreesOfFreedom)
-            return PairedFinding(
-                metric: metric, system: system.title, baseline: baseline.title, category: nil,
-                mean: value.value, baselineMean: other.value, difference: found.difference,
-                interval: Interval(
-                    lower: found.difference - reach, upper: found.difference + reach, level: level),
-                effect: nil, pairs: found.blocks, samples: nil, method: .jackknife, pValue: found.pValue,
-                adjustedPValue: reported(metric, found.pValue))
-        }
+        let method = Assessment.Method(metric, margins, run.bootstrap)
+        let one = source(run, system)
+        let other = source(baselineRun, baseline)
+        let clusters = PairedScores(one.scores, other.scores).clusters
+        let overall =
+            isOneRun
+            ? run.comparisons.assessment(of: system.id, against: baseline.id, in: metric.id)?.judged(with: method.margin)
+            : Assessment(one, against: other, method)
+        guard let overall else { return [] }
+        let categories = Dictionary(grouping: clusters, by: \.category)
+        return [finding(overall, nil, clusters)]
+            + run.content.suite.categories.compactMap { category in
+                let own = categories[category.name] ?? []
+                return Assessment(own, method).map { finding($0, category.name, own) }
+            }
     }
 }

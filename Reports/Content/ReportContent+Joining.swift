@@ -101,6 +101,7 @@ extension ReportContent {
         curves = contents.flatMap(\.curves).uniqued { Place(video: $0.video, metric: $0.id) }
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
+        margins = contents.lazy.compactMap(\.margins).first
         notes = contents.flatMap(\.notes).uniqued()
         let haveSameFiles = contents.allSatisfy { $0.files == files }
         files = contents.flatMap { content in

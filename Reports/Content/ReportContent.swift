@@ -41,6 +41,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var sources: [Source]?
     /// A blind study of the videos; nil for none.
     public var people: People?
+    /// The largest differences that count as equivalent; nil for the standard margin.
+    package var margins: Margins?
 
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
@@ -54,7 +56,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
         case title, suite, systems = "variants", metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,
-            sources, people
+            sources, people, margins
     }
 
     public init(

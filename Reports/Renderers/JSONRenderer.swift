@@ -23,6 +23,9 @@ package struct JSONRenderer: Sendable {
         package var ranking: RankedSystems?
         /// VBench-I2V's totals; omitted without most of its dimensions.
         package var vbenchTotals: [VBenchTotals]?
+        /// The planned contrasts of an ablation, and the effects of a factorial one; omitted if there are none.
+        package var contrasts: [Contrast]?
+        package var effects: [FactorialEffect]?
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
@@ -44,7 +47,9 @@ package struct JSONRenderer: Sendable {
                 resamples: report.bootstrap.resamples, level: report.bootstrap.level,
                 seed: report.bootstrap.seed),
             ranking: ranking?.apart.isEmpty == false ? ranking : nil,
-            vbenchTotals: report.totals.isEmpty ? nil : report.totals)
+            vbenchTotals: report.totals.isEmpty ? nil : report.totals,
+            contrasts: report.comparisons.contrasts.isEmpty ? nil : report.comparisons.contrasts,
+            effects: report.comparisons.effects.isEmpty ? nil : report.comparisons.effects)
     }
 
     package func render(_ report: Report) throws -> String {

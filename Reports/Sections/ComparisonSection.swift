@@ -1,74 +1,90 @@
 import Statistics
 
 extension ReportSections {
-    /// Most pairs of systems that get a column each; `report.json` has all.
+    /// Most pairs of systems that get a column each, apart from planned contrasts; `report.json` has all.
     private static let printedPairs = 10
 
     /// Whether systems differ: one column for each pair, one row for each metric.
     var differences: [Block] {
-        guard !comparisons.all.isEmpty else { return [] }
-        let all = comparisons.pairs
-        let pairs =
-            all.count > Self.printedPairs ? all.filter { $0.baseline == all[0].baseline } : all
-        let omitted =
-            pairs.count < all.count ? " \(all.count - pairs.count) more pairs are in report.json." : ""
-        let metrics = scoredMetrics.filter { metric in
-            comparisons.all.contains { $0.metric == metric.id }
+        let pairs = shownPairs
+        func assessments(_ metric: MetricInfo) -> [Assessment?] {
+            pairs.map { comparisons.assessment(of: $0.system, against: $0.baseline, in: metric.id) }
         }
-        let made = content.systems.filter { $0.isReal != true }
+        let metrics = scoredMetrics.filter { assessments($0).contains { $0 != nil } }
+        guard !metrics.isEmpty else { return [] }
+        let compared = content.systems.filter { $0.isReal != true }
         /// A, B, C … for the systems that are compared.
         func letter(_ id: String) -> String {
-            let place = made.firstIndex { $0.id == id } ?? 0
-            return String(UnicodeScalar(UInt8(65 + place % 26))) + (place < 26 ? "" : "\(place / 26)")
+            let index = compared.firstIndex { $0.id == id } ?? 0
+            return String(UnicodeScalar(UInt8(65 + index % 26))) + (index < 26 ? "" : "\(index / 26)")
         }
-        let names = made.map { "\(letter($0.id)): “\($0.title)”" }.joined(separator: "; ")
+        let names = compared.map { "\(letter($0.id)): “\($0.title)”" }.joined(separator: "; ")
+        let shown = metrics.flatMap(assessments).compactMap(\.self)
+        let omitted = comparisons.pairs.count - pairs.count
+        let sentences =
+            ["\(names).", "Tests: \(methods(of: shown))."]
+            + VerdictLegend(shown, margins: content.margins, metrics: metrics).sentences
+            + (omitted > 0 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         let table = Table(
-            .init(latex: "differences-between-systems", csv: "paired-differences"), "Paired differences.",
-            "\(names). Tests: \(tests). p values are two-sided, with Holm's correction over the pairs of systems; "
-                + "n.s.: not significant at \(NumberFormat.exact(Comparison.level)).\(tooFew)\(omitted)",
+            Table.Names("differences", latex: "differences-between-systems", csv: "paired-differences"),
+            "Paired differences.", sentences.joined(separator: " "),
             Table.texts("Metric")
                 + Table.numbers(pairs.map { "\(letter($0.system)) − \(letter($0.baseline))" }),
             metrics.map { metric in
                 [Table.Cell(Self.titleWithUnit(metric))]
-                    + pairs.map { system, baseline in
-                        cell(comparisons.comparison(system, with: baseline, in: metric.id), metric)
-                    }
-            }, note: rankingNote(made, explainsScope: true)
+                    + zip(pairs, assessments(metric)).map { cell($1, of: metric, $0) }
+            }, note: rankingNote(compared, explainsScope: true)
         ).explained(nil)
-        return [.heading(2, "Differences between systems"), .table(table)]
+        return [.heading(2, "Differences between \(noun)s"), .table(table)]
     }
 
-    private var tests: String {
-        let methods = Set(comparisons.all.map(\.method))
+    /// The planned contrasts, and the pairs that no ablation covers.
+    private var shownPairs: [Comparisons.Pair] {
+        let planned = comparisons.designs.flatMap(\.steps).map(Comparisons.Pair.init)
+        let others = comparisons.pairs.filter { pair in
+            !comparisons.designs.contains { $0.covers([pair.system, pair.baseline]) }
+        }
+        let isLong = others.count > Self.printedPairs
+        return planned + (isLong ? others.filter { $0.baseline == others[0].baseline } : others)
+    }
+
+    private func methods(of assessments: [Assessment]) -> String {
+        let methods = Set(assessments.map(\.method))
         let drawn = PairedPermutationTest()
         let patterns =
             methods.contains(.drawnPermutation)
             ? "\(drawn.draws) draws, seed \(drawn.seed)" : "all permutations"
         return [
             methods == [.jackknife]
-                ? nil : "sign permutation of scores paired by sample and seed (\(patterns))",
-            methods.contains(.jackknife) ? "paired delete-block jackknife for set metrics" : nil,
+                ? nil : "two-sided sign-flip permutation of scores paired by sample and seed (\(patterns))",
+            methods.contains(.jackknife) ? "paired delete-block jackknife for distribution metrics" : nil,
         ].compactMap(\.self).joined(separator: "; ")
     }
 
-    private var tooFew: String {
-        let samples = comparisons.all.filter { !$0.isDecidable }
-            .map { aggregates.common[$0.metric]?.names.count ?? $0.count }
-        return samples.max().map { count in
-            " No p value: \(CountText.text(count, "sample")) cannot show a significant difference; at least "
-                + "\(comparisons.fewestSamples) are needed."
-        } ?? ""
+    private func cell(_ assessment: Assessment?, of metric: MetricInfo, _ pair: Comparisons.Pair) -> Table.Cell {
+        guard let assessment else { return Table.Cell(NumberFormat.missing) }
+        let chance = assessment.adjustedPValue.flatMap { assessment.isTested ? NumberFormat.chance($0) : nil }
+        return differenceCell(
+            assessment, of: metric, between: [pair.system, pair.baseline],
+            remark: " \(assessment.words)" + (chance.map { ", \($0)" } ?? ""))
     }
 
-    private func cell(_ comparison: Comparison?, _ metric: MetricInfo) -> Table.Cell {
-        guard let comparison else { return Table.Cell(NumberFormat.missing) }
-        let signed = NumberFormat.signed(comparison.difference, of: metric)
-        let compared = content.systems.filter { [comparison.system, comparison.baseline].contains($0.id) }
-        let chance = " " + NumberFormat.chance(comparison.adjustedPValue)
-        return Table.Cell(
-            comparison.isSignificant
-                ? [.strong(signed), .text(chance)]
-                : [.text(comparison.isDecidable ? "\(signed) n.s." : signed)],
-            weights: compared.map(\.weights) + [metric.weights])
+    /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
+    func differenceCell(_ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String)
+        -> Table.Cell
+    {
+        let signed = NumberFormat.signed(assessment.difference, of: metric)
+        var cell = Table.Cell(
+            [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
+            weights: weights(of: systems, metric))
+        if assessment.isTested, let interval = assessment.interval {
+            cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)
+        }
+        return cell
+    }
+
+    /// The weights behind the values of some systems in a metric.
+    func weights(of systems: [String], _ metric: MetricInfo) -> [Provenance?] {
+        content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights]
     }
 }

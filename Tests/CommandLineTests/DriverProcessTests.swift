@@ -51,7 +51,7 @@ struct DriverProcessTests {
         let before = try #require(real.errors.components(separatedBy: "generating video").first)
         for warning in [
             "fid@inception-2015 will be skipped: no reference videos; add them with --reference FOLDER",
-            "inception_score@c3d-ucf101 will fail: each system has 3 videos, and at least 10 are needed",
+            "inception_score@c3d-ucf101 will fail: each model has 3 videos, and at least 10 are needed",
             "clipsim will be skipped for 2 of 3 samples",
             "1 of 3 samples will fail, because the input image cannot be read",
         ] {

@@ -7,7 +7,7 @@ import Testing
 struct VariantProcessTests {
     private static let common = ["--limit", "2", "--steps", "1", "--threads", "1", "--quiet"]
 
-    @Test("An ablation ends with the paper's table and paired differences")
+    @Test("An ablation has its tables, no published rows, and says that two samples are too few")
     func ablation() throws {
         let workspace = try Workspace()
         let out = workspace.path("out")
@@ -16,17 +16,35 @@ struct VariantProcessTests {
                 + Self.common)
         #expect(result.status == 0, "\(result.errors)")
         let report = try String(contentsOfFile: out + "/report.md", encoding: .utf8)
-        for heading in ["## Ablation", "<b>Differences between systems</b>", "<b>Runtime</b>"] {
+        for heading in ["## Ablation", "<b>Differences between variants</b>", "<b>Runtime</b>"] {
             #expect(report.contains(heading), "\(heading)")
         }
         #expect(!report.contains("(published)"))
+        #expect(!report.contains("Compared with the paper"))
         // Two samples can never be told apart at 0.05.
-        #expect(report.contains("cannot show a significant difference") && !report.contains("** p = "))
+        #expect(report.contains("2 samples cannot show a significant difference; at least 7 are needed"))
+        #expect(!report.contains(", p = "))
         // The same plan by the other command: everything is there.
         let again = try Tool.run(
             ["run", "demo", "--ablate", "--metrics", "temporal_flickering,subject_consistency", "--out", out]
                 + Self.common.filter { $0 != "--quiet" } + ["--verbose"])
         #expect(again.status == 0 && again.errors.contains("0 videos generated"))
+    }
+
+    @Test("A dry run says how many samples the contrasts need")
+    func tooFewSamples() throws {
+        func dryRun(_ options: [String]) throws -> String {
+            let result = try Tool.run(["ablate", "demo", "--dry-run", "--metrics", "temporal_flickering"] + options)
+            #expect(result.status == 0, "\(result.errors)")
+            return result.output
+        }
+        #expect(try dryRun(["--limit", "6"]).contains("at least 7 samples are needed"))
+        #expect(try !dryRun(["--limit", "7"]).contains("samples are needed"))
+        let factorial = try dryRun(["--factorial", "--limit", "7"])
+        #expect(factorial.contains("at least 8 samples are needed"))
+        #expect(factorial.contains("w/o T.Cond. & S.Cond."))
+        #expect(try Tool.run(["ablate", "demo", "--factorial", "--rows", "full"]).status == 64)
+        #expect(try Tool.run(["ablate", "demo", "--margin", "small"]).status == 64)
     }
 
     @Test("Chosen rows are made in the order given")

@@ -85,22 +85,23 @@ import Testing
             ])
         let all = Comparisons(SampleContent.demo).all
         #expect(all.count == 6 * SampleContent.metrics.count)
-        #expect(
-            pairs.count == 6
-                && all.filter { $0.metric == "clipsim" }.map(\.adjustedPValue)
-                    == Holm.adjusted(all.filter { $0.metric == "clipsim" }.map(\.pValue))
-        )
+        // The three contrasts are one family, and the other three pairs another.
+        let tests = all.filter { $0.metric == "clipsim" }
+        for family in [[0, 2, 5], [1, 3, 4]] {
+            #expect(family.map { tests[$0].adjustedPValue } == Holm.adjusted(family.map { tests[$0].pValue }))
+        }
     }
 
     @Test func setsAreComparedBlockByBlock() throws {
         var content = content([[0.1], [0.2]])
+        content.suite.categories[0].samples = 50
         content.metrics.append(
             .init(id: "fvd@i3d-tats", version: 1, title: "FVD", direction: .lower, scale: 1, source: "here"))
         let noise = [0.3, -0.2, 0.1, 0.25, -0.4]
         func value(_ system: String, _ value: Double, pairing: String?) -> ReportContent.SetValue {
             let own = noise.enumerated().map { value + $1 + (system == "full" ? 0.01 : -0.01) * Double($0) }
             return .init(
-                system: system, metric: "fvd@i3d-tats", value: value, videos: 10, vectors: 10,
+                system: system, metric: "fvd@i3d-tats", value: value, videos: 50, vectors: 50,
                 blocks: [BlockValues(value: value, without: own, sizes: [2, 2, 2, 2, 2])], pairing: pairing)
         }
         content.setValues = [value("full", 10, pairing: "a"), value("no-frameinit", 14, pairing: "a")]
@@ -115,8 +116,8 @@ import Testing
 
     @Test func theTableSaysWhatIsNotSignificant() throws {
         var content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
-        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
-        #expect(text.contains("| Subject consistency ↑ (×100) | **+18.75** p = 0.008 |"))
+        let text = MarkdownRenderer().render(try Report(content).document)
+        #expect(text.contains(#/\*\*\+18\.\d+\*\* .* better, p = 0\.008/#))
         #expect(text.contains("| Metric | B − A |"))
         for index in content.scores.indices where content.scores[index].video.sample != "s0" {
             guard content.scores[index].video.system == "no-frameinit" else { continue }
@@ -125,8 +126,8 @@ import Testing
                     $0.video.sample == content.scores[index].video.sample && $0.video.system == "full"
                 }?.value
         }
-        let weak = MarkdownRenderer().render(try Report(content).document).withoutPadding
-        #expect(weak.contains("| +0.78 n.s. |"))
+        let weak = MarkdownRenderer().render(try Report(content).document)
+        #expect(weak.contains("not enough data, p = 1.000"))
     }
 
     @Test func theFirstSentenceNamesSystemsThatShareTheTop() throws {
@@ -139,27 +140,17 @@ import Testing
             return copy
         }
         content.systems.indices.forEach { content.systems[$0].toggles = nil }
-        let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
-        #expect(
-            text.contains(
-                "**w/o FrameInit and third** are significantly better than the rest in subject consistency (")
-        )
-        #expect(
-            text.contains(", next: ConsistI2V ") && !text.contains("No significant difference between the 3"))
+        let text = MarkdownRenderer().render(try Report(content).document)
+        #expect(text.contains("**w/o FrameInit** is better than 1 other model in subject consistency ("))
+        #expect(text.contains("; it is equivalent to third within ±1 %."))
     }
 
     @Test func theFirstSentenceNeverDeniesASignificantDifference() throws {
-        var small = content((0..<8).map { _ in [0.001] })
-        small.systems[0].toggles = Ablation()
-        small.systems[1].toggles = Ablation(frameInit: false)
+        let small = try Report(content((0..<8).map { _ in [0.001] })).headlineText
+        #expect(small.hasSuffix("within ±1 % in subject consistency (a significant but small difference)."))
         var several = content((0..<8).map { _ in [-0.1] })
-        several.systems[0].toggles = Ablation()
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
-        for (content, best) in [(small, "w/o FrameInit"), (several, "ConsistI2V")] {
-            let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
-            #expect(text.contains("**\(best)** is significantly best in subject consistency ("))
-            #expect(!text.contains("No significant difference between"))
-        }
+        #expect(try Report(several).headlineText.hasPrefix("ConsistI2V is significantly best in subject consistency ("))
     }
 
     /// Titles of the systems with bold numbers in the first table.
@@ -188,7 +179,7 @@ import Testing
 
     @Test func fourSamplesCannotShowADifference() throws {
         let found = try bold(content((0..<4).map { _ in [0.1] }))
-        #expect(found.titles.isEmpty && !found.text.contains(" n.s. |"))
+        #expect(found.titles.isEmpty && !found.text.contains("p = "))
         #expect(found.text.contains("with 4 samples, no difference can be significant"))
         #expect(found.text.contains("at least 6 are needed."))
     }
@@ -228,6 +219,8 @@ import Testing
                 value + noise + 0.01 * Double(index * block)
             }
             content.setValues[index].biasCorrected = value - 1
+            content.suite.categories[0].samples = 100
+            content.setValues[index].videos = 100
             content.setValues[index].vectors = 100
             content.setValues[index].pairing = "a"
             content.setValues[index].blocks = [

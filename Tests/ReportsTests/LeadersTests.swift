@@ -120,7 +120,7 @@ import Testing
     }
 
     /// For random scores: no system is marked above which a better one is not, no mark contradicts the test behind it,
-    /// and the first sentence names a winner exactly where it beats all others.
+    /// and the first sentence names a winner only if it beats all others.
     @Test(arguments: 0..<60) func marksAndSentencesFollowTheTests(_ seed: Int) throws {
         var random = SplitMix64(seed: UInt64(seed))
         func uniform() -> Double { Double(random.next() >> 11) / 9_007_199_254_740_992 }
@@ -167,13 +167,8 @@ import Testing
             }
         }
         let sentence = firstParagraph(report)
-        for name in names {
-            let rivals = ranked.subtracting([name])
-            let wins = ranked.contains(name) && !rivals.isEmpty && rivals.allSatisfy { lead(name, $0) > 0 }
-            #expect(sentence.contains("\(name) is significantly best") == wins, "\(sentence)")
-        }
-        if sentence.contains("No significant difference") {
-            #expect(ranked.allSatisfy { one in ranked.allSatisfy { lead(one, $0) == 0 } })
+        for name in names where sentence.contains("\(name) is significantly best") {
+            #expect(ranked.subtracting([name]).allSatisfy { lead(name, $0) > 0 }, "\(sentence)")
         }
     }
 
@@ -215,7 +210,7 @@ import Testing
         }
         apart.suite.categories[0].samples = 5
         let report = try Report(apart)
-        #expect(firstParagraph(report) == "The systems have different videos and are not ranked.")
+        #expect(firstParagraph(report) == "The models have different videos and are not ranked.")
         #expect(try cells(report).map { $0.suffix.contains("n=") || $0.emphasis != .none } == [false, false])
         #expect(report.ranking?.systems.apart == [])
         #expect(report.aggregates.all.allSatisfy { $0.isComplete })
@@ -231,34 +226,27 @@ import Testing
         #expect(apart.rankedSystems.apart.map(\.reason) == ["other samples"])
     }
 
-    /// The part that matters most, in which metrics, from what value to what; with what could explain it.
-    @Test func anAblationBeginsWithThePartThatMattersMost() throws {
+    @Test func anAblationSaysWhatElseCouldExplainALoss() throws {
         let values = (0..<10).map { 0.9 + 0.001 * Double($0 % 5) }
         var ablation = content(
-            ["full": values, "less": values.map { $0 - 0.001 }, "least": values.map { $0 - 0.1 }],
-            metric: "subject_consistency")
+            ["Ours": values, "Ours w/o S.Cond.": values.map { $0 - 0.1 }], metric: "subject_consistency")
         ablation.systems[0].toggles = Ablation()
-        ablation.systems[1].toggles = Ablation(frameInit: false)
-        ablation.systems[2].toggles = Ablation(frameInit: false, spatialConditioning: false)
+        ablation.systems[1].toggles = Ablation(spatialConditioning: false)
         #expect(
-            firstParagraph(try Report(ablation))
-                == "Spatial conditioning matters most: also removing it makes CLIPSIM (90.10 → 80.20) "
-                + "significantly worse. Removing FrameInit changes no metric significantly by more than 1 %. "
-                + "Blurred or still videos also do well in these metrics: measure imaging_quality and "
-                + "dynamic_degree, too.")
-        // A metric that neither blur nor stillness improves needs no others.
+            try Report(ablation).headlineParagraphs.last
+                == "CLIPSIM can favour blurry or static videos; measure imaging_quality and dynamic_degree, too.")
+        // A metric that neither blur nor lack of motion improves needs no others.
         ablation.metrics[0].id = "clipsim"
         for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
-        #expect(firstParagraph(try Report(ablation)).hasSuffix("by more than 1 %."))
+        #expect(try Report(ablation).headlineParagraphs.count == 1)
     }
 
     @Test func blurAndStillnessWinNothingAlone() throws {
         let values = (0..<12).map { 0.5 + 0.01 * Double($0 % 5) }
         var still = content(["A": values, "B": values.map { $0 + 0.1 }], metric: "i2v_subject")
-        #expect(
-            firstParagraph(try Report(still))
-                == "No clear winner. Not counted: CLIPSIM, which is also better "
-                + "for blurred or still videos. Measure dynamic_degree, too.")
+        let unchecked = firstParagraph(try Report(still))
+        #expect(unchecked.hasPrefix("B has the best CLIPSIM ("))
+        #expect(unchecked.hasSuffix("CLIPSIM can favour blurry or static videos; measure dynamic_degree, too."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
@@ -274,7 +262,7 @@ import Testing
         #expect(try add(motion: (0.9, 0.1)).hasPrefix("A is significantly best in motion ("))
         #expect(
             try add(motion: (0.9, 0.1)).hasSuffix(
-                "Not counted: CLIPSIM, which is also better for blurred or still videos."))
+                "CLIPSIM can favour blurry or static videos, and the lead comes with a loss in motion."))
         still.metrics[0].id = "clipsim"
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
         #expect(firstParagraph(try Report(still)).hasPrefix("B is significantly best in CLIPSIM ("))

@@ -14,9 +14,10 @@ import Testing
                 source: "paper", weights: .demo)
         ]
         content.scores = []
+        content.suite.categories[0].samples = 62
         content.setValues = zip(content.systems, values).map { system, value in
             ReportContent.SetValue(
-                system: system.id, metric: "fvd@i3d-tats", value: value, videos: 4, vectors: vectors)
+                system: system.id, metric: "fvd@i3d-tats", value: value, videos: 64, vectors: vectors)
         }
         return MarkdownRenderer().render(try Report(content).document).split(separator: "\n").map(String.init)
     }
@@ -25,7 +26,7 @@ import Testing
         let lines = try text([10, 12, 11, 30])
         #expect(
             lines.contains(
-                "**Compared with the paper.** Of 3 steps from row to row (FVD), 3 change in the same direction as in the paper."
+                "**Compared with the paper.** FVD moves in the same direction as in the paper in 3 of 3 ablation steps."
             ))
         #expect(lines.contains("Why not."))
     }
@@ -40,7 +41,7 @@ import Testing
         let place = try #require(lines.firstIndex { $0.hasPrefix("**Compared with the paper.**") })
         #expect(
             lines[place].hasSuffix(
-                "2 change in the same direction as in the paper; the others are listed below."))
+                "in 2 of 3 ablation steps; the others are listed below."))
         #expect(
             lines[place + 1]
                 == "- “w/o FrameInit, T.Cond.”: FVD changes from 12.00 to 13.50 here, from 245.79 to 224.16 in the "

@@ -5,15 +5,15 @@ import Statistics
 
 struct CompareCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "compare", abstract: "Test whether two runs on the same suite differ.",
+        commandName: "compare", abstract: "Test whether a run is better or worse than a baseline run.",
         discussion: """
             Videos of the same sample and seed are paired. For each metric, the result has the mean \
-            difference with its confidence interval, the effect size (Cohen's d) and the p value of a \
-            permutation test with Holm's correction, over all videos and by category. FVD and other set \
-            metrics are compared with a paired jackknife if both runs have the same samples, seeds and \
-            reference.
+            difference with its confidence interval, the p value of a permutation test with Holm's \
+            correction, and a verdict: better, worse, equivalent (the interval lies within --margin), or \
+            not enough data. FVD and other distribution metrics are compared with a paired jackknife if both \
+            runs have the same samples, seeds and reference videos. --out and --json add the results by category.
 
-            Systems with the same name are compared. To compare others, name them with --system and \
+            Models with the same name are compared. To compare others, name them with --system and \
             --baseline.
             """)
 
@@ -21,7 +21,7 @@ struct CompareCommand: ExampleCommand {
         i2vbench run demo --limit 4 --steps 2 --metrics clipsim --out fast
         i2vbench run demo --limit 4 --steps 8 --metrics clipsim --out slow
         i2vbench compare slow fast
-        i2vbench compare slow fast --out comparison
+        i2vbench compare slow fast --margin 2% --out comparison
         """
 
     @Argument(help: .value("run", RunReference.help))
@@ -30,14 +30,16 @@ struct CompareCommand: ExampleCommand {
     @Argument(help: .value("baseline-run", "Baseline run."))
     var second: RunReference
 
-    @Option(help: .value("file", "Store to use when runs are given by number."))
+    @Option(help: .value("file", "Database to use when runs are given by number."))
     var store: String?
 
-    @Option(name: [.long, .customLong("variant")], help: .value("title", "System of the first run."))
+    @Option(name: [.long, .customLong("variant")], help: .value("title", "Model of the first run."))
     var system: String?
 
-    @Option(help: .value("title", "System of the second run."))
+    @Option(help: .value("title", "Model of the second run."))
     var baseline: String?
+
+    @OptionGroup var margin: MarginOption
 
     @Option(
         help: .value("folder", "Also write the comparison to this folder, as Markdown, LaTeX, CSV and JSON."))
@@ -49,7 +51,7 @@ struct CompareCommand: ExampleCommand {
     func validate() throws {
         if first == second, system == nil || system == baseline {
             throw ValidationError(
-                "to compare two systems of one run, name them with --system and --baseline.")
+                "to compare two models of one run, name them with --system and --baseline.")
         }
         if (system == nil) != (baseline == nil) {
             throw ValidationError("--system and --baseline must be given together.")
@@ -65,7 +67,9 @@ struct CompareCommand: ExampleCommand {
         let pair = system.flatMap { system in
             baseline.map { RunComparison.Pair(system: system, baseline: $0) }
         }
-        let comparison = try RunComparison(reports[0], with: reports[1], pairs: [pair].compactMap(\.self))
+        try margin.margins?.check(against: reports[0].content.metrics)
+        let comparison = try RunComparison(
+            reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins)
         let record = try comparison.json()
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)
@@ -78,32 +82,39 @@ struct CompareCommand: ExampleCommand {
         if let out { print("comparison: \(out)/report.md") }
     }
 
-    /// One line for every metric over all videos, and what was not compared.
-    static func text(_ comparison: RunComparison) -> String {
+    /// The findings of one pair of models over all videos, a line for each metric.
+    private static func table(of pair: RunComparison.Pair, in comparison: RunComparison) -> String? {
         var table = ConsoleTable(
-            ["metric", "row"],
-            numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"])
+            ["metric"], numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"], ["verdict"])
         for finding in comparison.findings where finding.category == nil {
-            guard let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric }) else {
-                continue
-            }
-            func number(_ value: Double) -> String { NumberFormat.cell(value, of: metric) }
+            guard finding.system == pair.system, finding.baseline == pair.baseline,
+                let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })
+            else { continue }
             table.rows.append([
-                finding.metric,
-                finding.system == finding.baseline
-                    ? finding.system : "\(finding.system) − \(finding.baseline)",
-                number(finding.mean), number(finding.baselineMean), number(finding.difference),
+                metric.id + metric.direction.arrow, NumberFormat.cell(finding.mean, of: metric),
+                NumberFormat.cell(finding.baselineMean, of: metric),
+                NumberFormat.cell(finding.difference, of: metric),
                 NumberFormat.interval(finding.interval, of: metric),
-                NumberFormat.fixed(finding.effect?.standardised, decimals: 2),
-                NumberFormat.pValue(finding.adjustedPValue),
-                finding.samples == nil ? "\(finding.pairs) blocks" : "\(finding.pairs)",
+                NumberFormat.fixed(finding.effect?.standardised, decimals: 2), finding.pValueText,
+                finding.samples == nil ? "\(finding.pairs) blocks" : "\(finding.pairs)", finding.words,
             ])
         }
+        func name(_ model: String, _ run: Report) -> String {
+            model + (run.content.provenance.reference.map { " (\($0))" } ?? "")
+        }
+        let heading =
+            "first: \(name(pair.system, comparison.run)); second: \(name(pair.baseline, comparison.baselineRun))"
+        return table.rows.isEmpty ? nil : heading.withoutControlCharacters + "\n" + table.text + "\n"
+    }
+
+    /// A table for every pair of models, and what was not compared.
+    static func text(_ comparison: RunComparison) -> String {
+        let tables = comparison.pairs.compactMap { table(of: $0, in: comparison) }
         let nothing =
             comparison.findings.isEmpty && comparison.gaps.isEmpty
             ? ["the runs have no samples in common"] : []
         return
-            ([table.text] + nothing + comparison.notices
+            (tables + comparison.legend + nothing + comparison.notices
             + comparison.apart.map { "not compared: \($0.system) and \($0.baseline): \($0.reason)" }
             + comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" })
             .joined(separator: "\n")

@@ -8,9 +8,9 @@ struct RunCommand: ExampleCommand {
         commandName: "run", abstract: "Generate and score the videos of a suite.",
         discussion: """
             Running the same command again resumes it. Ctrl-C stops after the current batch of videos; press it twice \
-            to stop at once.
+            to stop immediately.
 
-            Exit codes: 0 all well, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
+            Exit codes: 0 success, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
             69 weights unavailable, 130 interrupted.
             """)
 
@@ -24,7 +24,7 @@ struct RunCommand: ExampleCommand {
 
     @Flag(
         help: """
-            Add the paper's ablation: without FrameInit, temporal and spatial conditioning. For other rows, \
+            Add the paper's ablation: without FrameInit, temporal and spatial conditioning. For other variants, \
             use `i2vbench ablate`.
             """)
     var ablate = false
@@ -48,8 +48,10 @@ struct AblateCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "ablate", abstract: "Run an ablation study of a generator.",
         discussion: """
-            All rows use the same prompts, first frames and seeds. The report has the paper's ablation table \
-            with your and the published rows, time, memory and TFLOP, and significance tests between rows.
+            All variants use the same prompts, first frames and seeds. Variants that differ in one component are \
+            compared with paired tests. For each component and metric, the report says whether removing the \
+            component is better, worse or equivalent within --margin, or that there is not enough data. It also \
+            lists time, memory and TFLOP. --dry-run says if there are too few samples for the tests.
 
             Running the same command again resumes it. Exit codes are those of `i2vbench run`.
             """)
@@ -57,6 +59,7 @@ struct AblateCommand: ExampleCommand {
     static let examples = """
         i2vbench ablate demo --limit 2 --steps 2 --metrics clipsim
         i2vbench ablate demo --rows full,scond --dry-run
+        i2vbench ablate demo --factorial --dry-run
         """
 
     @OptionGroup var generation: GenerationOptions
@@ -64,18 +67,29 @@ struct AblateCommand: ExampleCommand {
     @Option(
         help: .value(
             "rows",
-            "Rows, separated by commas. Each row lists the disabled parts (frameinit, tcond, scond), "
-                + "joined by +; full disables nothing. paper is short for "
+            "Variants, separated by commas. Each lists the disabled components (frameinit, tcond, scond), "
+                + "joined by +; full disables nothing. The default, paper, is short for "
                 + "full,frameinit,frameinit+tcond,frameinit+tcond+scond."))
-    var rows = "paper"
+    var rows: String?
+
+    @Flag(
+        help: """
+            Run all eight combinations of the three components (the 2×2×2 design), and report main effects and \
+            interactions. Same as --rows factorial.
+            """)
+    var factorial = false
 
     @OptionGroup(title: "Run") var options: HarnessOptions
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
+    func validate() throws {
+        try require(rows == nil || !factorial, "--factorial runs all eight variants; remove --rows or --factorial.")
+    }
+
     func run() throws {
-        let study = try Study.ablation(rows)
+        let study = try Study.ablation(rows ?? (factorial ? "factorial" : "paper"))
         var configuration = try generation.configuration(options, sampling.values, computing)
         configuration.study = study
         try options.evaluate(
@@ -120,7 +134,7 @@ struct GridCommand: ExampleCommand {
             "a,b", "Values of D₀, the stop frequency in space and time: 0 to 1, separated by commas."))
     var stopFrequencies = "0.25,0.5"
 
-    @Flag(help: "Add a row without FrameInit.")
+    @Flag(help: "Add a variant without FrameInit.")
     var baseline = false
 
     @OptionGroup(title: "Run") var options: HarnessOptions

@@ -5,7 +5,7 @@ import Tensor
 
 struct SweepCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sweep", abstract: "Run an experiment plan: systems × suites × seeds × metrics.",
+        commandName: "sweep", abstract: "Run an experiment plan: models × suites × seeds × metrics.",
         discussion: """
             `i2vbench sweep paper --data FOLDER` fills Tables 1, 2, 3 and 5 of the ConsistI2V paper; --table \
             chooses some of them, and --print-plan prints the plan for editing. A plan is a YAML file:
@@ -15,13 +15,13 @@ struct SweepCommand: ExampleCommand {
                 - { suite: ucf-101, data: ../ucf101, limit: 64 }
               systems: [consisti2v, systems/SEINE.json]  # generators and imported systems
               seeds: 0..2
-              ablations: paper          # or a list such as [full, FrameInit, T.Cond+S.Cond]
+              ablations: paper          # or factorial, or a list such as [full, FrameInit, T.Cond+S.Cond]
               metrics: [FVD, CLIPSIM]   # default: the suite's
               weights: official
               options: { steps: 25 }    # generator options, as on the command line
               with_published: true      # add published results
 
-            Further keys: name, generator_weights, protocol, negative_prompt, crf, lossless, device, precision, \
+            Further keys: name, margin, generator_weights, protocol, negative_prompt, crf, lossless, device, precision, \
             exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
             categories, reference, annotations, metrics, ablations and options. A system can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
@@ -30,7 +30,7 @@ struct SweepCommand: ExampleCommand {
             Running the same plan again resumes it. Several processes on one machine share the work. To use \
             several machines, run one --shard on each and join them with `i2vbench merge`.
 
-            Exit codes: 0 all well, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
+            Exit codes: 0 success, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
             69 weights unavailable, 130 interrupted.
             """)
 
@@ -147,7 +147,7 @@ struct MergeCommand: ExampleCommand {
             All shards must be present and have the same plan, weights, protocols and version of i2vbench. \
             The results are identical to those of an unsplit run.
 
-            Exit codes: 0 all well, 2 some samples or metrics are missing, 64 usage, 65 shards that do not \
+            Exit codes: 0 success, 2 some samples or metrics are missing, 64 usage, 65 shards that do not \
             match.
             """)
 
@@ -202,7 +202,7 @@ struct SystemOption: ParsableArguments {
         name: .customLong("row"),
         help: .value(
             "name",
-            "Run only this system, such as \"ConsistI2V w/o FrameInit\", and the suite's real clips; can "
+            "Run only this model or variant, such as \"ConsistI2V w/o FrameInit\", and the suite's reference videos; can "
                 + "be repeated."))
     var names: [String] = []
 }

@@ -15,8 +15,8 @@ struct GenerationOptions: ParsableArguments {
 
     @Argument(
         help: """
-            For `folder`: a manifest (CSV, JSON, JSONL, YAML) or a folder of images or videos. For a data \
-            set: its folder, or a list from `i2vbench suite prepare`.
+            For `folder`: a manifest (CSV, JSON, JSONL, YAML) or a folder of images or videos. For a \
+            dataset: its folder, or a list from `i2vbench suite prepare`.
             """)
     var path: String?
 
@@ -31,21 +31,21 @@ struct GenerationOptions: ParsableArguments {
     @Option(
         help: .value(
             "a,b",
-            "Generators to run, separated by commas: ids from `i2vbench list generators`, programs of your own "
-                + "such as my_model.py, or none to score only imported systems."))
+            "Generators to run, separated by commas: ids from `i2vbench list generators`, custom models "
+                + "such as my_model.py, or none to score only imported models."))
     var generator = ConsistI2VGenerator.id
 
-    @Option(help: .value("a,b", "Imported systems to include: names from `i2vbench import`, all, or files."))
+    @Option(help: .value("a,b", "Imported models to include: names from `i2vbench import`, all, or files."))
     var systems: String?
 
     @OptionGroup var chosen: SystemOption
 
     @Option(
         name: .customLong("generator-option"),
-        help: .value("name=value", "Option for your own program in --generator; can be repeated."))
+        help: .value("name=value", "Option for a custom model in --generator; can be repeated."))
     var programOptions: [String] = []
 
-    @Option(help: "Processes per program in --generator, each with its own GPU.")
+    @Option(help: "Processes per custom model in --generator, each with its own GPU.")
     var workers = 1
 
     @Option(help: .value("seeds", "Seeds such as 0, 0..2 or 1,5,9."))

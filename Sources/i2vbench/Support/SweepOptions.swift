@@ -73,6 +73,8 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("seconds", "Time limit of custom generators and metrics for one video."))
     var timeLimit: Double?
 
+    @OptionGroup var margin: MarginOption
+
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
     func validate() throws {
@@ -98,6 +100,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.matchesSize = references.matchSize
         overrides.matchesLength = references.matchLength
         overrides.timeLimit = timeLimit
+        overrides.margin = margin.text
         return overrides
     }
 }

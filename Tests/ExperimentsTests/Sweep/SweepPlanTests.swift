@@ -162,7 +162,7 @@ struct SweepPlanTests {
             ),
             (
                 "suites: demo\nsystems: consisti2v\nablations: [full, motion]",
-                "3: ablations: expected full, paper, or frameinit, tcond and scond joined by +, found “motion”"
+                "3: ablations: expected full, paper, factorial, or frameinit, tcond and scond joined by +, found “motion”"
             ),
             (
                 "suites: folder\nsystems: consisti2v",

@@ -33,6 +33,8 @@ public struct PlanOverrides: Sendable {
     public var matchesLength = false
     /// Seconds that a custom generator or metric may take for one video.
     public var timeLimit: Double?
+    /// The equivalence margin, as in a plan: `2%` or `1%,psnr=0.5`.
+    public var margin: String?
 
     public init() {}
 
@@ -65,6 +67,7 @@ public struct PlanOverrides: Sendable {
         if matchesSize { words.append("--match-size") }
         if matchesLength { words.append("--match-length") }
         add("--time-limit", [timeLimit.map { "\($0)" }])
+        add("--margin", [margin])
         add("--device", [device])
         return words
     }
@@ -77,6 +80,7 @@ public struct PlanOverrides: Sendable {
         fields.set("seeds", seeds)
         fields.set("weights", weights.map(Self.weights))
         fields.set("generator_weights", generatorWeights.map(Self.weights))
+        fields.set("margin", margin)
         fields.set("device", device)
         fields.set("match", match?.rawValue)
         fields.set("match_size", matchesSize ? "true" : nil)

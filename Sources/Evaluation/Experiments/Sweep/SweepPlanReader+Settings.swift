@@ -6,6 +6,7 @@ import Foundation
 import Generators
 import Harness
 import Media
+import Reports
 import Tensor
 import Yams
 
@@ -30,7 +31,17 @@ extension SweepPlanReader {
             .flatMap(SampleMatching.Choice.init(rawValue:))
         run.fitting.matchesSize = fields.flag("match_size") ?? false
         run.fitting.matchesLength = fields.flag("match_length") ?? false
+        run.reportSettings.margins = margins(fields)
+        run.reportSettings.omitsPublished = fields.flag("with_published") == false
         return run
+    }
+
+    private func margins(_ fields: PlanFields) -> Margins? {
+        guard let entries = fields.texts("margin"), !entries.isEmpty else { return nil }
+        for entry in entries where Margins(entry.value) == nil {
+            problems.add("margin: expected \(Margins.expected), found “\(entry.value)”", at: entry.line)
+        }
+        return Margins.reading(entries.map(\.value).joined(separator: ","))
     }
 
     /// What one suite does differently from the rest of the plan.
@@ -99,7 +110,7 @@ extension SweepPlanReader {
         for name in names {
             guard let study = try? Study.ablation(name.value) else {
                 problems.add(
-                    "ablations: expected full, paper, or frameinit, tcond and scond joined by +, found “\(name.value)”",
+                    "ablations: expected full, paper, factorial, or frameinit, tcond and scond joined by +, found “\(name.value)”",
                     at: name.line)
                 continue
             }

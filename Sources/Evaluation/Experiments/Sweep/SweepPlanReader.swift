@@ -11,7 +11,7 @@ struct SweepPlanReader {
     private static let fields = [
         "name", "suites", "systems", "seeds", "ablations", "metrics", "weights", "generator_weights",
         "options", "protocol", "negative_prompt", "crf", "lossless", "device", "precision", "exact",
-        "with_published", "workers", "time_limit", "match", "match_size", "match_length",
+        "with_published", "workers", "time_limit", "match", "match_size", "match_length", "margin",
     ]
 
     let file: String

@@ -2,6 +2,7 @@ import Benchmarks
 import Foundation
 import Media
 import Metrics
+import Reports
 import Store
 
 /// Everything that a plan would skip or fail on, as far as that is known before the first video.
@@ -23,6 +24,7 @@ struct PlanWarnings {
     var lines: [String] {
         missingWeights + unreadableInputs + missingVideos
             + Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
+            + fewSamples + Self.sentences(smallSets) + unusedMargins
     }
 
     /// What happens to one metric, such as "will be skipped: no prompt".
@@ -114,9 +116,45 @@ struct PlanWarnings {
             let vectorsPerVideo = metric.descriptor.takesImages ? size.frames : 1
             guard videos * vectorsPerVideo < demands.vectors else { return nil }
             let needed = (demands.vectors + vectorsPerVideo - 1) / vectorsPerVideo
-            return "each system has \(CountText.text(videos, "video")), and at least \(needed) are needed"
+            return "each model has \(CountText.text(videos, "video")), and at least \(needed) are needed"
         }
         return texts.uniqued().map { Problem(metric: column.id, text: "will fail: \($0)") }
+    }
+
+    /// The models that the report will compare. Folders of finished videos are what they are, so only plans that generate
+    /// videos are told to use more samples.
+    private var compared: [System] {
+        guard plan.systems.contains(where: { $0.kind == .generated }) else { return [] }
+        return plan.systems.filter { $0.kind != .reference }
+    }
+
+    private var fewSamples: [String] {
+        guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
+        let contrasts = AblationDesign.all(in: compared).flatMap(\.families).map(\.count).max()
+        let needed = Shortfall.fewestSamples(tests: contrasts ?? compared.count * (compared.count - 1) / 2)
+        guard plan.selection.count < needed else { return [] }
+        let subject = contrasts == nil ? "difference between the models" : "contrast between the variants"
+        return [
+            "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
+                + "\(needed) samples are needed (more seeds do not help)"
+        ]
+    }
+
+    private var smallSets: [Problem] {
+        let needed = Shortfall.fewestSamplesOfSets
+        guard compared.count > 1, plan.selection.count < needed else { return [] }
+        let text =
+            "will be computed, but not tested or ranked: distribution metrics need at least \(needed) samples, "
+            + "found \(plan.selection.count)"
+        return computed.filter {
+            $0.describesSets == true && missingInputs(of: $0).isEmpty && shortcomings(of: $0).isEmpty
+        }.map { Problem(metric: $0.id, text: text) }
+    }
+
+    private var unusedMargins: [String] {
+        (plan.reportSettings?.margins?.unknownNames(beside: plan.metrics) ?? []).map {
+            "the margin of “\($0)” has no effect: there is no such metric"
+        }
     }
 
     private var unreadableInputs: [String] {

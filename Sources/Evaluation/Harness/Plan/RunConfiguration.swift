@@ -3,6 +3,7 @@ import Foundation
 import Generators
 import Media
 import Metrics
+import Reports
 import Store
 import Tensor
 import Workers
@@ -74,6 +75,7 @@ public struct RunConfiguration: Sendable {
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
+    package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }
 
@@ -149,8 +151,8 @@ public enum Study: Sendable, Hashable {
 
 extension Study {
     /// Parses comma-separated rows. Each names what is switched off: `frameinit`, `tcond`, `scond`, joined by `+`. `full`
-    /// switches nothing off, and `paper` stands for the four rows of the paper. The names that tables print work too, in any
-    /// letter case: `FrameInit`, `T.Cond`, `w/o FrameInit & T.Cond.`.
+    /// switches nothing off, `paper` stands for the four rows of the paper, and `factorial` for all eight combinations. The
+    /// names that tables print work too, in any letter case: `FrameInit`, `T.Cond`, `w/o FrameInit & T.Cond.`.
     ///
     /// - Throws: `RunnerError.option` for other words and for a row that is there twice.
     public static func ablation(_ text: String) throws -> Study {
@@ -170,6 +172,7 @@ extension Study {
     private static func ablations(_ row: String) throws -> [Ablation] {
         switch row {
         case "paper": return Ablation.paperRows
+        case "factorial": return Ablation.factorialRows
         case "full": return [Ablation()]
         default:
             var ablation = Ablation()
@@ -183,7 +186,7 @@ extension Study {
                 case Spelling("S.Cond."): ablation.spatialConditioning = false
                 default:
                     throw RunnerError.option(
-                        "--rows", expected: "full, paper, or frameinit, tcond and scond joined by +",
+                        "--rows", expected: "full, paper, factorial, or frameinit, tcond and scond joined by +",
                         found: row,
                         advice: "For example --rows full,frameinit,frameinit+tcond,frameinit+tcond+scond.")
                 }

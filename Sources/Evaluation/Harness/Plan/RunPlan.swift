@@ -69,6 +69,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var directory: String?
     /// The folder of its report below that of its store, where a sweep has one for each suite.
     package var reportFolder: String?
+    /// How the report is made; nil for the defaults. Not part of the plan's hash.
+    package var reportSettings: ReportSettings?
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
@@ -86,7 +88,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
-            ownInputsHash, promptsFile
+            ownInputsHash, promptsFile, reportSettings
     }
 
     public init(
@@ -119,6 +121,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
         (words, reportFolder) = (configuration.words, configuration.reportFolder)
+        reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
     }

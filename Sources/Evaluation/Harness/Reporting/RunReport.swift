@@ -120,6 +120,7 @@ package struct RunReport {
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: notes, provenance: provenance, files: try files())
         content.referenceHash = plan.reference?.hash
+        content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }
         return content
     }

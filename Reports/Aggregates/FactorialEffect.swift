@@ -1,0 +1,118 @@
+import Statistics
+
+/// A main effect or an interaction of the 2×2×2 design, in one metric.
+///
+/// A component counts +1 where it is on and −1 where it is off. The sign of a variant is the product over the effect's
+/// components, and
+///
+///     effect = mean of the four variants with sign +1 − mean of the four with sign −1
+///
+/// So a main effect is the gain from a component, averaged over the settings of the other two. The interaction of two
+/// components is half of what the gain from one grows by when the other is on. The effect is computed for every sample and
+/// seed, and then tested like any paired difference.
+///
+/// Source: Box, Hunter and Hunter (2005), Statistics for Experimenters, chapter 5.
+package struct FactorialEffect: Sendable, Equatable {
+    package var metric: String
+    /// Name of the full model.
+    package var model: String
+    /// One for a main effect, two or three for an interaction.
+    package var components: [Ablation.Component]
+    package var assessment: Assessment
+
+    /// The seven effects of a metric; none unless all eight variants are ranked in it. The three main effects are corrected
+    /// as one family, and the four interactions as another.
+    static func all(
+        of design: AblationDesign, in metric: MetricInfo, _ content: ReportContent, _ aggregates: Aggregates,
+        _ bootstrap: ClusterBootstrap
+    ) -> [FactorialEffect] {
+        let ranked = aggregates.common[metric.id]?.systems ?? []
+        guard design.isFactorial, design.variants.values.allSatisfy(ranked.contains) else { return [] }
+        func average(sign isPositive: Bool, _ components: [Ablation.Component]) -> MeanSource {
+            let rows = Ablation.factorialRows.filter { row in
+                components.count { !row[$0] }.isMultiple(of: 2) == isPositive
+            }
+            return MeanSource(
+                averaging: rows.compactMap { design.variants[$0] }.map {
+                    MeanSource($0, metric.id, content, scores: aggregates.compared($0, metric.id))
+                })
+        }
+        let measured = Ablation.combinations.compactMap { components -> FactorialEffect? in
+            var method = Assessment.Method(metric, content.margins, bootstrap)
+            // An interaction is neither good nor bad.
+            if components.count > 1 { method.direction = .neither }
+            return Assessment(average(sign: true, components), against: average(sign: false, components), method)
+                .map {
+                    FactorialEffect(
+                        metric: metric.id, model: design.model, components: components, assessment: $0)
+                }
+        }
+        return measured.grouped(by: \.isInteraction).flatMap { family in
+            zip(family, Assessment.corrected(family.map(\.assessment))).map { effect, corrected in
+                var effect = effect
+                effect.assessment = corrected
+                return effect
+            }
+        }
+    }
+
+    var isInteraction: Bool { components.count > 1 }
+}
+
+/// In files, the fields of the assessment are listed beside the others.
+extension FactorialEffect: Codable {
+    private enum CodingKeys: String, CodingKey { case metric, model, components }
+
+    package init(from decoder: any Decoder) throws {
+        let fields = try decoder.container(keyedBy: CodingKeys.self)
+        metric = try fields.decode(String.self, forKey: .metric)
+        model = try fields.decode(String.self, forKey: .model)
+        components = try fields.decode([Ablation.Component].self, forKey: .components)
+        assessment = try Assessment(from: decoder)
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(metric, forKey: .metric)
+        try fields.encode(model, forKey: .model)
+        try fields.encode(components, forKey: .components)
+        try assessment.encode(to: encoder)
+    }
+}
+
+extension MeanSource {
+    /// The average of several variants: video by video where all of them have a score, or block by block.
+    fileprivate init(averaging sources: [MeanSource]) {
+        let anonymous = sources.flatMap(\.scores).map { score in
+            var score = score
+            score.video.system = ""
+            return score
+        }
+        let scores = anonymous.grouped(by: \.video).filter { $0.count == sources.count }.map { alike in
+            var score = alike[0]
+            score.value = Self.mean(alike.compactMap(\.value))
+            return score
+        }
+        self.init(scores: scores, set: Self.average(sources.compactMap(\.set)), samples: sources[0].samples)
+    }
+
+    private static func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
+
+    /// nil unless the sets have the same samples, seeds and reference.
+    private static func average(_ sets: [ReportContent.SetValue]) -> ReportContent.SetValue? {
+        guard var average = sets.first, sets.allSatisfy({ $0.pairing == average.pairing }) else { return nil }
+        func mean(of field: (ReportContent.SetValue) -> Double?) -> Double? {
+            let values = sets.compactMap(field)
+            return values.count == sets.count ? Self.mean(values) : nil
+        }
+        average.value = Self.mean(sets.map(\.result.value))
+        average.biasCorrected = mean { $0.biasCorrected }
+        average.standardError = mean { $0.standardError }
+        let parts = average.blocks.count
+        let blocks = (0..<parts).compactMap { part in
+            sets.allSatisfy { $0.blocks.count == parts } ? BlockValues.mean(of: sets.map { $0.blocks[part] }) : nil
+        }
+        average.blocks = blocks.count == parts ? blocks : []
+        return average
+    }
+}

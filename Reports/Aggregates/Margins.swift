@@ -1,0 +1,72 @@
+import Statistics
+
+/// The equivalence margins of a report: one for all metrics, and exceptions for single ones.
+///
+/// Absolute margins are in the units that tables print, so 0.5 is half a point of a metric that is shown as 97.4.
+package struct Margins: Sendable, Hashable {
+    package var general = EquivalenceMargin.standard
+    /// By the id of the metric.
+    package var byMetric: [String: EquivalenceMargin] = [:]
+
+    package static let expected = "a margin such as 1%, 0.5 or psnr=0.5, or several separated by commas"
+
+    package init() {}
+
+    /// Reads `2%`, `psnr=0.5` or `2%,psnr=0.5`; nil for other text. Later entries replace earlier ones.
+    ///
+    /// - Parameter ids: returns the ids of the metrics that a name stands for.
+    package init?(_ text: String, ids: (String) -> [String] = { [$0] }) {
+        for entry in text.split(separator: ",", omittingEmptySubsequences: false) {
+            let parts = entry.split(separator: "=", omittingEmptySubsequences: false)
+            guard parts.count <= 2, let margin = EquivalenceMargin(String(parts[parts.count - 1])) else {
+                return nil
+            }
+            if parts.count == 1 {
+                general = margin
+                continue
+            }
+            let name = parts[0].split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            guard !name.isEmpty else { return nil }
+            for id in ids(name) { byMetric[id] = margin }
+        }
+    }
+
+    /// The text that ``init(_:ids:)`` reads.
+    package var text: String {
+        let exceptions = byMetric.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value.text)" }
+        return ([general.text] + exceptions).joined(separator: ",")
+    }
+
+    /// The margin of a metric's unscaled values.
+    func margin(of metric: MetricInfo) -> EquivalenceMargin {
+        let margin = byMetric[metric.id] ?? general
+        guard case .absolute(let width) = margin else { return margin }
+        return .absolute(width / metric.scale)
+    }
+
+    /// `±1 %` if the metrics share a margin, otherwise `±1 % (PSNR: ±0.5)`.
+    package func words(for metrics: [MetricInfo]) -> String {
+        func words(_ margin: EquivalenceMargin) -> String { "±" + margin.text.replacing("%", with: " %") }
+        let used = metrics.map { byMetric[$0.id] ?? general }
+        guard Set(used).count > 1 else { return words(used.first ?? general) }
+        let common = used.contains(general) ? general : used[0]
+        let exceptions = zip(metrics, used).filter { $1 != common }.map { "\($0.title): \(words($1))" }
+        return "\(words(common)) (\(exceptions.joined(separator: ", ")))"
+    }
+}
+
+/// Files hold the text, as it is given on the command line.
+extension Margins: Codable {
+    package init(from decoder: any Decoder) throws {
+        let text = try String(from: decoder)
+        guard let margins = Margins(text) else {
+            throw DecodingError.dataCorrupted(
+                .init(
+                    codingPath: decoder.codingPath,
+                    debugDescription: "expected \(Self.expected), found “\(text)”"))
+        }
+        self = margins
+    }
+
+    package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
+}

@@ -1,0 +1,52 @@
+import Statistics
+
+/// Explains the verdicts and p values that a table has.
+struct VerdictLegend {
+    private let assessments: [Assessment]
+    private let margin: String
+
+    init(_ assessments: [Assessment], margins: Margins?, metrics: [MetricInfo]) {
+        self.assessments = assessments
+        margin = (margins ?? Margins()).words(for: metrics)
+    }
+
+    var sentences: [String] { [equivalence, correction, openVerdicts].compactMap(\.self) + reasons }
+
+    private var equivalence: String? {
+        guard assessments.contains(where: \.isTested) else { return nil }
+        return "Equivalent: the confidence interval lies within the margin, \(margin)."
+    }
+
+    private var correction: String? {
+        let sizes = Set(assessments.filter(\.isTested).map(\.tests)).sorted()
+        guard let largest = sizes.last else { return nil }
+        let rule = "A difference counts if p < \(NumberFormat.exact(Comparison.level))"
+        guard largest > 1 else { return "\(rule); each metric has one test, so p needs no correction." }
+        let counts = Headline.list(sizes.map(String.init), last: "or")
+        return "\(rule), after Holm's correction over \(counts) tests in each metric."
+    }
+
+    private var openVerdicts: String? {
+        guard assessments.contains(where: { $0.verdict == .notEnoughData && $0.notTested == nil }) else {
+            return nil
+        }
+        return "Not enough data: neither a difference nor equivalence was shown."
+    }
+
+    private var reasons: [String] {
+        let shortfalls = assessments.compactMap(\.notTested).grouped(by: \.reason)
+        return shortfalls.compactMap { alike in
+            alike.max { $0.needed ?? 0 < $1.needed ?? 0 }.map { "Not tested: \($0.text)." }
+        }
+    }
+}
+
+extension Assessment {
+    /// The corrected p value as tables print it.
+    package var pValueText: String {
+        adjustedPValue.flatMap { isTested ? NumberFormat.pValue($0) : nil } ?? NumberFormat.missing
+    }
+
+    /// The verdict, in bold if it is a difference.
+    var span: Span { verdict.isDifference ? .strong(words) : .text(words) }
+}

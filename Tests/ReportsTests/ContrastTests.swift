@@ -1,0 +1,190 @@
+import Foundation
+import Reports
+import Statistics
+import Testing
+
+@Suite struct ContrastTests {
+    /// Spatial conditioning is worth 23 points, temporal conditioning next to nothing, and FrameInit only adds scatter.
+    private func content(_ rows: [Ablation] = VerdictContent.fiveVariants, samples: Int = 8) -> ReportContent {
+        VerdictContent.make(VerdictContent.variants(rows), samples: samples) { system, _, sample in
+            let toggles = system.toggles ?? Ablation()
+            let sign = sample.isMultiple(of: 2) ? 1.0 : -1.0
+            var value = 0.88 + 0.01 * sign
+            if !toggles.frameInit { value += 0.03 * sign + 0.001 * sign * Double(sample / 2) }
+            if !toggles.temporalConditioning { value += 0.0001 * sign * Double(1 + sample / 2) }
+            if !toggles.spatialConditioning { value -= 0.23 + 0.002 * sign * Double(1 + sample / 2) }
+            return value
+        }
+    }
+
+    private func verdicts(_ content: ReportContent) throws -> [AblationDesign.Step: Verdict] {
+        let contrasts = try Report(content).comparisons.contrasts
+        return Dictionary(uniqueKeysWithValues: contrasts.map { ($0.step, $0.assessment.verdict) })
+    }
+
+    @Test func eightSamplesShowALargeLossAmongFiveVariants() throws {
+        let report = try Report(content())
+        let contrasts = report.comparisons.contrasts
+        #expect(contrasts.map(\.step.component.rawValue) == ["FrameInit", "T.Cond", "S.Cond", "S.Cond"])
+        #expect(contrasts.map(\.assessment.verdict) == [.notEnoughData, .equivalent, .worse, .worse])
+        #expect(contrasts.map(\.assessment.tests) == [4, 4, 4, 4])
+        #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
+        let paragraphs = report.headlineParagraphs.map { $0.replacing(#/\.0+\b/#, with: "") }
+        #expect(
+            paragraphs == [
+                "Spatial conditioning (S.Cond) matters most. Removing it makes QUALITY (88 → 65) worse.",
+                "FrameInit. There is not enough data to tell its effect on QUALITY.",
+                "Temporal conditioning (T.Cond). With and without it, results are equivalent within ±1 % in QUALITY.",
+            ])
+    }
+
+    @Test func moreVariantsAndAnotherOrderLeaveTheVerdictsAlone() throws {
+        let four = try verdicts(content(Ablation.paperRows))
+        for rows in [VerdictContent.fiveVariants, Ablation.factorialRows, Ablation.paperRows.reversed()] {
+            let found = try verdicts(content(rows))
+            #expect(found.filter { four[$0.key] != nil } == four)
+        }
+    }
+
+    @Test func tooFewSamplesAreNotTestedAndNeverEquivalent() throws {
+        let report = try Report(content(samples: 6))
+        #expect(report.comparisons.contrasts.allSatisfy { $0.assessment.verdict == .notEnoughData })
+        #expect(
+            report.headlineText == "Not enough data to test any component. Not tested: QUALITY (6 samples cannot "
+                + "show a significant difference; at least 8 are needed).")
+        let table = try #require(report.table(titled: "Effect of removing"))
+        #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })
+    }
+
+    @Test func theMarginCanBeSetForAllMetricsOrOne() throws {
+        func frameInit(_ margin: String) throws -> Verdict? {
+            var content = content()
+            content.margins = try #require(Margins(margin))
+            return try Report(content).comparisons.contrasts.first?.assessment.verdict
+        }
+        #expect(try frameInit("10%") == .equivalent)
+        #expect(try frameInit("10%,quality=1%") == .notEnoughData)
+        // Absolute margins are in the tables' units, which are hundredths here.
+        #expect(try frameInit("quality=8") == .equivalent)
+        #expect(try frameInit("quality=0.5") == .notEnoughData)
+        for text in ["", "1%,", "=1", "a=b=1", "psnr"] { #expect(Margins(text) == nil) }
+    }
+
+    @Test func ratesThatAgreeOnFewSamplesAreNotEquivalent() throws {
+        var rate = VerdictContent.metric("moves")
+        rate.isRate = true
+        let content = VerdictContent.make(
+            VerdictContent.variants(Ablation.paperRows), metrics: [rate, VerdictContent.metric("quality")],
+            samples: 8
+        ) { _, _, _ in 1 }
+        let contrasts = try Report(content).comparisons.contrasts
+        #expect(contrasts.filter { $0.metric == "moves" }.allSatisfy { $0.assessment.verdict == .notEnoughData })
+        #expect(contrasts.filter { $0.metric == "quality" }.allSatisfy { $0.assessment.verdict == .equivalent })
+    }
+
+    @Test(arguments: [8, 64]) func distributionMetricsNeedFiftySamples(_ samples: Int) throws {
+        var content = content(samples: samples)
+        VerdictContent.addDistance(to: &content) { $0.toggles?.spatialConditioning == true ? 143 : 132 }
+        let report = try Report(content)
+        let contrast = try #require(report.comparisons.contrasts.last)
+        #expect(contrast.assessment.words == (samples == 8 ? "not tested" : "better"))
+        #expect((report.ranking?.unranked["fid"] != nil) == (samples == 8))
+        #expect(report.headlineText.contains("Not tested: FID") == (samples == 8))
+    }
+
+    @Test func variantsOfDifferentModelsAreNoContrast() {
+        let rows = [Ablation(), Ablation(frameInit: false)]
+        let systems = VerdictContent.variants(rows, of: "slow") + VerdictContent.variants(rows, of: "quick")
+        let designs = AblationDesign.all(in: systems)
+        #expect(designs.map(\.model) == ["slow", "quick"])
+        #expect(designs.flatMap(\.steps).map(\.without) == ["slow w/o FrameInit", "quick w/o FrameInit"])
+        #expect(AblationDesign.all(in: [systems[0], systems[3]]).isEmpty)
+    }
+
+    @Test func theAblationTableComesFirstAndHasNoCosts() throws {
+        var content = content()
+        content.costs = [ReportContent.Cost(system: "Model", videos: 8, peakMemory: 3 << 29)]
+        content.suite.ablationNote =
+            "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both. More."
+        content.published = .bundled
+        let report = try Report(content)
+        let table = try #require(report.table(titled: ""))
+        #expect(table.columns.map(\.title).prefix(4) == ["Variant", "FrameInit", "T.Cond", "S.Cond"])
+        #expect(table.columns.count == 5)
+        #expect(table.cellTexts.map { $0[1...3].joined() } == ["✓✓✓", "✗✓✓", "✗✗✓", "✗✗✗", "✓✓✗"])
+        #expect(report.table(titled: "Cost")?.cellTexts[0][2] == "1.50")
+        let text = MarkdownRenderer().render(report.document)
+        #expect(text.ranges(of: "switched off at inference").count == 1)
+    }
+
+    @Test func compareSaysWhichIsBetterAndHowItCorrects() throws {
+        let report = try Report(content())
+        let pair = RunComparison.Pair(system: "Model", baseline: "Model w/o S.Cond.")
+        let comparison = try RunComparison(report, with: report, pairs: [pair])
+        #expect(comparison.findings.first?.verdict == .better)
+        #expect(comparison.legend.contains { $0.contains("Holm's correction over 4 tests") })
+        let record = try JSONSerialization.jsonObject(with: Data(try comparison.json().utf8)) as? [String: Any]
+        let finding = try #require((record?["findings"] as? [[String: Any]])?.first)
+        #expect(finding["verdict"] as? String == "better")
+        #expect(finding["direction"] as? String == "higher")
+        #expect(finding["tests"] as? Int == 4)
+        let lenient = try RunComparison(report, with: report, pairs: [pair], margins: Margins("50%"))
+        #expect(lenient.findings.first?.verdict == .equivalent)
+    }
+}
+
+@Suite struct FactorialEffectTests {
+    /// The yields of the pilot plant in Box, Hunter and Hunter, Statistics for Experimenters, chapter 5, in standard order.
+    private func yield(_ system: System) -> Double {
+        let toggles = system.toggles ?? Ablation()
+        let index =
+            (toggles.frameInit ? 1 : 0) + (toggles.temporalConditioning ? 2 : 0)
+            + (toggles.spatialConditioning ? 4 : 0)
+        return [60, 72, 54, 68, 52, 83, 45, 80][index]
+    }
+
+    private let expected = [23, -5, 1.5, 1.5, 10, 0, 0.5]
+
+    /// Samples differ much from each other. The scatter within them cancels in pairs of samples.
+    private var content: ReportContent {
+        VerdictContent.make(VerdictContent.variants(Ablation.factorialRows), samples: 64) { system, _, sample in
+            let scatter = sin(yield(system) * Double(1 + sample / 2)) * (sample.isMultiple(of: 2) ? 1 : -1)
+            return yield(system) + Double(sample % 7) + 0.3 * scatter
+        }
+    }
+
+    @Test func effectsHaveTheirKnownValues() throws {
+        var content = content
+        VerdictContent.addDistance(to: &content, value: yield)
+        let report = try Report(content)
+        for metric in ["quality", "fid"] {
+            let effects = report.comparisons.effects.filter { $0.metric == metric }
+            #expect(effects.map(\.components.count) == [1, 1, 1, 2, 2, 2, 3])
+            #expect(effects.map(\.assessment.tests) == [3, 3, 3, 4, 4, 4, 4])
+            for (effect, value) in zip(effects, expected) {
+                let interval = try #require(effect.assessment.interval)
+                #expect(abs(effect.assessment.difference - value) < 1e-9)
+                #expect((interval.lower...interval.upper).contains(value))
+                #expect(interval.upper - interval.lower < 1)
+            }
+        }
+        let verdicts = report.comparisons.effects.prefix(6).map(\.assessment.verdict)
+        #expect(verdicts == [.better, .worse, .better, .higher, .higher, .equivalent])
+        #expect(report.headlineText.contains("The components interact in QUALITY and FID"))
+    }
+
+    @Test func effectsAndContrastsAreInTheJSONFile() throws {
+        let report = try Report(content)
+        let record = try JSONRenderer().read(try JSONRenderer().render(report))
+        #expect(record.effects == report.comparisons.effects)
+        #expect(record.contrasts == report.comparisons.contrasts)
+        #expect(record.contrasts?.count == 12)
+    }
+
+    @Test func anIncompleteDesignHasNoEffects() throws {
+        var content = content
+        let last = content.systems.removeLast()
+        content.scores.removeAll { $0.video.system == last.id }
+        #expect(try Report(content).comparisons.effects.isEmpty)
+    }
+}

@@ -1,0 +1,84 @@
+import Foundation
+import Reports
+import Statistics
+
+/// Ablations and comparisons of models with scores that a test chooses.
+enum VerdictContent {
+    /// The paper's four variants, and the full model without spatial conditioning alone.
+    static let fiveVariants = Ablation.paperRows + [Ablation(spatialConditioning: false)]
+
+    static func metric(_ id: String, _ direction: Direction = .higher) -> MetricInfo {
+        SampleContent.metric(id, id.uppercased(), direction, weights: nil)
+    }
+
+    static func variants(_ rows: [Ablation], of model: String = "Model") -> [System] {
+        rows.map { System(id: $0.title(of: model), toggles: $0) }
+    }
+
+    /// - Parameter score: of a system, a metric and a sample; nil for a missing video.
+    static func make(
+        _ systems: [System], metrics: [MetricInfo] = [metric("quality")], samples: Int,
+        score: (System, MetricInfo, Int) -> Double?
+    ) -> ReportContent {
+        var scores: [ReportContent.Score] = []
+        for system in systems {
+            for sample in 0..<samples {
+                let video = ReportContent.VideoKey(sample: "s\(sample)", category: "all", system: system.id)
+                for metric in metrics {
+                    guard let value = score(system, metric, sample) else { continue }
+                    scores.append(ReportContent.Score(video: video, metric: metric.id, value: value))
+                }
+            }
+        }
+        let suite = ReportContent.Suite(
+            id: "folder", version: "1", title: "Test set", categories: [.init(name: "all", samples: samples)])
+        return ReportContent(
+            title: suite.title, suite: suite, systems: systems, metrics: metrics, scores: scores,
+            provenance: SampleContent.provenance)
+    }
+
+    /// Adds a distribution metric, with 16 feature vectors for each video.
+    static func addDistance(to content: inout ReportContent, value: (System) -> Double) {
+        content.metrics.append(
+            MetricInfo(id: "fid", version: 1, title: "FID", direction: .lower, scale: 1, source: "here"))
+        let videos = content.suite.samples
+        content.setValues = content.systems.enumerated().map { index, system in
+            let total = value(system)
+            let without = (0..<8).map { total + 0.05 * sin(Double(($0 + 1) * (index + 1) * (index + 3))) }
+            let blocks = BlockValues(value: total, without: without, sizes: without.map { _ in videos / 8 })
+            return ReportContent.SetValue(
+                system: system.id, metric: "fid", value: total, videos: videos, vectors: 16 * videos,
+                blocks: [blocks], pairing: "same")
+        }
+    }
+}
+
+extension Report {
+    /// The paragraphs between the title and the first other block.
+    var headlineParagraphs: [String] {
+        var paragraphs: [String] = []
+        for block in document.blocks.dropFirst() {
+            guard case .paragraph(let spans) = block else { break }
+            paragraphs.append(spans.map(\.plain).joined())
+        }
+        return paragraphs
+    }
+
+    var headlineText: String { headlineParagraphs.joined(separator: " ") }
+
+    /// The first table whose caption begins with some words, folded or not.
+    func table(titled start: String) -> Table? {
+        let blocks = document.blocks.flatMap { block in
+            if case .details(_, let content) = block { content } else { [block] }
+        }
+        for case .table(let table) in blocks where table.title.first?.plain.hasPrefix(start) == true {
+            return table
+        }
+        return nil
+    }
+}
+
+extension Table {
+    /// The text of every cell, with what follows the number.
+    var cellTexts: [[String]] { rows.map { $0.map { $0.spans.map(\.plain).joined() + $0.suffix } } }
+}
