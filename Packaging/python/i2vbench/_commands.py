@@ -7,12 +7,18 @@ import os
 from pathlib import Path
 from typing import Any, List, Mapping, Optional, Sequence, Union
 
+from ._comparison import Comparison
 from ._program import execute
-from ._results import Comparison, Result
+from ._results import Result
 from ._videos import Inputs, PathLike, Prompts, Videos
 
-#: Further options of a command: ``{"steps": 25, "camera": "zoom_in"}``. True stands for an option without a value.
-Options = Mapping[str, Union[str, int, float, bool, Sequence[Union[str, int, float]]]]
+#: The value of a command-line option. True stands for a flag; None and False omit the option.
+Option = Union[None, str, int, float, bool, "os.PathLike[str]", Sequence[Union[str, int, float]]]
+#: Further options of a command: ``{"steps": 25, "camera": "zoom_in"}``.
+Options = Mapping[str, Option]
+
+#: Options that are repeated for several values. All others take one list with commas.
+_REPEATED = {"--annotations", "--data", "--reference", "--row", "--suite", "--suite-version", "--suites"}
 
 
 def score(
@@ -27,6 +33,7 @@ def score(
     device: Optional[str] = None,
     options: Optional[Options] = None,
     progress: bool = True,
+    **more: Option,
 ) -> Result:
     """Scores finished videos of any model.
 
@@ -40,7 +47,7 @@ def score(
         weights: ``"official"`` (downloaded when missing), ``"demo"``, a path, or several separated by commas.
         out: folder for the report. By default one in ``runs/``, named after the videos.
         device: ``"cpu"`` or ``"cuda"``.
-        options: other options of ``i2vbench score``, such as ``{"limit": 10}``.
+        options: other options of ``i2vbench score``, such as ``{"limit": 10}``. They can also be keywords: ``limit=10``.
 
     Raises:
         I2VBenchError: with the program's own text. Videos that fail are no error; see ``Result.failures``.
@@ -55,6 +62,7 @@ def score(
             if reference is not None:
                 words += ["--reference", *others.videos(reference)]
             words += command_options(options, metrics=metrics, images=images, weights=weights, out=out, device=device)
+            words += command_options(None, **more)
             return _result(words, progress)
 
 
@@ -71,6 +79,7 @@ def run(
     device: Optional[str] = None,
     options: Optional[Options] = None,
     progress: bool = True,
+    **more: Option,
 ) -> Result:
     """Generates and scores the videos of a suite.
 
@@ -87,7 +96,29 @@ def run(
     words += command_options(
         options, generator=generator, metrics=metrics, weights=weights, seeds=seeds, limit=limit, out=out, device=device
     )
-    return _result(words, progress)
+    return _result(words + command_options(None, **more), progress)
+
+
+def ablate(
+    suite: str,
+    data: Optional[PathLike] = None,
+    *,
+    variants: Optional[Sequence[str]] = None,
+    options: Optional[Options] = None,
+    progress: bool = True,
+    **more: Option,
+) -> Result:
+    """Generates and scores a suite with components of ConsistI2V switched off.
+
+    Args:
+        variants: the components that each variant lacks, such as ``["full", "FrameInit", "FrameInit+T.Cond"]``. By
+            default the four variants of the paper.
+        options: other options of ``i2vbench ablate``. They can also be keywords, such as ``metrics=["fvd"], limit=8``.
+
+    The other arguments are those of :func:`run`.
+    """
+    words = ["ablate", suite, *([os.fspath(data)] if data is not None else [])]
+    return _result(words + command_options(options, rows=variants, **more), progress)
 
 
 def generate(
@@ -102,6 +133,7 @@ def generate(
     device: Optional[str] = None,
     options: Optional[Options] = None,
     progress: bool = True,
+    **more: Option,
 ) -> Path:
     """Makes a video from an image and a prompt, and returns its path.
 
@@ -115,7 +147,7 @@ def generate(
         words += command_options(
             options, prompt=prompt, generator=generator, weights=weights, negative_prompt=negative_prompt, device=device
         )
-        execute(words, progress=progress)
+        execute(words + command_options(None, **more), progress=progress)
     return Path(output)
 
 
@@ -125,14 +157,17 @@ def compare(
     *,
     system: Optional[str] = None,
     baseline: Optional[str] = None,
+    margin: Optional[str] = None,
 ) -> Comparison:
     """Tests whether two runs over the same samples differ.
 
     Args:
         first: a folder of results, or what :func:`score` and :func:`run` return.
         system: the first run's system, where its name is not that of ``baseline``.
+        margin: differences up to this size count as equivalent, such as ``"1%"``; see ``i2vbench compare --help``.
     """
-    words = ["compare", _folder(first), _folder(second), *command_options(system=system, baseline=baseline), "--json"]
+    words = ["compare", _folder(first), _folder(second), "--json"]
+    words += command_options(system=system, baseline=baseline, margin=margin)
     return Comparison(json.loads(execute(words)[0]))
 
 
@@ -154,7 +189,10 @@ def report(
 
 
 def _folder(run: Union[PathLike, Result]) -> str:
-    return str(run.folder) if isinstance(run, Result) else os.fspath(run)
+    if not isinstance(run, Result):
+        return os.fspath(run)
+    # A loaded run need not be the latest one of its folder.
+    return str(run.to_dict().get("run") or run.folder)
 
 
 def _result(words: Sequence[str], progress: bool) -> Result:
@@ -168,8 +206,11 @@ def command_options(more: Optional[Options] = None, **options: Any) -> List[str]
     for name, value in {**options, **(more or {})}.items():
         if value is None or value is False:
             continue
-        words.append("--" + name.replace("_", "-"))
-        if value is not True:
-            is_list = isinstance(value, Sequence) and not isinstance(value, str)
-            words.append(",".join(map(str, value)) if is_list else str(value))
+        option = "--" + name.replace("_", "-")
+        if value is True:
+            words.append(option)
+            continue
+        items = [str(item) for item in value] if isinstance(value, Sequence) and not isinstance(value, str) else [str(value)]
+        for item in items if option in _REPEATED else [",".join(items)]:
+            words += [option, item]
     return words

@@ -1,15 +1,17 @@
-"""Runs the program that this package installs."""
+"""Finds and runs the ``i2vbench`` executable."""
 
 from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import threading
 from collections import deque
 from importlib import metadata
-from typing import IO, Deque, List, Sequence, Tuple
+from pathlib import Path
+from typing import IO, Deque, List, Optional, Sequence, Tuple
 
 from ._progress import Progress
 
@@ -26,19 +28,65 @@ class I2VBenchError(RuntimeError):
 
 
 def version() -> str:
-    """The version of this package and its program."""
-    return metadata.version("i2vbench")
+    """The version of this package. In a checkout, that of the executable."""
+    installed = _distribution()
+    if installed is not None:
+        return installed.version
+    # Such as "0.2.0 (6d212d4f3a)".
+    return execute(["--version"], progress=False)[0].split()[0]
 
 
 def program() -> str:
-    """The path of the program: what ``I2VBENCH_PROGRAM`` names, or the one that was installed with this package."""
+    """The path of the executable.
+
+    It is the first of: ``I2VBENCH_PROGRAM``; the one installed with this package, or the newest build of the checkout that
+    the package is imported from; ``i2vbench`` on the ``PATH``.
+    """
     chosen = os.environ.get("I2VBENCH_PROGRAM")
     if chosen:
+        if shutil.which(chosen) is None:
+            raise I2VBenchError(f"I2VBENCH_PROGRAM is {chosen}, which is not an executable file; correct or unset it", 69)
         return chosen
-    for file in metadata.files("i2vbench") or []:
+    found = _installed_program() or _built_program() or shutil.which("i2vbench")
+    if found is None:
+        raise I2VBenchError(
+            "the i2vbench executable was not found; build it with `make program` in the checkout, put it on the PATH, "
+            "or set I2VBENCH_PROGRAM to its path",
+            69,
+        )
+    return found
+
+
+def _checkout() -> Optional[Path]:
+    """The root of the repository, if this package is imported from its ``Packaging/python``."""
+    package = Path(__file__).resolve().parent
+    root = package.parent.parent.parent
+    return root if package == root / "Packaging/python/i2vbench" and (root / "Package.swift").exists() else None
+
+
+def _distribution() -> Optional[metadata.Distribution]:
+    """The installed wheel. A checkout ignores it, since it may be of another version."""
+    try:
+        return metadata.distribution("i2vbench") if _checkout() is None else None
+    except metadata.PackageNotFoundError:
+        return None
+
+
+def _installed_program() -> Optional[str]:
+    installed = _distribution()
+    for file in (installed.files if installed is not None else None) or []:
         if file.parts[-2:] == ("bin", "i2vbench"):
             return os.path.realpath(str(file.locate()))
-    raise I2VBenchError("this package was installed without its program; install the wheel again", 69)
+    return None
+
+
+def _built_program() -> Optional[str]:
+    root = _checkout()
+    if root is None:
+        return None
+    builds = [root / ".build" / configuration / "i2vbench" for configuration in ("release", "debug")]
+    newest = max((build for build in builds if build.is_file()), key=os.path.getmtime, default=None)
+    return None if newest is None else str(newest)
 
 
 def start(arguments: Sequence[str], stdin: int = subprocess.DEVNULL) -> subprocess.Popen[str]:

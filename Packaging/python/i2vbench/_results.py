@@ -2,30 +2,52 @@
 
 from __future__ import annotations
 
-import html
 import importlib
+import json
 import re
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
+
+from ._program import execute
+from ._tables import as_html, as_text, decimals_to_separate, scale_remark
 
 
 @dataclass(frozen=True)
 class Value:
     """A metric's value for all videos of a system.
 
-    Values are unscaled: a consistency of 97.41 in the report is 0.9741 here.
+    Attributes are unscaled: a consistency of 97.41 in the report has the ``value`` 0.9741. ``scaled`` and ``str()`` give
+    the report's number.
     """
 
     #: None where there is none; ``reason`` says why.
     value: Optional[float]
-    #: Standard error; None for fewer than two samples.
+    #: One standard error; None for too few samples. Reports show ``interval`` instead.
     error: Optional[float]
     #: Videos behind the value.
     n: int
     reason: Optional[str] = None
     #: Further numbers of some metrics of sets, such as ``subset_deviation`` of KID.
     parts: Mapping[str, float] = field(default_factory=dict, hash=False)
+    #: The 95 % confidence interval, as in the report; None for too few samples.
+    interval: Optional[Tuple[float, float]] = field(default=None, compare=False)
+    #: Tables print the value multiplied by this.
+    scale: float = field(default=1, compare=False)
+    #: Which values are better: ``"higher"``, ``"lower"`` or ``"neither"``.
+    direction: Optional[str] = field(default=None, compare=False)
+    #: Decimals of the scaled value in tables.
+    decimals: int = field(default=4, compare=False, repr=False)
+
+    @property
+    def scaled(self) -> Optional[float]:
+        """The value as reports and the command line print it, such as 97.41."""
+        return None if self.value is None else self.value * self.scale
+
+    @property
+    def half_width(self) -> Optional[float]:
+        """Half the width of ``interval``, unscaled. This is what ± means in reports."""
+        return None if self.interval is None else (self.interval[1] - self.interval[0]) / 2
 
     def __float__(self) -> float:
         if self.value is None:
@@ -33,9 +55,14 @@ class Value:
         return float(self.value)
 
     def __str__(self) -> str:
+        """The scaled value and its interval: ``97.41 [97.02, 97.80]``."""
+        return self._text(self.decimals)
+
+    def _text(self, decimals: int) -> str:
         if self.value is None:
             return "–"
-        return f"{self.value:.4g}" + (f" ± {self.error:.2g}" if self.error else "")
+        value, *bounds = (f"{number * self.scale:.{decimals}f}" for number in (self.value, *(self.interval or ())))
+        return f"{value} [{', '.join(bounds)}]" if bounds else value
 
 
 class Scores(Mapping[str, Value]):
@@ -48,7 +75,7 @@ class Scores(Mapping[str, Value]):
         if metric in self._values:
             return self._values[metric]
         for name, value in self._values.items():
-            if name.startswith((f"{metric}@", f"{metric}_")):
+            if f"{name}@".lower().startswith((f"{metric}@".lower(), f"{metric}_".lower())):
                 return value
         raise KeyError(f"{metric}; there are {', '.join(self._values)}")
 
@@ -82,6 +109,24 @@ class Failure:
     videos: Sequence[str]
 
 
+@dataclass(frozen=True)
+class VideoScore:
+    """One metric's value for one video."""
+
+    system: str
+    category: str
+    sample: str
+    #: None for videos that were scored without a seed.
+    seed: Optional[int]
+    metric: str
+    #: Unscaled; None unless the status is ``"scored"``.
+    value: Optional[float]
+    #: ``"scored"``, ``"skipped"``, ``"failed"`` or ``"unavailable"``.
+    status: str
+    #: Why there is no value.
+    reason: Optional[str]
+
+
 class Result:
     """The values of a run. ``result["fvd"]`` is a :class:`Value`; a notebook shows the whole table."""
 
@@ -99,16 +144,14 @@ class Result:
     def __init__(self, record: Mapping[str, Any], is_complete: bool = True) -> None:
         self.is_complete = is_complete
         self._record = dict(record)
-        rows = record.get("systems") or [{"name": "videos", "metrics": record["metrics"]}]
-        self.systems = {
-            row["name"]: Scores({name: Value(**row["metrics"][name]) for name in record["order"]}) for row in rows
-        }
+        self.systems = _systems(record)
         self.videos = record["videos"]
         self.left_out = [LeftOut(**group) for group in record["left_out"]]
         self.failures = [
             Failure(**{name: failure[name] for name in Failure.__annotations__}) for failure in record["failures"]
         ]
         self.notes = list(record["notes"])
+        self._video_scores: Optional[List[VideoScore]] = None
 
     @property
     def folder(self) -> Path:
@@ -117,12 +160,19 @@ class Result:
             raise AttributeError("a Scorer writes no report; use i2vbench.score")
         return Path(self._record["report"]).parent
 
+    @property
+    def reference(self) -> str:
+        """The name of this run for commands such as ``i2vbench show``: ``FOLDER:NUMBER``."""
+        return str(self._record.get("run") or f"{self.folder}:{self._record['content']['provenance']['run']}")
+
     def __getitem__(self, metric: str) -> Value:
         """The value of the only system. With several, use ``result.systems[name][metric]``."""
+        if metric in self.systems and metric not in self.systems[metric]:
+            raise KeyError(f"{metric!r} is a model, not a metric; use result.systems[{metric!r}][metric]")
         if len(self.systems) > 1:
             raise KeyError(
-                f"there are several systems; use result.systems[name][{metric!r}], with a name of "
-                f"{', '.join(self.systems)}"
+                f"there are several models; use result.systems[name][{metric!r}], where name is one of "
+                f"{', '.join(map(repr, self.systems))}"
             )
         return next(iter(self.systems.values()))[metric]
 
@@ -131,11 +181,36 @@ class Result:
         return dict(self._record)
 
     def to_pandas(self) -> Any:
-        """A ``pandas.DataFrame`` with a line for each system and metric."""
-        return importlib.import_module("pandas").DataFrame(
-            [(system, metric, value.value, value.error, value.n) for system, metric, value in self._lines()],
-            columns=["system", "metric", "value", "error", "n"],
-        )
+        """A ``pandas.DataFrame`` with a row for each system and metric.
+
+        ``lower`` and ``upper`` are the 95 % confidence interval. Numbers are unscaled; reports multiply them by ``scale``.
+        """
+        rows = [
+            (system, metric, value.value, value.error, value.n, *(value.interval or (None, None)), value.scale)
+            for system, metric, value in self._lines()
+        ]
+        columns = ["system", "metric", "value", "error", "n", "lower", "upper", "scale"]
+        frame = importlib.import_module("pandas").DataFrame(rows, columns=columns)
+        return frame.astype({"lower": float, "upper": float})
+
+    def video_scores(self) -> List[VideoScore]:
+        """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
+        if self._video_scores is None:
+            content = self._record["content"]
+            if not content["scores"] and "report" in self._record:
+                # Commands omit them by default, because a large run has hundreds of thousands.
+                content = json.loads(execute(["show", "--json", "--", self.reference], progress=False)[0])["content"]
+            self._video_scores = _video_scores(content)
+        return list(self._video_scores)
+
+    def per_video(self) -> Any:
+        """:meth:`video_scores` as a ``pandas.DataFrame``, with the fields of :class:`VideoScore` as columns."""
+        scores = self.video_scores()
+        pandas = importlib.import_module("pandas")
+        frame = pandas.DataFrame([vars(score) for score in scores], columns=list(VideoScore.__annotations__))
+        # Missing seeds would otherwise turn the column into floats.
+        frame["seed"] = pandas.array([score.seed for score in scores], dtype="UInt64")
+        return frame.astype({"value": float})
 
     def log_to_wandb(self, run: Any = None, step: Optional[int] = None) -> None:
         """Logs every value to a run of Weights & Biases; to the current one unless told otherwise."""
@@ -174,96 +249,77 @@ class Result:
             values[name] = value.value
         return {name: value for name, value in values.items() if value is not None}
 
-    def _table(self) -> Tuple[List[str], List[List[str]]]:
-        metrics = list(dict.fromkeys(metric for _, metric, _ in self._lines()))
-        names = list(self.systems) if len(self.systems) > 1 else ["value"]
-        return ["metric", *names], [
-            [metric, *(str(scores[metric]) for scores in self.systems.values())] for metric in metrics
+    def _table(self) -> Tuple[List[str], List[List[str]], List[str]]:
+        rows = []
+        for metric in dict.fromkeys(metric for _, metric, _ in self._lines()):
+            values = [scores[metric] for scores in self.systems.values()]
+            numbers = [value.scaled for value in values if value.scaled is not None]
+            decimals = decimals_to_separate(numbers, at_least=values[0].decimals)
+            rows.append([metric, *(value._text(decimals) for value in values)])
+        values = [value for _, _, value in self._lines()]
+        remarks = ["[…]: 95 % confidence interval."] if any(value.interval for value in values) else []
+        remarks += scale_remark([value.scale for value in values]) + self._weights_remarks()
+        return ["metric", *(self.systems if len(self.systems) > 1 else ["value"])], rows, remarks
+
+    def _weights_remarks(self) -> List[str]:
+        content = self._record.get("content", {})
+        used = {item.get("weights") for item in content.get("metrics", []) + content.get("variants", [])}
+        return [
+            f"Computed with {kind} weights: not comparable with published numbers."
+            for kind in ("synthetic", "demo")
+            if kind in used
         ]
 
     def __repr__(self) -> str:
-        return _text(*self._table())
+        return as_text(*self._table())
 
     def _repr_html_(self) -> str:
-        remarks = [f"{group.count} left out: {group.reason}" for group in self.left_out]
+        header, rows, remarks = self._table()
+        remarks += [f"{group.count} skipped: {group.reason}" for group in self.left_out]
         remarks += [f"failed: {', '.join(failure.metrics)}: {failure.reason}" for failure in self.failures]
-        return _markup(*self._table(), remarks + self.notes)
+        return as_html(header, rows, remarks + self.notes)
 
 
-@dataclass(frozen=True)
-class Finding:
-    """The difference between two runs in one metric."""
+def _systems(record: Mapping[str, Any]) -> Dict[str, Scores]:
+    """The summary's values, with the intervals and scales of the report's data in the same record."""
+    content = record.get("content", {})
+    metrics = {metric["id"]: metric for metric in content.get("metrics", [])}
+    # The summary lists the systems by title, the report's data by id, both in the same order.
+    places = {variant["id"]: place for place, variant in enumerate(content.get("variants", []))}
+    intervals = {
+        (places[group["variant"]], group["metric"]): (group["interval"]["lower"], group["interval"]["upper"])
+        for group in record.get("aggregates", [])
+        if group.get("category") is None and group.get("interval")
+    }
 
-    metric: str
-    system: str
-    baseline: str
-    #: None for all videos.
-    category: Optional[str]
-    mean: float
-    baseline_mean: float
-    difference: float
-    #: After Holm's correction.
-    p_value: float
-    pairs: int
+    def value(place: int, metric: str, fields: Mapping[str, Any]) -> Value:
+        display = {key: item for key, item in metrics.get(metric, {}).items() if key in ("scale", "direction", "decimals")}
+        return Value(**fields, **display, interval=intervals.get((place, metric)))
 
-    @property
-    def is_significant(self) -> bool:
-        return self.p_value < 0.05
-
-
-class Comparison:
-    """How two runs differ."""
-
-    findings: List[Finding]
-
-    def __init__(self, record: Mapping[str, Any]) -> None:
-        self._record = dict(record)
-        keys = {"system": "variant", "p_value": "adjusted_p_value"}
-        self.findings = [
-            Finding(**{name: finding.get(keys.get(name, name)) for name in Finding.__annotations__})
-            for finding in record["findings"]
-        ]
-
-    def to_dict(self) -> Dict[str, Any]:
-        """What ``i2vbench compare --json`` prints."""
-        return dict(self._record)
-
-    def to_pandas(self) -> Any:
-        """A ``pandas.DataFrame`` with a line for each finding."""
-        return importlib.import_module("pandas").DataFrame([vars(finding) for finding in self.findings])
-
-    def _table(self) -> Tuple[List[str], List[List[str]]]:
-        return ["metric", "first", "second", "difference", "p"], [
-            [
-                finding.metric,
-                f"{finding.mean:.4g}",
-                f"{finding.baseline_mean:.4g}",
-                f"{finding.difference:+.3g}",
-                f"{finding.p_value:.3f}",
-            ]
-            for finding in self.findings
-            if finding.category is None
-        ]
-
-    def __repr__(self) -> str:
-        return _text(*self._table())
-
-    def _repr_html_(self) -> str:
-        return _markup(*self._table(), [])
+    rows = record.get("systems") or [{"name": "videos", "metrics": record["metrics"]}]
+    return {
+        row["name"]: Scores({metric: value(place, metric, row["metrics"][metric]) for metric in record["order"]})
+        for place, row in enumerate(rows)
+    }
 
 
-def _text(header: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    widths = [max(len(row[column]) for row in [header, *rows]) for column in range(len(header))]
-    return "\n".join(
-        "  ".join([row[0].ljust(widths[0]), *(cell.rjust(width) for cell, width in zip(row[1:], widths[1:]))])
-        for row in [header, *rows]
-    )
-
-
-def _markup(header: Sequence[str], rows: Sequence[Sequence[str]], remarks: Sequence[str]) -> str:
-    head = "".join(f"<th>{html.escape(cell)}</th>" for cell in header)
-    body = "".join("<tr>" + "".join(f"<td>{html.escape(cell)}</td>" for cell in row) + "</tr>" for row in rows)
-    notes = "".join(f"<li>{html.escape(remark)}</li>" for remark in remarks)
-    return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>" + (
-        f"<ul>{notes}</ul>" if notes else ""
-    )
+def _video_scores(content: Mapping[str, Any]) -> List[VideoScore]:
+    titles = {variant["id"]: variant["title"] for variant in content["variants"]}
+    if len(titles) == 1:
+        # As in ``Result.systems``.
+        titles = dict.fromkeys(titles, "videos")
+    of_sets = {metric["id"] for metric in content["metrics"] if metric.get("describes_sets")}
+    return [
+        VideoScore(
+            system=titles[score["video"]["variant"]],
+            category=score["video"]["category"],
+            sample=score["video"]["sample"],
+            seed=score["video"].get("seed"),
+            metric=score["metric"],
+            value=score.get("value"),
+            status=score["status"],
+            reason=score.get("reason"),
+        )
+        for score in content["scores"]
+        if score["metric"] not in of_sets
+    ]

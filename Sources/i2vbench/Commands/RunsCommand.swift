@@ -17,7 +17,7 @@ struct RunsCommand: ExampleCommand {
     @Argument(help: .value("folder", "Results folders (default: all in runs/)."))
     var folders: [String] = []
 
-    @Option(help: .value("file", "Path of a store."))
+    @Option(help: .value("file", "Path of a results database."))
     var store: String?
 
     @Flag(help: "Print the result as JSON.")
@@ -25,12 +25,14 @@ struct RunsCommand: ExampleCommand {
 
     func run() throws {
         var table = ConsoleTable(
-            ["run", "suite", "state", "started"], numbers: ["videos", "failed", "systems", "metrics"])
+            ["run", "suite", "state", "started"], numbers: ["videos", "failed", "models", "metrics"])
         var records: [JSONObject] = []
         for path in try stores() {
             let store = try Store(path: path, access: .readOnly)
             let folder = path.hasSuffix("/store.sqlite") ? String(path.dropLast("/store.sqlite".count)) : path
-            for run in try store.runs() {
+            let runs = try store.runs()
+            let current = try Self.current(runs, in: store)
+            for run in runs {
                 let (reference, units) = ("\(folder):\(run.id)", try store.units(run: run.id))
                 let finished = units.count { $0.status == .finished }
                 let failed = units.count { $0.status == .failed }
@@ -41,7 +43,8 @@ struct RunsCommand: ExampleCommand {
                     "suite_version": run.suite.version, "state": run.state.rawValue, "started": run.started,
                     "finished": run.finished, "videos": units.count, "finished_videos": finished,
                     "failed_videos": failed, "variants": systems, "metrics": metrics,
-                    "plan_hash": run.planHash,
+                    "plan_hash": run.planHash, "report_folder": SweepFolder.reportName(of: run),
+                    "current": current.contains(run.id),
                 ])
                 table.rows.append([
                     reference, "\(run.suite.name) \(run.suite.version)", run.state.rawValue, run.started,
@@ -50,6 +53,13 @@ struct RunsCommand: ExampleCommand {
             }
         }
         print(json ? try jsonText(records) : table.text)
+    }
+
+    /// The runs that the reports show: the one requested last, or in a sweep the last one of each suite.
+    private static func current(_ runs: [RunRecord], in store: Store) throws -> [Int64] {
+        let suites = Dictionary(
+            uniqueKeysWithValues: runs.map { ($0.id, SweepFolder.reportName(of: $0) ?? "") })
+        return try store.runsByRequest().uniqued { suites[$0] }
     }
 
     private func stores() throws -> [String] {
@@ -70,7 +80,7 @@ struct RunsCommand: ExampleCommand {
 
 struct ShowCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Print the numbers of a run.",
+        commandName: "show", abstract: "Print the results of a run.",
         discussion: "`i2vbench runs` lists all runs.")
 
     static let examples = """
@@ -83,11 +93,14 @@ struct ShowCommand: ExampleCommand {
     @Argument(help: .value("run", RunReference.help))
     var reference: RunReference
 
-    @Option(help: .value("file", "Store to use when the run is given by number."))
+    @Option(help: .value("file", "Results database to use when the run is given by number."))
     var store: String?
 
     @Flag(help: "Print the result as JSON, in the format of report.json.")
     var json = false
+
+    @Flag(help: "Print JSON in the format of `score --json` and `run --json`, with the run's name and state.")
+    var summary = false
 
     @Flag(help: "Also print the scores of every video.")
     var perVideo = false
@@ -95,6 +108,12 @@ struct ShowCommand: ExampleCommand {
     func run() throws {
         let found = try reference.open(store: store)
         let report = try found.report().report()
+        if summary {
+            var result = JSONResult(report, folder: found.home, perVideo: perVideo)
+            result.summary["run"] = "\(found.store.path):\(found.run)"
+            result.summary["state"] = try found.store.run(found.run).state.rawValue
+            return print(try jsonText(result))
+        }
         if json { return print(try JSONRenderer().render(report)) }
         let tables = RunTables(report: report)
         if perVideo { print(tables.perVideo + "\n") }

@@ -5,10 +5,11 @@ import Statistics
 /// What `--json` prints of a run: a summary, and beside it everything that `report.json` has. Values of single videos are
 /// left out unless they are asked for.
 struct JSONResult: Encodable {
-    private let summary: JSONObject
+    var summary: JSONObject
     private var record: JSONRenderer.Record
 
-    init(_ report: Report, folder: URL, perVideo: Bool) {
+    /// - Parameter folder: where the report is; nil if none was written.
+    init(_ report: Report, folder: URL?, perVideo: Bool) {
         summary = report.summary(folder: folder)
         record = JSONRenderer().summary(of: report)
         if perVideo {

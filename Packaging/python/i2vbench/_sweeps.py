@@ -1,0 +1,134 @@
+"""Runs sweeps and loads the results of earlier runs."""
+
+from __future__ import annotations
+
+import html
+import importlib
+import json
+import os
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+from typing import Any, Mapping
+
+from ._commands import Option, Options, command_options
+from ._program import execute
+from ._results import Result
+from ._videos import PathLike
+
+
+class SweepResult(Mapping[str, Result]):
+    """The results of a sweep by suite, in the plan's order: ``results["ucf-101"]`` is a :class:`Result`."""
+
+    def __init__(self, results: Sequence[Result]) -> None:
+        # Each suite's report is in a folder with the suite's name.
+        self._results = {result.folder.name: result for result in results}
+
+    def __getitem__(self, suite: str) -> Result:
+        if suite not in self._results:
+            raise KeyError(f"{suite!r} is not a suite of this sweep; its suites are {', '.join(self._results)}")
+        return self._results[suite]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._results)
+
+    def __len__(self) -> int:
+        return len(self._results)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether every video and metric of every suite has a value."""
+        return all(result.is_complete for result in self.values())
+
+    def to_pandas(self) -> Any:
+        """:meth:`Result.to_pandas` of all suites, with an additional column ``suite``."""
+        return self._joined(Result.to_pandas)
+
+    def per_video(self) -> Any:
+        """:meth:`Result.per_video` of all suites, with an additional column ``suite``."""
+        return self._joined(Result.per_video)
+
+    def _joined(self, frame_of: Callable[[Result], Any]) -> Any:
+        frames = {suite: frame_of(result) for suite, result in self.items()}
+        joined = importlib.import_module("pandas").concat(frames, names=["suite"])
+        return joined.reset_index(level="suite").reset_index(drop=True)
+
+    def __repr__(self) -> str:
+        return "\n\n".join(f"{suite}\n{result!r}" for suite, result in self.items())
+
+    def _repr_html_(self) -> str:
+        return "".join(f"<h4>{html.escape(suite)}</h4>{result._repr_html_()}" for suite, result in self.items())
+
+
+def sweep(
+    plan: PathLike,
+    *,
+    out: PathLike | None = None,
+    options: Options | None = None,
+    progress: bool = True,
+    **more: Option,
+) -> SweepResult:
+    """Runs a plan of models, suites, seeds and metrics. The same call again resumes it.
+
+    Args:
+        plan: a YAML file as described by ``i2vbench sweep --help``, or ``"paper"``.
+        out: the results folder. By default one in ``runs/``, named after the plan.
+        options: other options of ``i2vbench sweep``. They can also be keywords, such as ``limit=8, weights="demo"``.
+
+    Raises:
+        I2VBenchError: with all problems of the plan. Videos that fail are no error; see ``Result.failures``.
+    """
+    words = command_options(options, out=out, **more)
+    for option in ("--dry-run", "--print-plan", "--shard"):
+        if option in words:
+            raise ValueError(f"{option} produces no results to return; run `i2vbench sweep {option}` in a shell")
+    output, is_complete = execute(["sweep", *words, "--json", "--", os.fspath(plan)], progress=progress)
+    results = [Result(record) for record in json.loads(output)]
+    if not is_complete:
+        # The exit code covers all suites; the database knows which of them is incomplete.
+        for result in results:
+            result.is_complete = _load(result.reference).is_complete
+    return SweepResult(results)
+
+
+def load(run: PathLike, *, suite: str | None = None) -> Result:
+    """Loads the results of an earlier run, ablation or sweep. Nothing is computed or changed.
+
+    Args:
+        run: a results folder, for its latest run; or ``"FOLDER:NUMBER"`` as listed by ``i2vbench runs``.
+        suite: which suite to load from a sweep that has several. :func:`load_sweep` loads all of them.
+
+    Raises:
+        I2VBenchError: if the folder has no results.
+    """
+    if suite is None and not (Path(run) / "store.sqlite").exists():
+        # A run's number or the report folder of one suite, which the program resolves.
+        return _load(os.fspath(run))
+    runs = _current_runs(run)
+    if suite is not None:
+        if suite not in runs:
+            raise KeyError(f"{suite!r} is not a suite of {run}; its suites are {', '.join(runs) or 'none'}")
+        return _load(runs[suite])
+    if len(runs) > 1:
+        raise ValueError(f"{run} has the suites {', '.join(runs)}; choose one with suite=, or use load_sweep()")
+    return _load(os.fspath(run))
+
+
+def load_sweep(folder: PathLike) -> SweepResult:
+    """Loads the latest results of every suite in the results folder of a sweep."""
+    runs = _current_runs(folder)
+    if not runs:
+        raise ValueError(f"{folder} does not contain a sweep; use load()")
+    return SweepResult([_load(reference) for reference in runs.values()])
+
+
+def _current_runs(folder: PathLike) -> dict[str, str]:
+    """The latest run of each suite of a sweep, by the suite's name. Empty if the folder is not that of a sweep."""
+    runs = json.loads(execute(["runs", "--json", "--", os.path.abspath(folder)], progress=False)[0])
+    return {run["report_folder"]: run["reference"] for run in runs if run["current"] and run.get("report_folder")}
+
+
+def _load(reference: str) -> Result:
+    # The program would take a folder that is named like a number for the number of a run.
+    output, _ = execute(["show", "--summary", "--", os.path.abspath(reference)], progress=False)
+    record = json.loads(output)
+    return Result(record, is_complete=record["state"] == "finished")
