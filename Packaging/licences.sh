@@ -6,6 +6,7 @@ set -euo pipefail
 readonly folder="$1" checkouts="$2"
 mkdir -p "$folder"
 cp LICENSE "$folder/i2vbench"
+cp Packaging/licence-dejavu.txt "$folder/dejavu-sans"
 for package in "$checkouts"/*/; do
     cp "$package"LICENSE* "$folder/$(basename "$package")"
 done
@@ -36,7 +37,7 @@ cat >"$folder/README" <<END
 I2VBench is MIT. This package also holds x264 and a build of FFmpeg under the GNU General Public License,
 so whoever passes on the package as a whole does so under that licence, version 3.
 
-Its libraries, each with the licence that its text names first; \`i2vbench licences NAME\` prints the whole text:
+Its libraries and its font, each with the licence that its text names first; \`i2vbench licences NAME\` prints the whole text:
 
 $list
 END

@@ -23,6 +23,7 @@ struct LicencesCommand: ExampleCommand {
             print(
                 """
                 i2vbench: MIT, see LICENSE in its sources.
+                DejaVu Sans, the font of contact sheets: Bitstream Vera, see Packaging/licence-dejavu.txt.
                 It was built on this machine and uses the machine's libraries. Their licences are in \
                 /usr/share/doc/*/copyright.
                 """)

@@ -17,6 +17,8 @@ struct ContactSheets {
     /// Rows of one sheet at most, and of one category in it.
     fileprivate static let rowLimit = 16
     fileprivate static let categoryLimit = 3
+    /// Part of the file names' hash. Raise it when the drawing changes, so that existing sheets are replaced.
+    private static let style = 2
 
     /// Draws the sheets into `folder/assets`. A sheet's name follows from the videos on it, so one that is there
     /// already is not drawn again.
@@ -37,16 +39,25 @@ struct ContactSheets {
         if !systems.isEmpty, grids.isEmpty {
             pictures.append(
                 try sheet(
-                    "systems", title: "The same samples by system", units: systems,
+                    "systems", title: "The same samples by model", units: systems,
                     naming: { named("\($0.sample): \(titles[$0.system])", $0) },
                     in: folder))
         }
         return pictures
     }
 
-    /// A row's name on the picture itself, which may be seen without the report around it.
+    /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
+    private var commonWeights: String? {
+        let labels = report.plan.systems.map(\.weightsLabel).uniqued()
+        return labels.count == 1 ? labels[0] : nil
+    }
+
+    /// A row's label. It names the weights only if the models differ in them.
     private func named(_ name: String, _ unit: RunUnit) -> String {
-        report.plan.systems[unit.system].weightsLabel.map { "\(name) (\($0))" } ?? name
+        guard commonWeights == nil, let weights = report.plan.systems[unit.system].weightsLabel else {
+            return name
+        }
+        return "\(name) (\(weights))"
     }
 
     var finished: [RunUnit] {
@@ -96,7 +107,8 @@ struct ContactSheets {
         _ name: String, _ units: [RunUnit], _ naming: (RunUnit) -> String, in folder: URL,
         _ sheet: () throws -> ContactSheet
     ) throws -> String {
-        let content = units.map { "\(naming($0)) \($0.file?.sha256 ?? "")" }.joined(separator: "\n")
+        let rows = units.map { "\(naming($0)) \($0.file?.sha256 ?? "")" }
+        let content = (["\(Self.style) \(commonWeights ?? "")"] + rows).joined(separator: "\n")
         let path = "assets/\(name)-\(SHA256.hex(of: content.utf8).prefix(12)).png"
         let (file, assets) = (folder.appendingPathComponent(path), folder.appendingPathComponent("assets"))
         guard !FileManager.default.fileExists(atPath: file.path) else { return path }
@@ -109,7 +121,9 @@ struct ContactSheets {
         } catch {
             throw RunnerError.unwritable(path: assets.path, found: error.systemReason)
         }
-        try PNGWriter.write(sheet().render(), to: file.path)
+        var labelled = try sheet()
+        labelled.remark = commonWeights ?? ""
+        try PNGWriter.write(labelled.render(), to: file.path)
         return path
     }
 }
@@ -200,10 +214,11 @@ extension ContactSheets {
                     let unit = units.first { report.plan.systems[$0.system].gridPoint == point }
                     return unit.flatMap(cell) ?? [Self.blank, Self.blank]
                 }
-                return ContactSheet.Row(label: label(step), images: images)
+                return ContactSheet.Row(
+                    label: named(step.map { "τ = \($0)" } ?? "no FrameInit", first), images: images)
             }
             return ContactSheet(
-                rows: rows, columnTitles: stops.flatMap { ["D0 \(NumberFormat.short($0))", ""] })
+                rows: rows, columnTitles: stops.flatMap { ["D₀ = \(NumberFormat.short($0))", ""] })
         }
         let frames = Self.gridFrames(length).map { "\($0 + 1)" }.joined(separator: " and ")
         let weights = report.plan.systems[first.system].weightsLabel.map { "; \($0)" } ?? ""
@@ -211,11 +226,6 @@ extension ContactSheets {
             path: path, title: "FrameInit grid of \(sample)",
             caption:
                 "Rows: τ, steps of noise; columns: D₀, stop frequency; frames \(frames) of each\(weights).")
-    }
-
-    private func label(_ steps: Int?) -> String {
-        let weights = report.plan.systems.lazy.compactMap(\.weightsLabel).first.map { " (\($0))" } ?? ""
-        return (steps.map { "tau \($0)" } ?? "no FrameInit") + weights
     }
 
     /// Middle and last.

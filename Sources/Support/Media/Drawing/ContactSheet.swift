@@ -12,13 +12,15 @@ package struct ContactSheet: Sendable {
 
     package var rows: [Row]
     package var columnTitles: [String]
+    /// A remark on the whole sheet, such as “demo weights”. It is drawn above the labels.
+    package var remark = ""
 
     /// Height of the frames in pixels. Small frames are enlarged by a whole factor, without interpolation.
     private static let tileHeight = 128
     private static let gap = 8
-    private static let textScale = 2
-    private static let labelColumns = 20
+    private static let labelWidth = 238
     private static let ink = RGBColour(31, 35, 40)
+    private static let muted = RGBColour(101, 109, 118)
     private static let faint = RGBColour(208, 215, 222)
 
     package init(rows: [Row], columnTitles: [String]) {
@@ -33,39 +35,38 @@ package struct ContactSheet: Sendable {
             let widest =
                 tiles.compactMap { $0.count > column ? $0[column].width : nil }.max() ?? Self.tileHeight
             let title = column < columnTitles.count ? columnTitles[column] : ""
-            return max(widest, ImageCanvas.textWidth(title, scale: Self.textScale))
+            return max(widest, LabelFont.width(of: title))
         }
-        let labelWidth = ImageCanvas.textWidth(
-            String(repeating: "m", count: Self.labelColumns), scale: Self.textScale)
-        let header = ImageCanvas.lineHeight(scale: Self.textScale) + Self.gap
-        let width = Self.gap * (columns + 2) + labelWidth + widths.reduce(0, +)
+        let header = LabelFont.lineHeight + Self.gap
+        let width = Self.gap * (columns + 2) + Self.labelWidth + widths.reduce(0, +)
         let height = Self.gap + header + rows.count * (Self.tileHeight + Self.gap)
         var canvas = ImageCanvas(width: width, height: height)
-        var x = 2 * Self.gap + labelWidth
+        for line in LabelFont.wrapped(remark, width: Self.labelWidth, lines: 1) {
+            canvas.text(line, x: Self.gap, y: Self.gap, Self.muted)
+        }
+        var x = 2 * Self.gap + Self.labelWidth
         for (column, columnWidth) in widths.enumerated() {
             if column < columnTitles.count {
-                canvas.text(columnTitles[column], x: x, y: Self.gap, scale: Self.textScale, Self.ink)
+                canvas.text(columnTitles[column], x: x, y: Self.gap, Self.ink)
             }
             x += columnWidth + Self.gap
         }
         for (index, row) in tiles.enumerated() {
             let y = Self.gap + header + index * (Self.tileHeight + Self.gap)
-            draw(rows[index].label, row, y: y, labelWidth: labelWidth, widths, on: &canvas)
+            draw(rows[index].label, row, y: y, widths, on: &canvas)
         }
         return canvas.image
     }
 
     private func draw(
-        _ label: String, _ tiles: [RGBImage], y: Int, labelWidth: Int, _ widths: [Int],
-        on canvas: inout ImageCanvas
+        _ label: String, _ tiles: [RGBImage], y: Int, _ widths: [Int], on canvas: inout ImageCanvas
     ) {
-        let step = ImageCanvas.lineHeight(scale: Self.textScale)
-        let lines = ImageCanvas.wrapped(
-            label, columns: Self.labelColumns, lines: max(1, Self.tileHeight / step))
+        let step = LabelFont.lineHeight
+        let lines = LabelFont.wrapped(label, width: Self.labelWidth, lines: Self.tileHeight / step)
         for (line, text) in lines.enumerated() {
-            canvas.text(text, x: Self.gap, y: y + line * step, scale: Self.textScale, Self.ink)
+            canvas.text(text, x: Self.gap, y: y + line * step, Self.ink)
         }
-        var x = 2 * Self.gap + labelWidth
+        var x = 2 * Self.gap + Self.labelWidth
         for (tile, width) in zip(tiles, widths) {
             let top = y + (Self.tileHeight - tile.height) / 2
             canvas.draw(tile, x: x, y: top)
