@@ -84,6 +84,9 @@ public struct Report: Sendable {
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { ReportSections(titled).overview }
 
+    /// The conclusion that the report begins with.
+    package var headline: [Block] { ReportSections(titled).headline }
+
     /// The charts that the document refers to.
     public var charts: [Chart] { ChartSet(titled).all }
 

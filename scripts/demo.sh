@@ -8,20 +8,14 @@ readonly program="${1:?usage: scripts/demo.sh path/to/i2vbench}"
 readonly folder="demo-report"
 
 mkdir -p "$folder"
-# Ten videos are the fewest for an Inception Score. Left out are metrics whose networks take most of the time.
-metrics=fvd,fid,inception_score,clipsim,subject_consistency,background_consistency
-metrics+=,temporal_flickering,isim
+# Ten videos are the fewest for an Inception Score.
+metrics=fvd@i3d-tats,fid@inception-2015,inception_score@c3d-ucf101,clipsim,temporal_flickering
+metrics+=,motion_smoothness,dynamic_degree,subject_consistency,background_consistency
 "$program" run demo --ablate --limit 10 --metrics "$metrics" --out "$folder" --store "$folder/demo.sqlite" >&2
 [[ -s "$folder/report.md" ]] || {
     printf 'demo: the run ended without %s/report.md\n' "$folder" >&2
     exit 1
 }
 
-# The finding stands below the title.
-{
-    printf '\n'
-    sed -n '3s/\*\*//g; 3s/\\//g; 3s/&amp;/\&/g; 3p' "$folder/report.md" | fold -s -w 110
-    printf '\nThe built-in demo weights made these videos: they show how the program works, not how good a model is.\n'
-    printf 'With videos and charts: %s/report.html\n' "$PWD/$folder"
-} >&2
+printf 'tables to paste: %s/tables/*.md\nwith videos and charts: %s/report.html\n' "$folder" "$folder" >&2
 printf '%s/report.md\n' "$PWD/$folder"

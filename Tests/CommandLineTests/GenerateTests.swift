@@ -100,7 +100,7 @@ import Testing
         (["--weights", "official"], Int32(69), "consisti2v_unet"),
         (["--width", "63"], 64, "nearest one is 64"),
         (["--steps", "1000"], 64, "1 to 999"), (["--lossless"], 64, "with --lossless, use .mkv"),
-        (["--no-frameinit", "--tau", "5"], 64, "cannot be combined"), (["--tau", "1000"], 64, "0 to 999"),
+        (["--no-frameinit", "--tau", "5"], 64, "cannot be combined"), (["--tau", "1001"], 64, "0 to 999"),
         (["--crf", "80"], 64, "0 to 51"), (["--threads", "0"], 64, "at least 1"),
         (["--image-guidance", "2", "--guidance-rescale", "0.7"], 64, "together with image guidance"),
         (["--weights", "/nowhere/model"], 69, "/nowhere/model"),

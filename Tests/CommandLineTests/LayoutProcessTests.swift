@@ -102,7 +102,7 @@ import Testing
         (["--camera", "perspective", "--points", "0,0>1,1 99,0>60,0 64,64>60,60 0,64>1,60"], "wide", "99,0"),
         (["--points", "0,0>1,1 2,0>2,1 2,2>2,3 0,2>0,3"], "wide", "--camera"),
         (["--camera", "zoom_in", "--no-frameinit"], "wide", "cannot be combined with --no-frameinit"),
-        (["--camera", "zoom_in", "--tau", "1000"], "wide", "0 to 999"),
+        (["--camera", "zoom_in", "--tau", "1001"], "wide", "0 to 999"),
         (["--camera", "zoom_in", "--chunks", "2"], "wide", "guide only one chunk"),
         (["--camera", "zoom_in", "--layout-video", "x.mp4"], "wide", "--layout-video"),
         (["--camera", "dolly"], "wide", "pan_left"),

@@ -49,7 +49,7 @@ struct RunProcessTests {
         let again = try Tool.run(Self.arguments(out))
         #expect(again.status == 0)
         #expect(again.output.contains("temporal_flickering") && again.output.hasSuffix("/out/report.md\n"))
-        #expect(again.output.contains("‡ demo weights"))
+        #expect(again.output.contains("Computed with demo weights"))
         #expect(!again.errors.contains("generating") && !again.errors.contains("scoring"))
         #expect(try Self.contents(out) == before)
         #expect(try Self.files(out) == files)
@@ -114,6 +114,10 @@ struct RunProcessTests {
         #expect(try store.rows("SELECT state FROM run") == [#""interrupted""#])
         #expect(!FileManager.default.fileExists(atPath: out + "/store.sqlite-claims"))
         #expect(try store.problems().isEmpty)
+        let shown = try Tool.run(["show", out]).output
+        #expect(shown.contains("not scored yet"), "\(shown)")
+        #expect(!shown.contains("failed"), "\(shown)")
+        #expect(!shown.contains("skipped"), "\(shown)")
         #expect(try Tool.run(Self.arguments(out)).status == 0)
         #expect(try Self.contents(out) == expected)
     }

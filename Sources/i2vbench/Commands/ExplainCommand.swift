@@ -9,7 +9,7 @@ struct ExplainCommand: ExampleCommand {
             recomputed from the stored values (means) or cached features (FVD, FID, …) and compared with the \
             stored one.
 
-            Exit codes: 0 all well, 2 the recomputed number differs or --check found a missing or changed \
+            Exit codes: 0 success, 2 the recomputed number differs or --check found a missing or changed \
             file, 64 usage, 65 bad data.
             """)
 
@@ -23,7 +23,7 @@ struct ExplainCommand: ExampleCommand {
     @Argument(help: .value("cell", CellReference.help))
     var cell: CellReference
 
-    @Option(help: .value("file", "Store to use when the run is given by number."))
+    @Option(help: .value("file", "Results database to use when the run is given by number."))
     var store: String?
 
     @Flag(help: "Also verify the hashes of the video files.")
@@ -94,7 +94,7 @@ struct CellReference: ExpressibleByArgument {
     static let help =
         "RUN:TABLE:CELL. RUN is FOLDER, FOLDER:NUMBER or a number in --store. TABLE:CELL is "
         + "summary:SYSTEM/METRIC, categories:SYSTEM/METRIC/CATEGORY, videos:SYSTEM/METRIC/SAMPLE[/SEED], "
-        + "totals:SYSTEM/total (or i2v, quality; of VBench-I2V), or a published table's id and ROW/COLUMN. SYSTEM is a name or its number in the table, from 1."
+        + "totals:SYSTEM/total (or i2v, quality; of VBench-I2V), or a published table's id and ROW/COLUMN. SYSTEM is a model's name or its number in the table, from 1."
 
     var run: RunReference
     var address: CellAddress

@@ -6,13 +6,13 @@ struct ScoreCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "score", abstract: "Score finished videos of any model.",
         discussion: """
-            To compare models, give one folder each. Columns are named after the folders, or as in \
-            NAME=FOLDER. Videos, prompts, images and real clips are matched by name; what was matched and how \
-            is printed.
+            To compare models, give one folder for each. Columns are named after the folders, or as in \
+            NAME=FOLDER. Subfolders are categories of one model. Videos, prompts, images and reference videos \
+            are matched by file name, and the matches are reported.
 
             Default metrics: temporal_flickering, motion_smoothness, dynamic_degree, background_consistency, \
             subject_consistency, object_consistency, scene_consistency@vbench, overall_consistency, isim and \
-            clipsim. Default weights: official. FVD, FID, PSNR and other metrics that compare with real \
+            clipsim. Default weights: official. FVD, FID, PSNR and other metrics that compare with reference \
             videos require --reference, or a column “reference” in a manifest.
 
             With “-” instead of videos, every line of standard input is a request such as \
@@ -21,7 +21,7 @@ struct ScoreCommand: ExampleCommand {
             To add metrics to the report, score the same videos again with other --metrics. Metrics that need \
             a prompt or an input image are skipped for videos without one.
 
-            Exit codes: 0 all well (metrics without prompts or images may be skipped), 1 failure, 2 some \
+            Exit codes: 0 success (metrics without prompts or images may be skipped), 1 failure, 2 some \
             videos or metrics failed, 64 usage, 65 bad data, 69 weights unavailable, 130 interrupted.
             """)
 
@@ -46,7 +46,8 @@ struct ScoreCommand: ExampleCommand {
 
     @Option(
         help: .value(
-            "folder", "Folder of input images, matched by name, or none to ignore pictures beside the videos."
+            "folder",
+            "Folder of input images, matched by name, or none to ignore images in the videos' folders."
         ))
     var images: String?
 

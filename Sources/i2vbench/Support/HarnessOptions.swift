@@ -255,6 +255,11 @@ extension HarnessOptions {
         try messages.show(
             JSONResult(report, folder: folder, perVideo: work.values.perVideo),
             messages.text(of: report, in: folder, perVideo: work.values.perVideo))
+        if case .score(let videos, _, _) = configuration.task,
+            let hint = FolderHints.hint(for: report.content, words: videos)
+        {
+            messages.note(hint)
+        }
         if found.outcome.exitCode != 0 { throw ExitCode(found.outcome.exitCode) }
     }
 }

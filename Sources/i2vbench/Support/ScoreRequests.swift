@@ -12,7 +12,7 @@ struct ScoreRequests {
         var images: String?
     }
 
-    /// Answers until standard input ends: with what `--json` prints, and the exit code instead of the path of a report.
+    /// Answers until standard input ends: with what `--json --per-video` prints, and the exit code instead of the path of a report.
     ///
     /// - Throws: errors that concern every request, such as missing weights.
     func answer(with evaluation: Evaluation, _ messages: OutputOptions) throws {
@@ -30,9 +30,9 @@ struct ScoreRequests {
                 let request = try JSONDecoder().decode(Request.self, from: Data(line.utf8))
                 let found = try scorer.score(
                     request.videos, prompts: request.prompts, images: request.images)
-                var summary = found.report.summary(folder: nil)
-                summary["exit_code"] = found.outcome.exitCode
-                try write(summary)
+                var result = JSONResult(found.report, folder: nil, perVideo: true)
+                result.summary["exit_code"] = found.outcome.exitCode
+                try write(result)
             } catch let error as any UserFacingError {
                 try write(["error": "\(error)", "exit_code": error.exitCode] as JSONObject)
             } catch let error as DecodingError {

@@ -14,7 +14,6 @@ extension EvaluationDriver {
         var bytes = 0
         for (plan, request) in zip(plans, requests) {
             try takeFeatures(for: plan, of: request, into: store)
-            if let pooling = Self.pooling(request.configuration) { observer.note(pooling) }
             if plan.plan.reference != nil, !plan.metrics.contains(where: \.descriptor.comparesWithReal),
                 !plan.makesVideos || !request.configuration.reference.isEmpty
             {
@@ -88,22 +87,6 @@ extension EvaluationDriver {
         let own = URL(fileURLWithPath: context.storePath).standardizedFileURL
         let around = own.deletingLastPathComponent().deletingLastPathComponent()
         return Store.paths(in: around.path).filter { $0 != own.path }
-    }
-
-    /// Several folders without names are several models since version 0.2; a reader may have meant one.
-    private static func pooling(_ configuration: RunConfiguration) -> String? {
-        guard case .score(let folders, _, _) = configuration.task, folders.count > 1 else { return nil }
-        var files: [String] = []
-        for folder in folders {
-            let names = try? FileManager.default.contentsOfDirectory(atPath: folder)
-            guard let names else { return nil }
-            let endings = Set(names.filter { !$0.hasPrefix(".") }.map { ($0 as NSString).pathExtension })
-            let ending = ["mp4", "webm", "mkv", "mov", "avi", "gif"].first(where: endings.contains)
-            files.append(ShellText.quoted(folder) + "/*" + (ending.map { ".\($0)" } ?? ""))
-        }
-        return
-            "note: each folder is scored as a model of its own; for one model in several folders, name the files: "
-            + "i2vbench score \(files.joined(separator: " "))"
     }
 
     /// Says which videos are no longer those of the last run.

@@ -39,7 +39,7 @@ public struct CellAddress: Sendable, Hashable {
     /// Throws: `RunnerError.unknown` for a system that the report does not have.
     func cells(in content: ReportContent) throws -> [CellAddress] {
         guard let known = TableName(rawValue: table), known != .totals else { return [self] }
-        let (_, place) = try Self.first(of: cell, kind: "row", content.systemNames)
+        let (_, place) = try Self.first(of: cell, kind: "model", content.systemNames)
         let name = String(place.prefix { $0 != "/" })
         guard name == "all" || MetricRegistry.groups.contains(where: { $0.key == name }) else {
             return [self]
@@ -66,7 +66,7 @@ public struct CellAddress: Sendable, Hashable {
             }
             return try Self.published(published, cell)
         }
-        let (system, afterRow) = try Self.first(of: cell, kind: "row", content.systemNames)
+        let (system, afterRow) = try Self.first(of: cell, kind: "model", content.systemNames)
         if name == .totals {
             guard let part = VBenchTotals.Part(rawValue: afterRow) else {
                 throw RunnerError.unknownName(
@@ -135,6 +135,15 @@ public struct CellAddress: Sendable, Hashable {
             throw RunnerError.option(
                 "cell", expected: "…/SAMPLE/SEED, as the sample has several videos", found: rest,
                 advice: "Its seeds: \(names.joined(separator: ", ")).")
+        }
+        // A video without a seed is number 0 of its sample, as in the database.
+        if names.isEmpty, seedText == "0" {
+            return .video(system: system, metric: metric, sample: sample, seed: nil)
+        }
+        guard seedText.isEmpty || !names.isEmpty else {
+            throw RunnerError.option(
+                "cell", expected: "…/\(sample) without a seed", found: rest,
+                advice: "The sample has one video, which has no seed.")
         }
         guard seedText.isEmpty || names.contains(seedText) else {
             throw RunnerError.unknownName(kind: "seed of \(sample)", seedText, names)

@@ -138,7 +138,7 @@ struct VideoMaker {
         let system = resolved.plan.systems[unit.system]
         let hash = try system.generatorHash(arithmetic: resolved.plan.arithmetic)
         let folder = try VideoFolder(
-            "\(videoRoot)/\(VideoFolder.safe(system.id))-\(hash.prefix(8))",
+            "\(videoRoot)/\(VideoFolder.name(of: system.id))-\(hash.prefix(8))",
             fileExtension: resolved.encoding.fileExtension)
         let plain = folder.path(of: unit.sample, seed: unit.seed)
         guard try store.holds(plain, forOtherThan: unit.video) else { return plain }
@@ -310,6 +310,15 @@ struct VideoFolder {
     func path(of sample: String, seed: Int) -> String {
         let name = "\(path)/\(Self.safe(sample))-seed\(seed)"
         return fileExtension.isEmpty ? name : "\(name).\(fileExtension)"
+    }
+
+    /// A readable folder name for a model: `ConsistI2V-without-FrameInit-T.Cond`. It need not be unique, because the
+    /// generator's hash follows it. Videos in folders with earlier names are found by their recorded paths.
+    static func name(of model: String) -> String {
+        let words = model.replacing("w/o", with: "without")
+            .split { !($0.isASCII && ($0.isLetter || $0.isNumber || "._".contains($0))) }
+            .map { $0.trimmingCharacters(in: ["."]) }.filter { !$0.isEmpty }
+        return words.isEmpty ? safe(model) : String(words.joined(separator: "-").prefix(80))
     }
 
     /// A file name for any id: what file systems may not hold is replaced, and a hash keeps such names apart.

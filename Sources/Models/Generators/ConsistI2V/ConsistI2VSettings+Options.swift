@@ -62,9 +62,13 @@ extension ConsistI2VSettings {
             frameInit.filter.kind = .init(rawValue: value.text) ?? frameInit.filter.kind
         },
         frameInit(
-            "tau", .integer, "FrameInit: noise step τ of the layout, 0 to 999.",
+            "tau", .integer, "FrameInit: noise step τ of the layout, 0 to 1000.",
             default: "\(FrameInit().timestep)"
-        ) { $0.timestep = $1.integer ?? $0.timestep },
+        ) { frameInit, value in
+            guard let steps = value.integer else { return }
+            // The paper's τ = 1000 is the last timestep, 999, since timesteps count from 0.
+            frameInit.timestep = steps == 1000 ? 999 : steps
+        },
         frameInit(
             "ds", .number, "FrameInit: spatial stop frequency, 0 to 1.",
             default: "\(FrameInit().filter.spatialStop)"
