@@ -7,6 +7,7 @@ import torch
 
 from . import amt, c3d, clip, cotracker, dino, dreamsim, frames, grit, i3d, inception, libraries, lookback, raft, synthetic, tag2text
 from . import lpips, musiq, sets, text_encoder, unet, vae, viclip
+from .forward import Forward
 from .libraries import library
 
 
@@ -31,38 +32,42 @@ def tokens(batch: int) -> torch.Tensor:
 def clip_image():
     network = synthetic.build(clip.CLIP)
     image = synthetic.draw("benchmark/clip_image", (8, 3, 224, 224))
-    return {"": lambda: network.image(image),
+    return {"": Forward(network, network.image, [image]),
             **library("transformers", lambda: libraries.clip_image(network, image))}
 
 
 def clip_text():
     network = synthetic.build(clip.CLIP)
     ids = tokens(1)
-    return {"": lambda: network.text(ids), **library("transformers", lambda: libraries.clip_text(network, ids))}
+    return {"": Forward(network, network.text, [ids]),
+            **library("transformers", lambda: libraries.clip_text(network, ids))}
 
 
 def dino_image():
     network = synthetic.build(dino.DINO)
     image = synthetic.draw("benchmark/dino_image", (8, 3, 224, 224))
-    return {"": lambda: network(image), **library("timm", lambda: libraries.dino_image(network, image))}
+    return {"": Forward(network, network, [image]),
+            **library("timm", lambda: libraries.dino_image(network, image))}
 
 
 def vae_encode():
     network = synthetic.build(vae.VAE)
     image = synthetic.draw("benchmark/vae_encode", (1, 3, 256, 256))
-    return {"": lambda: network.encode(image), **library("diffusers", lambda: libraries.vae_encode(network, image))}
+    return {"": Forward(network, network.encode, [image]),
+            **library("diffusers", lambda: libraries.vae_encode(network, image))}
 
 
 def vae_decode():
     network = synthetic.build(vae.VAE)
     z = synthetic.draw("benchmark/vae_decode", (1, 4, 32, 32))
-    return {"": lambda: network.decode(z), **library("diffusers", lambda: libraries.vae_decode(network, z))}
+    return {"": Forward(network, network.decode, [z]),
+            **library("diffusers", lambda: libraries.vae_decode(network, z))}
 
 
 def text():
     network = synthetic.build(text_encoder.TextEncoder)
     ids = tokens(1)
-    return {"": lambda: network(ids), **library("transformers", lambda: libraries.text(network, ids))}
+    return {"": Forward(network, network, [ids]), **library("transformers", lambda: libraries.text(network, ids))}
 
 
 def video_unet():
@@ -72,7 +77,7 @@ def video_unet():
     words = synthetic.draw("benchmark/unet_text", (1, 77, 1024))
 
     def forward(repeated: bool):
-        return lambda: network(sample, first, words, 681, 3, unet.Run(16, repeated))
+        return Forward(network, lambda *x: network(*x, 681, 3, unet.Run(16, repeated)), [sample, first, words])
 
     return {"as released": forward(True), "no repeats": forward(False)}
 
@@ -85,7 +90,7 @@ def look_back(frames: int):
         network = lookback.fill(network.to_empty(device="cpu")).eval().to(synthetic.DEVICE, synthetic.TYPE)
         sample = synthetic.draw("benchmark/lookback_sample", (1, 4, frames, 32, 32))
         words = synthetic.draw("benchmark/lookback_text", (1, 77, 768))
-        return {"": lambda: network(sample, words, 681)}
+        return {"": Forward(network, lambda *x: network(*x, 681), [sample, words])}
 
     return prepare
 
@@ -93,7 +98,7 @@ def look_back(frames: int):
 def tag2text_image():
     network = synthetic.build(tag2text.Tag2Text)
     image = synthetic.draw("benchmark/tag2text_image", (2, 3, 384, 384))
-    return {"": lambda: network.tag_logits(network.visual_encoder(image))}
+    return {"": Forward(network, lambda x: network.tag_logits(network.visual_encoder(x)), [image])}
 
 
 def tag2text_caption():
@@ -122,7 +127,7 @@ def raft_pair():
     first, second = frame("raft_first", 256, 255), frame("raft_second", 256, 255)
 
     def forward(every: bool):
-        return lambda: network(first, second, every=every)[1]
+        return Forward(network, lambda *x: network(*x, every=every)[1], [first, second])
 
     return {"as released": forward(True), "one upsampling": forward(False),
             **library("torchvision", lambda: libraries.raft_pair(network, first, second))}
@@ -131,37 +136,41 @@ def raft_pair():
 def amt_pair():
     network = amt.scaled(synthetic.build(amt.AMT))
     first, second = frame("amt_first", 256, 1), frame("amt_second", 256, 1)
-    return {"": lambda: network(first, second)}
+    return {"": Forward(network, network, [first, second])}
 
 
 def viclip_video():
     network = synthetic.build(viclip.ViCLIP)
     video = synthetic.draw("benchmark/viclip_video", (1, 8, 3, 224, 224))
-    return {"": lambda: network.video(video)}
+    return {"": Forward(network, network.video, [video])}
 
 
 def i3d_clip():
     network = synthetic.build(i3d.I3D)
     clips = synthetic.draw("benchmark/i3d", (1, 3, 16, 224, 224))
-    return {"": lambda: network(clips)}
+    return {"": Forward(network, network, [clips])}
 
 
 def inception_images():
     network = synthetic.build(inception.Inception)
     images = synthetic.draw("benchmark/inception", (16, 3, 299, 299))
-    return {"": lambda: network(images)}
+    return {"": Forward(network, network, [images])}
 
 
 def c3d_clip():
     network = synthetic.build(c3d.C3D)
     clips = synthetic.draw("benchmark/c3d", (1, 3, 16, 112, 112))
-    return {"": lambda: network(clips)}
+    return {"": Forward(network, network, [clips])}
 
 
 def grit_features():
     network = synthetic.build(grit.GRiT)
     images = synthetic.draw("benchmark/grit_features", (2, 3, 256, 256)) * 60 + 120
-    return {"": lambda: torch.cat([x.flatten() for x in network.heads(network.features(images))])}
+
+    def heads(batch):
+        return torch.cat([x.flatten() for x in network.heads(network.features(batch))])
+
+    return {"": Forward(network, heads, [images])}
 
 
 def grit_text():
@@ -178,14 +187,14 @@ def grit_text():
 def clip_large():
     network = clip.large()
     image = synthetic.draw("benchmark/clip_large", (2, 3, 224, 224))
-    return {"": lambda: network["visual"](image)}
+    return {"": Forward(network, network["visual"], [image])}
 
 
 def lpips_pair(stages):
     def prepare():
         network = lpips.positive(synthetic.build(lambda: lpips.LPIPS(stages)))
         images = torch.cat([frame("lpips_first", 256, 255), frame("lpips_second", 256, 255)])
-        return {"": lambda: network(images)}
+        return {"": Forward(network, network, [images])}
 
     return prepare
 
@@ -193,13 +202,13 @@ def lpips_pair(stages):
 def musiq_image():
     network = synthetic.build(musiq.MUSIQ)
     image = frame("musiq", 256, 1)
-    return {"": lambda: network(image)}
+    return {"": Forward(network, network, [image])}
 
 
 def dreamsim_image():
     network = dreamsim.merged(synthetic.build(dreamsim.DreamSim))
     image = frame("dreamsim", 224, 1)
-    return {"": lambda: network(image)}
+    return {"": Forward(network, network, [image])}
 
 
 def cotracker_window():
@@ -208,7 +217,7 @@ def cotracker_window():
     frames = ((frames + 1) * 127.5).to(synthetic.DEVICE, synthetic.TYPE)
     places = cotracker.place_table().to(frames)
     queries = torch.tensor([[20.0 + 51 * (n % 10), 15.0 + 38 * (n // 10)] for n in range(100)]).to(frames)
-    return {"": lambda: network(frames, queries, places)}
+    return {"": Forward(network, network, [frames, queries, places])}
 
 
 def set_metric(name: str, vectors: int, features: int, metric: Callable):

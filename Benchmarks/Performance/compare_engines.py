@@ -1,0 +1,225 @@
+#!/usr/bin/env python3
+"""Times i2vbench against PyTorch, ONNX Runtime and OpenVINO, and prints a Markdown table with the fastest of them.
+
+    pip install -r Benchmarks/Performance/requirements-engines.txt
+    swift build -c release --product i2vbench-benchmark
+    python3 Benchmarks/Performance/compare_engines.py [--cases clip_image,dino] [--rounds 3]
+
+Every engine computes in float32 on one thread and is timed by CPU time, so the machine need not be idle. After one call
+to warm up, the engines take turns. Each ratio is the median of the rounds' ratios, and above 1 if i2vbench is faster.
+ONNX Runtime and OpenVINO run an ONNX export of the PyTorch network. Work that is no single graph, such as beam search
+or statistics, is compared with PyTorch and the other libraries of torch_reference only.
+"""
+
+import argparse
+import ctypes
+import math
+import os
+import statistics
+import sys
+import tempfile
+import time
+import warnings
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import onnxruntime
+import openvino
+import torch
+from compare_torch import ROOT, SAMPLE_SECONDS, Candidate, Worker
+from torch_reference.cases import CASES, Case
+from torch_reference.forward import Forward
+
+# Does the work once and returns its output as an array or a tensor.
+Call = Callable[[], Any]
+
+OURS = "i2vbench"
+PYTORCH = "PyTorch"
+ONNX_RUNTIME = "ONNX Runtime"
+OPENVINO = "OpenVINO"
+ENGINES = [PYTORCH, ONNX_RUNTIME, OPENVINO]
+# The names that torch_reference gives to its own PyTorch code. Other names are those of libraries.
+PYTORCH_WAYS = {"", "no repeats", "one upsampling"}
+# This way repeats work, so it is never the fastest.
+SLOW_WAY = "as released"
+LIBRARY_NAMES = {"cv2": "OpenCV", "av": "PyAV", "scipy": "SciPy"}
+# Largest relative difference between the sums of two outputs' magnitudes.
+TOLERANCE = 1e-4
+
+
+class DifferentOutputError(Exception):
+    """An engine does not compute what i2vbench computes, so their times cannot be compared."""
+
+
+@dataclass
+class Timings:
+    """CPU seconds of one call in every round, by engine."""
+
+    seconds: dict[str, list[float]]
+
+    def ratios(self, engine: str) -> list[float]:
+        return [theirs / ours for theirs, ours in zip(self.seconds[engine], self.seconds[OURS], strict=True)]
+
+    def milliseconds(self, engine: str) -> str:
+        if engine not in self.seconds:
+            return "–"
+        value = 1000 * statistics.median(self.seconds[engine])
+        return f"{value:.0f}" if value >= 10 else f"{value:.1f}"
+
+    def cells(self) -> list[str]:
+        baselines = [engine for engine in self.seconds if engine != OURS]
+        fastest = min(baselines, key=lambda engine: statistics.median(self.ratios(engine)))
+        ratios = self.ratios(fastest)
+        spread = f"{min(ratios):.2f}–{max(ratios):.2f}" if len(ratios) > 1 else "one round"
+        times = [self.milliseconds(engine) for engine in [OURS, *ENGINES]]
+        return [*times, fastest, f"{statistics.median(ratios):.2f}", spread]
+
+
+def keep_freed_memory() -> None:
+    """Stops glibc from returning large blocks to the system. PyTorch would pay for page faults in every call."""
+    trim_threshold = -1
+    mmap_max = -4
+    libc = ctypes.CDLL(None)
+    libc.mallopt(trim_threshold, -1)
+    libc.mallopt(mmap_max, 0)
+
+
+def load_onnx_runtime(model: Path, inputs: list[Any]) -> Call:
+    options = onnxruntime.SessionOptions()
+    options.intra_op_num_threads = 1
+    session = onnxruntime.InferenceSession(str(model), options, providers=["CPUExecutionProvider"])
+    feed = {entry.name: value for entry, value in zip(session.get_inputs(), inputs, strict=True)}
+    return lambda: session.run(None, feed)[0]
+
+
+def load_openvino(model: Path, inputs: list[Any]) -> Call:
+    # Without the hint, OpenVINO computes in bfloat16 on CPUs that support it.
+    settings = {"INFERENCE_PRECISION_HINT": "f32", "INFERENCE_NUM_THREADS": 1, "ENABLE_CPU_PINNING": False}
+    compiled = openvino.Core().compile_model(str(model), "CPU", settings)
+    return lambda: compiled(inputs)[0]
+
+
+LOADERS = {ONNX_RUNTIME: load_onnx_runtime, OPENVINO: load_openvino}
+
+
+def baselines(case: Case, engines: list[str], folder: Path) -> dict[str, Call]:
+    """The calls of the chosen engines. Other libraries count as part of PyTorch."""
+    calls: dict[str, Call] = {}
+    forward = None
+    for way, call in case.prepare().items():
+        if way in PYTORCH_WAYS and isinstance(call, Forward):
+            forward = call
+        if way != SLOW_WAY and PYTORCH in engines:
+            calls[PYTORCH if way in PYTORCH_WAYS else LIBRARY_NAMES.get(way, way)] = call
+    loaders = {engine: load for engine, load in LOADERS.items() if engine in engines}
+    if forward and loaders:
+        model = folder / "model.onnx"
+        with warnings.catch_warnings():
+            # The tracer warns that shapes become constants, which is what the comparison wants.
+            warnings.simplefilter("ignore")
+            forward.export(model)
+        inputs = [tensor.numpy() for tensor in forward.inputs]
+        calls |= {engine: load(model, inputs) for engine, load in loaders.items()}
+    return calls
+
+
+def require_same_output(engine: str, output: Any, ours: Worker) -> None:
+    count, total = ours.total("")
+    values = np.asarray(output, np.float64)
+    found = float(np.abs(values).sum())
+    if values.size != count or not math.isclose(found, total, rel_tol=TOLERANCE):
+        raise DifferentOutputError(
+            f"{engine} gives {values.size} outputs of total {found:.6g}, but {OURS} gives {count} of total {total:.6g}"
+        )
+
+
+def cpu_seconds(call: Call) -> float:
+    """The mean of as many calls as fill a sample, which is how the worker of i2vbench times itself."""
+    calls = 0
+    clock_start = time.perf_counter()
+    cpu_start = time.process_time()
+    while calls == 0 or time.perf_counter() - clock_start < SAMPLE_SECONDS:
+        call()
+        calls += 1
+    return (time.process_time() - cpu_start) / calls
+
+
+def measure(case: Case, engines: list[str], program: Path, rounds: int) -> Timings | None:
+    """Returns None if none of the engines can run the case."""
+    with tempfile.TemporaryDirectory() as folder:
+        calls = baselines(case, engines, Path(folder))
+        if not calls:
+            return None
+        ours = Worker(Candidate(OURS, [str(program), "--threads", "1"], is_ours=True), case.name)
+        try:
+            timers: dict[str, Callable[[], float]] = {OURS: lambda: ours.run("")[1]}
+            for engine, call in calls.items():
+                require_same_output(engine, call(), ours)
+                timers[engine] = partial(cpu_seconds, call)
+            timings = Timings({engine: [] for engine in timers})
+            for number in range(1, rounds + 1):
+                for engine, timer in timers.items():
+                    seconds = timer()
+                    timings.seconds[engine].append(seconds)
+                    print(f"{case.name} round {number}/{rounds} {engine}: {1000 * seconds:.1f} ms", file=sys.stderr)
+            return timings
+        finally:
+            ours.close()
+
+
+def parse_options() -> argparse.Namespace:
+    # Decoding needs a video, which the environment variable CLIP names.
+    usual = [case.name for case in CASES if case.name != "decode" or "CLIP" in os.environ]
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--cases", default=",".join(usual), help="names, separated by commas (default: all)")
+    parser.add_argument("--engines", default=",".join(ENGINES), help="separated by commas (default: %(default)s)")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--ours", type=Path, default=ROOT / ".build/release/i2vbench-benchmark")
+    options = parser.parse_args()
+    options.cases = options.cases.split(",")
+    options.engines = options.engines.split(",")
+    for kind, names, known in [("case", options.cases, usual), ("engine", options.engines, ENGINES)]:
+        for name in names:
+            if name not in known:
+                parser.error(f"unknown {kind} “{name}”; choose from {', '.join(known)}")
+    if options.rounds < 1:
+        parser.error(f"--rounds must be at least 1, found {options.rounds}")
+    if not options.ours.is_file():
+        parser.error(f"{options.ours} is missing; run `swift build -c release --product i2vbench-benchmark`")
+    return options
+
+
+def print_row(cells: list[str]) -> None:
+    print("| " + " | ".join(cells) + " |", flush=True)
+
+
+def main() -> int:
+    options = parse_options()
+    keep_freed_memory()
+    torch.set_num_threads(1)
+    torch.set_grad_enabled(False)
+    print(f"PyTorch {torch.__version__}, ONNX Runtime {onnxruntime.__version__}, OpenVINO {openvino.__version__}\n")
+    print_row(["case", *(f"{engine}, ms" for engine in [OURS, *ENGINES]), "fastest baseline", "ratio", "range"])
+    print_row(["---", *["---:"] * (1 + len(ENGINES)), "---", "---:", "---:"])
+    cases = {case.name: case for case in CASES}
+    failed = False
+    for name in options.cases:
+        try:
+            timings = measure(cases[name], options.engines, options.ours, options.rounds)
+        except (DifferentOutputError, RuntimeError) as error:
+            print(f"{name} failed: {error}", file=sys.stderr)
+            failed = True
+            continue
+        if timings:
+            print_row([cases[name].title, *timings.cells()])
+        else:
+            print(f"{name} is skipped: only PyTorch can run it", file=sys.stderr)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
