@@ -37,7 +37,7 @@ import TestSupport
         let table = try table(claims)
         #expect(table.rows.map(\.claim) == claims)
         for row in table.rows {
-            #expect(row.values.count == MetricValidation.degrees.count)
+            #expect(row.values.count == 1 + MetricValidation.defaultStrengths.count)
             #expect(
                 row.isMonotone,
                 "\(row.claim.metric) under \(row.claim.corruption): \(row.values), which \(row.claim.trend)")
@@ -59,8 +59,9 @@ import TestSupport
     @Test func setsOfVideosAreToldApart() throws {
         let locator = WeightLocator(
             environment: [:], home: URL(fileURLWithPath: "/nowhere"), demoFolder: DemoWeights.folder)
-        let validation = try MetricValidation(locator: locator, suites: SuiteRegistry(), clipsPerCategory: 1)
-        let table = try validation.generatorTable(PerfectGenerator())
+        let validation = try GeneratorValidation(
+            locator: locator, suites: SuiteRegistry(), clipsPerCategory: 1)
+        let table = try validation.table(PerfectGenerator())
         #expect(table.videos == 8 && table.referenceClips == 16)
         let rows = Dictionary(uniqueKeysWithValues: table.rows.map { ($0.name, $0) })
         let (real, generated) = (try #require(rows["real clips"]), try #require(rows["generated"]))

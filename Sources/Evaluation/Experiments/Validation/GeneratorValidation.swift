@@ -10,7 +10,8 @@ import Networks
 import Statistics
 import Tensor
 
-extension MetricValidation {
+/// Checks the videos of a generator on the demo clips, with the demo weights of the metrics.
+package struct GeneratorValidation {
     private enum Comparison: String, CaseIterable {
         case real = "real clips"
         case generated
@@ -21,7 +22,18 @@ extension MetricValidation {
 
     package static let generatorMetrics = ["fvd@i3d-tats", "fid@inception-2015"]
 
-    /// Number of videos that `generatorTable` generates or scores.
+    private let locator: WeightLocator
+    private let clips: [DemoClip]
+    private let scoring: MetricValidation
+
+    package init(locator: WeightLocator, suites: SuiteRegistry, clipsPerCategory: Int = 4) throws {
+        let demo = try DemoValidationClips(suites: suites, clipsPerCategory: clipsPerCategory)
+        self.locator = locator
+        clips = demo.clips
+        scoring = MetricValidation(demo, weights: .demo, locator: locator)
+    }
+
+    /// Number of videos that `table` generates or scores.
     package var generatedCount: Int { clips.count }
 
     /// Generates videos from the clips' first frames and captions, and compares them with sets that are wrong in
@@ -30,7 +42,7 @@ extension MetricValidation {
     /// Metrics compare every set with other clips of the test split. Seeds are those of a run with seed 0.
     ///
     /// - Parameter progress: called with the number of generated videos.
-    package func generatorTable(
+    package func table(
         _ generator: any VideoGenerator, progress: (Int) -> Void = { _ in }
     ) throws -> GeneratorTable {
         let generated = try clips.enumerated().map { index, clip in
@@ -43,23 +55,26 @@ extension MetricValidation {
             return video.frames
         }
         let metrics = try Self.generatorMetrics.map { try MetricRegistry.metric($0) }
-        let real = ValidationSet("reference clips", try features(of: metrics, reference))
+        let features = try ValidationFeatures(of: scoring.clips, for: metrics, extractors: scoring.extractors)
+        let reference = try scoring.referenceSet(for: metrics, originals: features.originals)
         let raft = try RAFT.load(.demo, from: locator.weights(for: RAFT.name, .demo))
         let rows = try Comparison.allCases.map { comparison in
             let videos = clips.indices.map { frames(comparison, $0, generated[$0]) }
-            let scored = try features(of: metrics, clips) { videos[$0] }
+            let scored = try clips.indices.map {
+                try features.features(ofClip: $0, frames: videos[$0], textIndex: $0, for: metrics)
+            }
             let checks = zip(videos, clips).map { MotionCheck($0, clip: $1) }
             let flows = try zip(videos, clips).map {
                 try FlowDirection($0, clip: $1, network: raft)
             }
             return GeneratorTable.Row(
-                name: comparison.rawValue, values: try values(of: metrics, scored, real),
+                name: comparison.rawValue, values: try scoring.values(of: metrics, scored, reference),
                 goingRight: checks.filter(\.goesTheRightWay).count,
                 moving: checks.filter(\.movesAsItShould).count,
                 rightByFlow: flows.filter(\.isRight).count,
                 surelyByFlow: flows.filter(\.isSure).count)
         }
-        let weights = try metrics.map { ($0.descriptor.id, try provenance(of: $0)) }
+        let weights = try metrics.map { ($0.descriptor.id, Provenance.worst(try scoring.weights(of: $0))) }
         return GeneratorTable(
             metrics: Self.generatorMetrics,
             weights: Dictionary(uniqueKeysWithValues: weights).compactMapValues(\.self),
@@ -69,7 +84,7 @@ extension MetricValidation {
     private func frames(_ comparison: Comparison, _ index: Int, _ generated: [RGBImage]) -> [RGBImage] {
         let first = generated[0]
         switch comparison {
-        case .real: return frames(of: clips[index])
+        case .real: return scoring.clips[index].frames
         case .generated: return generated
         case .copies: return Array(repeating: first, count: generated.count)
         case .shuffled:
@@ -78,7 +93,7 @@ extension MetricValidation {
             return [first]
                 + generated.indices.dropFirst().map { frame in
                     .uniformNoise(
-                        width: size.width, height: size.height,
+                        width: first.width, height: first.height,
                         seed: UInt64(index * generated.count + frame))
                 }
         }

@@ -6,110 +6,152 @@ import Media
 import Statistics
 import Tensor
 
-/// Scores corrupted demo clips with the demo weights, to check that metrics respond.
-///
-/// The clips are those of the demo suite; metrics of sets compare them with other clips of its test split. Values of
-/// single videos are means over the clips.
+/// Scores clips with increasing corruption, to measure how metrics respond. Per-video metrics are averaged over the clips.
 package struct MetricValidation {
-    package static let degrees = [0, 0.25, 0.5, 1]
+    /// The strengths of corruption that are compared with the uncorrupted clips.
+    package static let defaultStrengths = [0.25, 0.5, 1]
 
-    let locator: WeightLocator
-    let extractors: FeatureExtractors
-    let size: SuiteProtocol
-    let clips: [DemoClip]
-    let reference: [DemoClip]
-    /// Frames by clip, each rendered once: that takes longer than most metrics.
-    private let renderings: [String: [RGBImage]]
+    private struct Treatment {
+        let corruption: ClipCorruption
+        let strength: Double
+    }
 
-    /// - Parameter clipsPerCategory: clips that are spoilt; the reference has twice as many others.
-    package init(locator: WeightLocator, suites: SuiteRegistry, clipsPerCategory: Int = 4) throws {
-        let settings = try suites.suite("demo").protocolSettings
-        func drawn(_ numbers: Range<Int>) -> [DemoClip] {
-            numbers.flatMap { number in
-                DemoClip.categories.compactMap {
-                    DemoClip(
-                        category: $0, split: .test, number: number, width: settings.width,
-                        height: settings.height)
-                }
-            }
+    package let extractors: FeatureExtractors
+    package let clips: [ValidationClip]
+    /// The reference of distribution metrics; nil to compare with the uncorrupted clips.
+    let reference: [ValidationClip]?
+
+    init(_ demo: DemoValidationClips, weights: WeightChoice, locator: WeightLocator) {
+        extractors = FeatureExtractors(weights, locator: locator)
+        clips = demo.clips.map { ValidationClip($0, settings: demo.settings) }
+        reference = demo.reference.map { ValidationClip($0, settings: demo.settings) }
+    }
+
+    /// Uses clips of the demo suite. Distribution metrics compare them with twice as many others.
+    package init(
+        locator: WeightLocator, suites: SuiteRegistry, clipsPerCategory: Int = 4,
+        weights: WeightChoice = .demo
+    ) throws {
+        self.init(
+            try DemoValidationClips(suites: suites, clipsPerCategory: clipsPerCategory), weights: weights,
+            locator: locator)
+    }
+
+    /// Uses clips that are cut from videos. Distribution metrics compare the corrupted clips with the uncorrupted ones.
+    package init(videos: VideoSet, cutter: ClipCutter, weights: WeightChoice, locator: WeightLocator) throws {
+        guard videos.samples.count >= 2 else {
+            throw RunnerError.option(
+                "--videos", expected: "at least 2 videos", found: "\(videos.samples.count)",
+                advice: "Add another: some corruptions take frames or prompts from a different video.")
         }
-        self.locator = locator
-        size = settings
-        clips = drawn(0..<clipsPerCategory)
-        reference = drawn(clipsPerCategory..<3 * clipsPerCategory)
-        renderings = Dictionary(
-            uniqueKeysWithValues: (clips + reference).map { ($0.id, $0.frames(settings.frames)) })
-        extractors = FeatureExtractors(.demo) { try locator.weights(for: $0, .demo) }
+        extractors = FeatureExtractors(weights, locator: locator)
+        clips = try cutter.clips(of: videos.samples)
+        reference = nil
     }
 
     /// The results of `claims`, in the same order.
     ///
-    /// - Parameter progress: called with the number of finished sets of clips.
+    /// - Parameters:
+    ///   - strengths: in ascending order, above 0 and at most 1.
+    ///   - progress: called with the number of finished sets of clips.
+    /// - Throws: before any network runs, if a metric lacks its weights or an input such as the prompt.
     package func table(
-        _ claims: [ValidationClaim] = ValidationClaim.all, progress: (Int) -> Void = { _ in }
+        _ claims: [ValidationClaim] = ValidationClaim.all, strengths: [Double] = defaultStrengths,
+        progress: (Int) -> Void = { _ in }
     ) throws -> ValidationTable {
-        let real = ValidationSet("reference clips", try features(of: metrics(of: claims), reference))
+        let allMetrics = try metrics(of: claims)
+        for metric in allMetrics { try requireInputs(of: metric.descriptor) }
+        let weightFiles = try allMetrics.flatMap { try weights(of: $0) }.uniqued()
+
+        let features = try ValidationFeatures(of: clips, for: allMetrics, extractors: extractors)
+        let referenceSet = try referenceSet(for: allMetrics, originals: features.originals)
+        var valuesByClaim: [ValidationClaim: [Double]] = [:]
+        func record(_ claims: [ValidationClaim], _ scored: [ClipFeatures]) throws {
+            let found = try values(of: metrics(of: claims), scored, referenceSet)
+            for claim in claims {
+                if let value = found[claim.metric] { valuesByClaim[claim, default: []].append(value) }
+            }
+        }
+        try record(claims, features.originals)
         progress(1)
-        let sets = Self.sets(claims)
-        let values = try sets.enumerated().map { place, set in
-            defer { progress(place + 2) }
-            let concerned = claims.filter { set.corruption == nil || $0.corruption == set.corruption }
-            return try evaluated(metrics(of: concerned), set.corruption, set.degree, real)
+        for (number, treatment) in Self.treatments(claims, strengths).enumerated() {
+            let affected = claims.filter { $0.corruption == treatment.corruption }
+            try record(affected, corrupted(features, by: treatment, for: metrics(of: affected)))
+            progress(number + 2)
         }
         let rows = try claims.map { claim in
-            let own = zip(sets, values).filter { set, _ in
-                set.corruption == nil || set.corruption == claim.corruption
-            }
-            return ValidationTable.Row(
-                claim: claim, values: own.compactMap { $1[claim.metric] },
-                weights: try provenance(of: MetricRegistry.metric(claim.metric)))
+            ValidationTable.Row(
+                claim: claim, values: valuesByClaim[claim] ?? [],
+                weights: .worst(try weights(of: MetricRegistry.metric(claim.metric))))
         }
         return ValidationTable(
-            degrees: Self.degrees, clips: clips.count, referenceClips: reference.count, rows: rows)
+            degrees: [0] + strengths, clips: clips.count, referenceClips: referenceSet.count,
+            weightFiles: weightFiles, rows: rows)
     }
 
-    /// Number of scored sets, with the reference.
-    package static func setCount(_ claims: [ValidationClaim]) -> Int { 1 + sets(claims).count }
+    /// The number of scored sets of clips, the uncorrupted one included.
+    package static func setCount(_ claims: [ValidationClaim], strengths: [Double]) -> Int {
+        1 + treatments(claims, strengths).count
+    }
 
-    /// What is done to the clips: nothing, then each corruption at each strength.
-    private static func sets(_ claims: [ValidationClaim]) -> [(corruption: ClipCorruption?, degree: Double)] {
-        var sets: [(corruption: ClipCorruption?, degree: Double)] = [(nil, 0)]
-        for kind in ClipCorruption.allCases where claims.contains(where: { $0.corruption == kind }) {
-            sets += degrees.dropFirst().map { (kind, $0) }
+    private static func treatments(_ claims: [ValidationClaim], _ strengths: [Double]) -> [Treatment] {
+        claims.map(\.corruption).uniqued().flatMap { corruption in
+            strengths.map { Treatment(corruption: corruption, strength: $0) }
         }
-        return sets
     }
 
     private func metrics(of claims: [ValidationClaim]) throws -> [any Metric] {
         try claims.map(\.metric).uniqued().map { try MetricRegistry.metric($0) }
     }
 
-    /// The least official of the metric's weights.
-    func provenance(of metric: any Metric) throws -> Provenance? {
-        .worst(try metric.descriptor.allFeatures.compactMap { try extractors.weightIdentity(for: $0) })
-    }
-
-    /// Values by metric id of all clips, spoilt in one way and degree.
-    private func evaluated(
-        _ metrics: [any Metric], _ corruption: ClipCorruption?, _ degree: Double, _ real: ValidationSet
-    ) throws -> [String: Double] {
-        func partner(_ index: Int) -> DemoClip { clips[(index + 1) % clips.count] }
-        let scored = try features(of: metrics, clips) { index in
-            corruption?.applied(
-                to: frames(of: clips[index]), degree: degree, other: frames(of: partner(index)),
-                seed: UInt64(index))
-        } words: { index in
-            let swaps =
-                corruption == .captionSwap
-                && ClipCorruption.swapsCaption(ofClip: index, of: clips.count, degree: degree)
-            return swaps ? partner(index) : nil
+    private func requireInputs(of metric: MetricDescriptor) throws {
+        for input in metric.inputs {
+            guard let clip = clips.first(where: { !$0.has(input) }) else { continue }
+            let remedy = input == .prompt ? "Add prompts with --prompts" : "Add labels in a manifest"
+            throw RunnerError.option(
+                "--metrics", expected: "metrics whose inputs all videos have", found: metric.id,
+                advice: "“\(clip.videoID)” has \(input.lack). \(remedy), or choose other metrics.")
         }
-        return try values(of: metrics, scored, real)
     }
 
-    /// Values by metric id; those of single videos are means.
+    func weights(of metric: any Metric) throws -> [WeightIdentity] {
+        try metric.descriptor.allFeatures.compactMap { try extractors.weightIdentity(for: $0) }
+    }
+
+    /// - Parameter originals: the features of the uncorrupted clips.
+    func referenceSet(for metrics: [any Metric], originals: [ClipFeatures]) throws -> ValidationSet {
+        guard let reference else { return ValidationSet("uncorrupted clips", originals) }
+        let comparing = metrics.filter { $0.descriptor.inputs.contains(.referenceSet) }
+        let features = try ValidationFeatures(of: reference, for: comparing, extractors: extractors)
+        return ValidationSet("reference clips", features.originals)
+    }
+
+    private func corrupted(_ features: ValidationFeatures, by treatment: Treatment, for metrics: [any Metric])
+        throws -> [ClipFeatures]
+    {
+        try clips.indices.map { index in
+            let partner = partner(ofClip: index)
+            let frames = treatment.corruption.applied(
+                to: clips[index].frames, degree: treatment.strength, other: clips[partner].frames,
+                seed: UInt64(index))
+            let swapsText =
+                treatment.corruption == .captionSwap
+                && ClipCorruption.swapsCaption(ofClip: index, of: clips.count, degree: treatment.strength)
+            return try features.features(
+                ofClip: index, frames: frames, textIndex: swapsText ? partner : index, for: metrics)
+        }
+    }
+
+    /// The next clip that comes from a different video. The first clips of all videos come first, so there is one.
+    package func partner(ofClip index: Int) -> Int {
+        var partner = index
+        while clips[partner].videoID == clips[index].videoID { partner = (partner + 1) % clips.count }
+        return partner
+    }
+
+    /// The values of a set of clips, by metric id.
     func values(
-        of metrics: [any Metric], _ scored: [ClipFeatures], _ real: ValidationSet
+        of metrics: [any Metric], _ scored: [ClipFeatures], _ reference: ValidationSet
     ) throws -> [String: Double] {
         let set = ValidationSet("clips", scored)
         var values: [String: Double] = [:]
@@ -118,66 +160,9 @@ package struct MetricValidation {
             if let single = metric as? any PerVideoMetric {
                 values[id] = Summary(try scored.map { try single.checkedScore($0).value })?.mean
             } else if let ofSets = metric as? any SetMetric {
-                values[id] = try ofSets.evaluate(set, against: .videos(real)).value
+                values[id] = try ofSets.evaluate(set, against: .videos(reference)).value
             }
         }
         return values
     }
-
-    func frames(of clip: DemoClip) -> [RGBImage] { renderings[clip.id] ?? [] }
-
-    /// What metrics read of clips.
-    ///
-    /// - Parameters:
-    ///   - frames: what to look at in the place of a clip's own frames.
-    ///   - words: the clip whose words take the place of its own.
-    func features(
-        of metrics: [any Metric], _ clips: [DemoClip], frames: (Int) -> [RGBImage]? = { _ in nil },
-        words: (Int) -> DemoClip? = { _ in nil }
-    ) throws -> [ClipFeatures] {
-        let keys = Set(metrics.flatMap(\.descriptor.features))
-        let ofFrames = keys.filter { !$0.isText }
-        let ofImages = Set(
-            metrics.filter { $0.descriptor.inputs.contains(.firstFrame) }.flatMap(\.descriptor.allFeatures)
-        ).filter { !$0.isText }
-        return try clips.enumerated().map { index, clip in
-            let (own, spoken) = (self.frames(of: clip), words(index) ?? clip)
-            let metadata = VideoMetadata(
-                width: size.width, height: size.height, frames: size.frames,
-                framesPerSecond: size.framesPerSecond)
-            let accumulator = try extractors.begin(ofFrames.sorted(), of: metadata)
-            accumulator.append(frames(index) ?? own)
-            let result = accumulator.finish()
-            if let failure = result.failures.first?.value { throw failure }
-            return ClipFeatures(
-                sampleID: clip.id, metadata: metadata,
-                labels: ClipLabels(objects: spoken.objects, scene: spoken.scene), frames: result.features,
-                firstFrame: try Dictionary(
-                    uniqueKeysWithValues: ofImages.map {
-                        ($0, try extractors.feature($0, of: own[0]))
-                    }),
-                prompt: try Dictionary(
-                    uniqueKeysWithValues: keys.subtracting(ofFrames).map {
-                        ($0, try extractors.feature($0, ofPrompt: spoken.caption))
-                    }))
-        }
-    }
-}
-
-struct ValidationSet: FeatureSet {
-    let name: String
-    private let clips: [ClipFeatures]
-
-    init(_ name: String, _ clips: [ClipFeatures]) { (self.name, self.clips) = (name, clips) }
-
-    var count: Int { clips.count }
-
-    func metadata(of video: Int) -> VideoMetadata { clips[video].metadata }
-
-    /// Both sides come from one program with one set of weights.
-    func weights(_ key: FeatureKey) -> String? { nil }
-
-    func features(_ key: FeatureKey, of video: Int) throws -> Tensor { try clips[video].frames(key) }
-
-    func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor { try clips[video].prompt(key) }
 }

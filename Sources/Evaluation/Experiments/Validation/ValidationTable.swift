@@ -4,7 +4,7 @@ import DemoClips
 import Foundation
 import Harness
 
-/// The response of each metric to demo clips with increasing corruption.
+/// The response of each metric to clips with increasing corruption.
 package struct ValidationTable: Sendable, Codable {
     package struct Row: Sendable, Codable {
         package let claim: ValidationClaim
@@ -27,6 +27,8 @@ package struct ValidationTable: Sendable, Codable {
     package let degrees: [Double]
     package let clips: Int
     package let referenceClips: Int
+    /// The weights of all networks behind the rows.
+    package let weightFiles: [WeightIdentity]
     package var rows: [Row]
 
     package var markdown: String {
@@ -62,13 +64,13 @@ package struct ValidationClaim: Sendable, Hashable, Codable {
     package let corruption: ClipCorruption
     package let trend: Trend
 
-    init(_ metric: String, _ corruption: ClipCorruption, _ trend: Trend) {
+    package init(_ metric: String, _ corruption: ClipCorruption, _ trend: Trend) {
         (self.metric, self.corruption, self.trend) = (metric, corruption, trend)
     }
 
     /// Every metric with the corruptions that it should detect, and the expected direction.
     ///
-    /// Where a corruption makes a value better (what stands still flickers least), that is the claim.
+    /// Where a corruption makes a value better (a static video flickers least), that is the claim.
     package static let all: [ValidationClaim] =
         claims("temporal_flickering", falls: [.noise, .jitter, .shuffle], rises: [.blur, .freeze])
         + claims("motion_smoothness", falls: [.noise, .jitter, .shuffle], rises: [.blur, .freeze])

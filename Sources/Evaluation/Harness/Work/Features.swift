@@ -144,7 +144,7 @@ extension ExtractorRecord {
 
 extension FeatureExtractors {
     /// The metrics' networks with the weights that somebody chose.
-    convenience init(_ choice: WeightChoice, locator: WeightLocator) {
+    package convenience init(_ choice: WeightChoice, locator: WeightLocator) {
         self.init(registrations: ExtractorRegistry.all) { networks in
             let sources = try locator.sources(of: networks, in: choice)
             let sourceByNetwork = Dictionary(uniqueKeysWithValues: zip(networks, sources))
