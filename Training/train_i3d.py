@@ -51,5 +51,4 @@ if training.fit(network, loss, accept, target=0.96, every=100):
          (f"accuracy of the action, {len(actions.classes)} classes", f"{100 * of_actions:.1f} %", "–")], golden,
         ["Two classes are not in the toy world: clips that stand still and clips whose frames are shuffled. Without "
          "them a classifier of eight categories may look at one frame alone, and its features would not see motion.",
-         "The first 300 steps were made with a peak rate of 0.004 and 400 steps planned.",
          "Features are the class scores, as the published network's are."])

@@ -324,7 +324,7 @@ def main():
             "other tokens.",
             f"Losses are weighted with 1 / ᾱ, at most {LARGEST_WEIGHT:g}, from step {options.weighted_from} on; before, all "
             "timesteps weigh the same.",
-            f"The first {options.image_steps} steps train the spatial layers alone.",
+            *([f"The first {options.image_steps} steps train the spatial layers alone."] if options.image_steps else []),
             *([f"From step {options.starts_from} on, {options.start_share:.0%} of the videos are a sampler's first steps."]
               if options.starts_from < run.step else []),
             *options.remark,
