@@ -213,8 +213,9 @@ let package = Package(
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Benchmarks/Performance",
             exclude: [
-                "compare_builds.py", "compare_estimates.py", "compare_score.py", "compare_torch.py",
-                "requirements.txt", "requirements-libraries.txt", "torch_reference",
+                "compare_builds.py", "compare_engines.py", "compare_estimates.py", "compare_score.py",
+                "compare_torch.py", "requirements.txt", "requirements-engines.txt",
+                "requirements-libraries.txt", "torch_reference",
             ],
             swiftSettings: settings),
 

@@ -14,7 +14,7 @@ complain() {
 
 check_files() {
     local name
-    for name in report.md report.json scores.csv; do
+    for name in report.md report.json scores.csv tables/{summary,ablation,categories}.md; do
         [[ -s "$folder/$name" ]] || complain "$folder/$name is missing or empty"
     done
 }
@@ -38,10 +38,10 @@ check_pictures() {
     ((shown >= 3)) || complain "the report shows $shown pictures, expected the contact sheet, the curve and the bars"
 }
 
-# The ablation table has one row of ours per set of switches: F.I., T.Cond., S.Cond., each on (✓) or off.
+# The ablation table has one row of ours per set of switches: FrameInit, T.Cond, S.Cond, each on (✓) or off.
 check_ablation() {
     local rows
-    rows="$(awk '/^\|/ && /F\.I\./ && /T\.Cond\./ && /S\.Cond\./ { inside = 1; next }
+    rows="$(awk '/^\|/ && /\| *FrameInit *\| *T\.Cond *\| *S\.Cond *\|/ { inside = 1; next }
                  inside && /^\|[-: |]*$/ { next }
                  inside && /^\|/ { if (!/\(published\)/) count++; next }
                  inside { exit }

@@ -9,7 +9,7 @@ import Tensor
 /// `exp(mean KL(p(y|x) ‖ p(y)))`, mean over ten splits. `inception_score@c3d-ucf101`: C3D on the first 16 frames of
 /// every video, order shuffled by numpy's generator with seed 42. `inception_score@inception-v3`: Inception's logits
 /// without bias on every frame, seed 2020.
-/// Differs: fewer than 100 videos are divided into fewer splits, each of at least ten videos.
+/// Differs: fewer than 20 videos are one split, because a split of one video scores exactly 1.
 /// Range: 1 … classes, higher is better; values at different N do not compare.
 /// Source: StyleGAN-V's `isv2048_ucf` (the paper's); torch-fidelity's `isc`.
 package struct InceptionScoreMetric: SetMetric {
@@ -34,15 +34,15 @@ package struct InceptionScoreMetric: SetMetric {
 
     private var scoreForm: InceptionScoreForm { form == .c3d ? .styleGANV : .torchFidelity }
 
-    /// The score of a split cannot exceed its size, and is exactly 1 for a single video.
-    private static let smallestSplit = 10
+    /// The score of a split cannot exceed its size. Smaller splits than this get a warning.
+    private static let smallSplit = 10
 
     package func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: form == .c3d ? C3DConfig().frames : 1, vectors: scoreForm.splits)
     }
 
-    /// Parts: `split_deviation`, the spread over the splits; with fewer splits also `splits`, and `ten_splits`, the score
-    /// by the published protocol.
+    /// Parts: `split_deviation`, the spread over the splits; with one split also `ten_splits`, the score by the
+    /// published protocol.
     /// - Throws: `StatisticsError.tooFewVectors` with fewer vectors than splits.
     package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
         try evaluate(SetFeatures(set, descriptor.features[0]))
@@ -62,21 +62,29 @@ package struct InceptionScoreMetric: SetMetric {
         }
         let published = try score(scoreForm)
         var used = scoreForm
-        if form == .c3d { used.splits = min(used.splits, features.rows / Self.smallestSplit) }
+        if form == .c3d, features.rows < 2 * used.splits { used.splits = 1 }
         let whole = used == scoreForm ? published : try score(used)
         var value = SetValue(value: mean(whole), videos: features.units.count, vectors: features.rows)
         value.parts = ["split_deviation": whole.standardDeviation]
         value.warn(StatisticsWarning.about(set: features.name, count: features.rows, dimension: 1))
+        let splitSize = (features.rows + used.splits - 1) / used.splits
+        let hasSmallSplits = used.splits > 1 && splitSize < Self.smallSplit
         if used != scoreForm {
-            value.parts?["splits"] = Double(used.splits)
             value.parts?["ten_splits"] = mean(published)
-            let splits = used.splits == 1 ? "1 split" : "\(used.splits) splits"
             value.cautions.append(
-                .init(features.name, "\(splits) instead of 10, so that a split has at least 10 videos."))
+                .init(features.name, "1 split instead of 10, because a split of one video always scores 1."))
+        } else if hasSmallSplits {
+            value.cautions.append(
+                .init(features.name, "the score cannot exceed \(splitSize), the size of the largest split."))
         }
         let blocks = features.blocks()
-        let values = try blocks.flatMap {
-            try whole.values(of: features, form: used, blocks: $0, units: features.units)
+        let values = try blocks.flatMap { blocks in
+            // Leaving a sample out of a small split changes its score far more than drawing another sample would. The splits
+            // themselves are independent if no two vectors come from one sample.
+            if hasSmallSplits, blocks.samples == features.rows {
+                return BlockValues(meanOf: whole.splitScores)
+            }
+            return try whole.values(of: features, form: used, blocks: blocks, units: features.units)
         }
         value.estimateError(from: values, over: blocks)
         // The score is defined by the size of its splits, and its bias is not proportional to 1/N.

@@ -90,7 +90,8 @@ package struct Assessment: Sendable, Codable, Equatable {
             result.tests = tests
             result.adjustedPValue = assessment.pValue == nil ? nil : adjusted.popFirst()
             // A test with few samples can still pass a later step of the correction, after larger ones have passed.
-            if let samples = result.samples, samples < needed, result.adjustedPValue ?? 1 >= Comparison.level {
+            if let samples = result.samples, samples < needed, result.adjustedPValue ?? 1 >= Comparison.level
+            {
                 result.notTested = Shortfall(reason: .fewSamples, samples: samples, needed: needed)
             }
             result.verdict = result.verdict(margin: result.margin)
@@ -138,7 +139,8 @@ extension Assessment {
         difference = outcome?.difference ?? mean - baselineMean
         direction = method.direction
         interval = outcome.flatMap {
-            method.bootstrap.interval(ofDifferences: differences, pValue: $0.pValue, areOfRates: method.isRate)
+            method.bootstrap.interval(
+                ofDifferences: differences, pValue: $0.pValue, areOfRates: method.isRate)
         }
         count = pairs.count
         samples = clusters.count
@@ -186,7 +188,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
     package var needed: Int?
 
     /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
-    package static let fewestSamplesOfSets = StatisticsWarning.fewVectors
+    package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors
 
     /// The fewest samples with which one of so many tests can be significant.
     package static func fewestSamples(tests: Int) -> Int {

@@ -50,10 +50,14 @@ public struct Comparisons: Sendable {
             var method = Assessment.Method(metric, content.margins, bootstrap)
             method.test = test
             let ranked = aggregates.common[metric.id]?.systems ?? []
-            func isRanked(_ pair: Pair) -> Bool { ranked.contains(pair.system) && ranked.contains(pair.baseline) }
+            func isRanked(_ pair: Pair) -> Bool {
+                ranked.contains(pair.system) && ranked.contains(pair.baseline)
+            }
             for family in families(of: pairs.filter(isRanked)) {
                 assess(family, in: metric.id, method) {
-                    MeanSource($0, metric.id, content, scores: aggregates.compared($0, metric.id, category: category))
+                    MeanSource(
+                        $0, metric.id, content, scores: aggregates.compared($0, metric.id, category: category)
+                    )
                 }
             }
             guard category == nil else { continue }
@@ -114,8 +118,11 @@ public struct Comparisons: Sendable {
     }
 
     /// A main effect or an interaction; nil unless the design is factorial.
-    func effect(_ components: [Ablation.Component], of design: AblationDesign, in metric: String) -> Assessment? {
-        effects.first { $0.metric == metric && $0.model == design.model && $0.components == components }?.assessment
+    func effect(_ components: [Ablation.Component], of design: AblationDesign, in metric: String)
+        -> Assessment?
+    {
+        effects.first { $0.metric == metric && $0.model == design.model && $0.components == components }?
+            .assessment
     }
 
     /// Why none of the tests among some systems could be significant: the shortfall of the planned contrasts if there

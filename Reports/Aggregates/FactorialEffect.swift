@@ -41,11 +41,13 @@ package struct FactorialEffect: Sendable, Equatable {
             var method = Assessment.Method(metric, content.margins, bootstrap)
             // An interaction is neither good nor bad.
             if components.count > 1 { method.direction = .neither }
-            return Assessment(average(sign: true, components), against: average(sign: false, components), method)
-                .map {
-                    FactorialEffect(
-                        metric: metric.id, model: design.model, components: components, assessment: $0)
-                }
+            return Assessment(
+                average(sign: true, components), against: average(sign: false, components), method
+            )
+            .map {
+                FactorialEffect(
+                    metric: metric.id, model: design.model, components: components, assessment: $0)
+            }
         }
         return measured.grouped(by: \.isInteraction).flatMap { family in
             zip(family, Assessment.corrected(family.map(\.assessment))).map { effect, corrected in
@@ -110,7 +112,8 @@ extension MeanSource {
         average.standardError = mean { $0.standardError }
         let parts = average.blocks.count
         let blocks = (0..<parts).compactMap { part in
-            sets.allSatisfy { $0.blocks.count == parts } ? BlockValues.mean(of: sets.map { $0.blocks[part] }) : nil
+            sets.allSatisfy { $0.blocks.count == parts }
+                ? BlockValues.mean(of: sets.map { $0.blocks[part] }) : nil
         }
         average.blocks = blocks.count == parts ? blocks : []
         return average

@@ -34,7 +34,8 @@ package struct Ranking: Sendable {
             }
         }
         let shortfalls = few.compactMap { comparisons.shortfall(among: systems.ranked, in: $0.id) }
-        guard let samples = shortfalls.map(\.samples).max(), let needed = shortfalls.compactMap(\.needed).max()
+        guard let samples = shortfalls.map(\.samples).max(),
+            let needed = shortfalls.compactMap(\.needed).max()
         else { return }
         // Main effects need fewer samples than contrasts do.
         let subject = comparisons.effects.isEmpty ? "no difference" : "no difference between two variants"

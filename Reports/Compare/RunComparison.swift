@@ -44,7 +44,9 @@ package struct RunComparison: Sendable {
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
-    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil) throws {
+    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil)
+        throws
+    {
         let (one, other) = (run.content, baseline.content)
         guard one.suite.id == other.suite.id else {
             throw ReportError.incomparable(
@@ -82,7 +84,8 @@ package struct RunComparison: Sendable {
             } else {
                 works.append(
                     PairedWork(
-                        run: run, system: system, baselineRun: baseline, baseline: unlike, isOneRun: isOneRun, margins: margins)
+                        run: run, system: system, baselineRun: baseline, baseline: unlike, isOneRun: isOneRun,
+                        margins: margins)
                 )
             }
         }
@@ -263,7 +266,8 @@ private struct PairedWork {
         // What a run's report compares, or all scores where the systems come from two runs.
         func source(_ run: Report, _ system: System) -> MeanSource {
             let scores =
-                isOneRun ? run.aggregates.compared(system.id, metric.id) : run.aggregates.all(system.id, metric.id)
+                isOneRun
+                ? run.aggregates.compared(system.id, metric.id) : run.aggregates.all(system.id, metric.id)
             return MeanSource(system.id, metric.id, run.content, scores: scores)
         }
         func finding(_ assessment: Assessment, _ category: String?, _ clusters: [PairedScores.Cluster])
@@ -271,7 +275,8 @@ private struct PairedWork {
         {
             PairedFinding(
                 metric: metric.id, system: system.title, baseline: baseline.title, category: category,
-                scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)), assessment: assessment)
+                scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
+                assessment: assessment)
         }
         let method = Assessment.Method(metric, margins, run.bootstrap)
         let one = source(run, system)
@@ -279,7 +284,8 @@ private struct PairedWork {
         let clusters = PairedScores(one.scores, other.scores).clusters
         let overall =
             isOneRun
-            ? run.comparisons.assessment(of: system.id, against: baseline.id, in: metric.id)?.judged(with: method.margin)
+            ? run.comparisons.assessment(of: system.id, against: baseline.id, in: metric.id)?.judged(
+                with: method.margin)
             : Assessment(one, against: other, method)
         guard let overall else { return [] }
         let categories = Dictionary(grouping: clusters, by: \.category)

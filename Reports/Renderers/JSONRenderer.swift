@@ -29,7 +29,7 @@ package struct JSONRenderer: Sendable {
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
-        package var method = "bca_clustered_by_sample"
+        package var method = "bootstrap_t_clustered_by_sample"
         package var resamples: Int
         package var level: Double
         package var seed: UInt64

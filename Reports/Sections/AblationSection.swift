@@ -21,13 +21,15 @@ extension ReportSections {
     private func ablationTable(_ systems: [System]) -> Table {
         let components = Ablation.Component.allCases
         let rows = systems.map { system in
-            [Table.Cell(system.title)] + components.map { Table.Cell(system.toggles?[$0] == true ? "✓" : "✗") }
+            [Table.Cell(system.title)]
+                + components.map { Table.Cell(system.toggles?[$0] == true ? "✓" : "✗") }
                 + scoredMetrics.map { cell($0, system) }
         }
         let lacksConditioning = systems.compactMap(\.toggles).contains {
             !$0.temporalConditioning || !$0.spatialConditioning
         }
-        let notes = [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
+        let notes =
+            [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
             + rankingNote(systems).map(\.plain)
         let note = notes.compactMap(\.self).joined(separator: " ")
         var table = Table(
@@ -57,7 +59,9 @@ extension ReportSections {
 
 extension ReportSections {
     private var contrastTable: Table? {
-        let metrics = scoredMetrics.filter { metric in comparisons.contrasts.contains { $0.metric == metric.id } }
+        let metrics = scoredMetrics.filter { metric in
+            comparisons.contrasts.contains { $0.metric == metric.id }
+        }
         guard !metrics.isEmpty else { return nil }
         let shown = comparisons.contrasts.filter { contrast in metrics.contains { $0.id == contrast.metric } }
         let rows = comparisons.designs.flatMap(\.steps).map { step in
@@ -72,7 +76,8 @@ extension ReportSections {
         }
         let legend = VerdictLegend(shown.map(\.assessment), margins: content.margins, metrics: metrics)
         let isComplete = shown.count == rows.count * metrics.count
-        let gaps = isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
+        let gaps =
+            isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
         return Table(
             Table.Names("contrasts"), "Effect of removing one component.",
             "Each row compares two variants that differ in this component only, on the same samples and seeds: the "
@@ -83,7 +88,8 @@ extension ReportSections {
     }
 
     private var effectTable: Table? {
-        let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id } }
+        let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id }
+        }
         guard !metrics.isEmpty else { return nil }
         let designs = comparisons.designs.filter(\.isFactorial)
         let rows = designs.flatMap { design in
@@ -104,7 +110,9 @@ extension ReportSections {
         ).explained(nil)
     }
 
-    private func effectCell(_ components: [Ablation.Component], _ design: AblationDesign, _ metric: MetricInfo)
+    private func effectCell(
+        _ components: [Ablation.Component], _ design: AblationDesign, _ metric: MetricInfo
+    )
         -> Table.Cell
     {
         guard let effect = comparisons.effect(components, of: design, in: metric.id) else {

@@ -24,7 +24,8 @@ extension ReportSections {
         let sentences =
             ["\(names).", "Tests: \(methods(of: shown))."]
             + VerdictLegend(shown, margins: content.margins, metrics: metrics).sentences
-            + (omitted > 0 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
+            + (omitted > 0
+                ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         let table = Table(
             Table.Names("differences", latex: "differences-between-systems", csv: "paired-differences"),
             "Paired differences.", sentences.joined(separator: " "),
@@ -61,7 +62,9 @@ extension ReportSections {
         ].compactMap(\.self).joined(separator: "; ")
     }
 
-    private func cell(_ assessment: Assessment?, of metric: MetricInfo, _ pair: Comparisons.Pair) -> Table.Cell {
+    private func cell(_ assessment: Assessment?, of metric: MetricInfo, _ pair: Comparisons.Pair)
+        -> Table.Cell
+    {
         guard let assessment else { return Table.Cell(NumberFormat.missing) }
         let chance = assessment.adjustedPValue.flatMap { assessment.isTested ? NumberFormat.chance($0) : nil }
         return differenceCell(
@@ -70,7 +73,9 @@ extension ReportSections {
     }
 
     /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
-    func differenceCell(_ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String)
+    func differenceCell(
+        _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
+    )
         -> Table.Cell
     {
         let signed = NumberFormat.signed(assessment.difference, of: metric)

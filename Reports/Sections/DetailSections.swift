@@ -19,7 +19,7 @@ extension ReportSections {
         let weights = Provenance.warnings.compactMap { weights -> String? in
             let titles = content.systems.filter { $0.weights == weights }.map(\.title)
             // The top of the report says what holds for all.
-            return titles.isEmpty || titles.count == content.systems.count
+            return titles.isEmpty || titles.count == content.systems.count { $0.isReal != true }
                 ? nil : "Made with \(weights.words): \(Self.listed(titles))."
         }
         return [.heading(2, Self.samplesTitle)]
@@ -41,9 +41,10 @@ extension ReportSections {
                 .text(
                     "These metrics have one value for all videos of a \(noun), which depends on the number"
                         + " of videos N: compare only values with the same N, protocol and weights. The "
-                        + "standard error is a delete-block jackknife. The bias-corrected value and the limit "
-                        + "for infinitely many videos (a straight line over 1/N) show the effect of "
-                        + "N.\(reference)")
+                        + "standard error is a jackknife over samples, and the confidence interval is for the "
+                        + "value that sets of this size have on average. Large sets also get a bias-corrected "
+                        + "value and the limit for infinitely many videos (a straight line over 1/N)."
+                        + reference)
             ]),
         ] + metrics.flatMap(distribution)
     }
@@ -57,6 +58,9 @@ extension ReportSections {
         let found = content.systems.compactMap { system in
             content.set(system.id, metric.id).map { (system, $0) }
         }
+        let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
+            .compactMap { $0?.explanation }.uniqued()
+        let notes = (rankingNote().map(\.plain) + reasons).filter { !$0.isEmpty }
         let table = Table(
             .init("distribution-metrics", latex: metric.title, csv: metric.fileName),
             title: [.strong(Self.titleWithUnit(metric)), .text(" per \(noun).")],
@@ -71,7 +75,7 @@ extension ReportSections {
                     Table.Cell(text(value.limit)),
                     count(value.videos, value.vectors), count(value.referenceVideos, value.referenceVectors),
                 ]
-            }, note: rankingNote())
+            }, note: notes.isEmpty ? [] : [.text(notes.joined(separator: " "))])
         return [.heading(3, metric.title), .table(table.explained(report.bold))]
             + warnings(found.map { ($0.title, $1.result.cautions) })
             + figure(charts.extrapolations[metric.id])

@@ -12,7 +12,12 @@ extension Headline {
             all.filter { $0.metric == metric }.flatMap(\.tests).first?.notTested?.text ?? Self.lacksVideos
         }
         guard untested.count < metrics.count else {
-            return [[.strong("Not enough data to test any component."), .text(" " + reasons.joined(separator: " "))]]
+            return [
+                [
+                    .strong("Not enough data to test any component."),
+                    .text(" " + reasons.joined(separator: " ")),
+                ]
+            ]
         }
         let components = zip(comparisons.designs, removals).flatMap { design, removals in
             paragraphs(design, removals, omitting: untested)
@@ -82,7 +87,9 @@ extension Headline {
     private func mainEffect(of component: Ablation.Component, _ design: AblationDesign, _ metric: MetricInfo)
         -> Result?
     {
-        guard let test = comparisons.effect([component], of: design, in: metric.id)?.reversed else { return nil }
+        guard let test = comparisons.effect([component], of: design, in: metric.id)?.reversed else {
+            return nil
+        }
         let change = "\(text(test.baselineMean, of: metric)) → \(text(test.mean, of: metric))"
         return Result(metric: metric, tests: [test], changes: [change], planned: 1)
     }
@@ -122,7 +129,8 @@ extension Headline {
         }
         func equivalence(_ results: [Result]) -> String {
             let names = Self.shortList(results.map { Self.name($0.metric, equivalentBy: $0.tests) })
-            return "With and without it, results are equivalent \(withinMargin(results.map(\.metric))) in \(names)."
+            return
+                "With and without it, results are equivalent \(withinMargin(results.map(\.metric))) in \(names)."
         }
         let sentences: [String?] = [
             byOutcome[.worse].map { "Removing it makes \(changes($0)) worse." },
@@ -145,7 +153,10 @@ extension Headline {
         }
         let averages = "These are main effects: averages over all settings of the other two components."
         guard !interacting.isEmpty else { return [averages] }
-        return [averages, "The components interact in \(Self.names(interacting)), so their effects do not add up."]
+        return [
+            averages,
+            "The components interact in \(Self.names(interacting)), so their effects do not add up.",
+        ]
     }
 
     private var leads: [Lead] {
@@ -153,7 +164,9 @@ extension Headline {
             let step = contrast.step
             let isLoss = contrast.assessment.verdict == .worse
             return metrics.first { $0.id == contrast.metric }.map {
-                Lead(metric: $0, winner: isLoss ? step.with : step.without, others: [isLoss ? step.without : step.with])
+                Lead(
+                    metric: $0, winner: isLoss ? step.with : step.without,
+                    others: [isLoss ? step.without : step.with])
             }
         }
     }

@@ -9,7 +9,10 @@ extension Headline {
             if untested.allSatisfy({ sections.leaders[$0.id]?.undecided == .differentVideos }) {
                 return [.strong("The models have different videos"), " and are not ranked."]
             }
-            return [.strong("Not enough data to compare the models."), .text(" " + reasons.joined(separator: " "))]
+            return [
+                .strong("Not enough data to compare the models."),
+                .text(" " + reasons.joined(separator: " ")),
+            ]
         }
         let standings = metrics.compactMap(standing)
         let won = standings.filter { !$0.lead.others.isEmpty }
@@ -78,13 +81,16 @@ extension Headline {
     private func sharedLeads(_ standings: [Standing]) -> [[Span]] {
         standings.grouped { [[$0.lead.winner], $0.equivalent.sorted(), $0.open.sorted()] }.map { alike in
             let first = alike[0]
-            var clauses = [" is better than \(CountText.text(first.lead.others.count, "other model")) in \(listed(alike))"]
+            var clauses = [
+                " is better than \(CountText.text(first.lead.others.count, "other model")) in \(listed(alike))"
+            ]
             if !first.equivalent.isEmpty {
                 let margin = withinMargin(alike.map(\.lead.metric))
                 clauses.append("it is equivalent to \(Self.list(first.equivalent.map(title))) \(margin)")
             }
             if !first.open.isEmpty {
-                clauses.append("there is not enough data to rank it above \(Self.list(first.open.map(title)))")
+                clauses.append(
+                    "there is not enough data to rank it above \(Self.list(first.open.map(title)))")
             }
             return [.strong(title(first.lead.winner)), .text(clauses.joined(separator: "; ") + ".")]
         }
@@ -106,10 +112,12 @@ extension Headline {
         }
         let names = Self.shortList(equivalent.map { Self.name($0.lead.metric, equivalentBy: $0.tests) })
         let margin = withinMargin(equivalent.map(\.lead.metric))
-        let subject = systems.count == 2 ? "The models are equivalent" : "All models are equivalent to the best"
+        let subject =
+            systems.count == 2 ? "The models are equivalent" : "All models are equivalent to the best"
         let sentences: [String?] = [
             equivalent.isEmpty ? nil : "\(subject) \(margin) in \(names).",
-            partial.isEmpty ? nil : "There is not enough data to name a best model in \(Self.names(partial)).",
+            partial.isEmpty
+                ? nil : "There is not enough data to name a best model in \(Self.names(partial)).",
             open.isEmpty ? nil : "There is not enough data to tell the models apart in \(Self.names(open)).",
         ]
         return sentences.compactMap(\.self)

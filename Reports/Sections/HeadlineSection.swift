@@ -80,7 +80,9 @@ extension Headline {
             sentences.append("\(start(suspect)), and the lead comes with a loss in \(evidence).")
         }
         if !open.isEmpty {
-            let unmeasured = open.flatMap(unchecked).filter { !sections.scoredMetrics.contains(where: $0.isShown) }
+            let unmeasured = open.flatMap(unchecked).filter {
+                !sections.scoredMetrics.contains(where: $0.isShown)
+            }
             let missing = unmeasured.map(\.measure).uniqued()
             sentences.append(start(open) + (missing.isEmpty ? "." : "; measure \(Self.list(missing)), too."))
         }

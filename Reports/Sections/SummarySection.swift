@@ -113,7 +113,7 @@ extension ReportSections {
         ]
         let notes =
             scaled + rankingNote(explainsScope: true).map(\.plain)
-            + [shortNote(metrics), report.ranking?.shortage ?? ""]
+            + [shortNote(metrics), report.ranking?.shortage ?? ""] + report.reasonsForMissingIntervals
         let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
         table.note = note.isEmpty ? [] : [.text(note)]
         return table.explained(report.bold)
@@ -153,6 +153,15 @@ extension ReportSections {
 
 // MARK: - Intervals
 
+extension Report {
+    /// A sentence for each reason why some value of the summary has no confidence interval.
+    package var reasonsForMissingIntervals: [String] {
+        shown.metrics.flatMap { metric in
+            shown.systems.compactMap { aggregates.missingInterval(system: $0.id, metric: metric.id) }
+        }.uniqued().map(\.explanation)
+    }
+}
+
 extension ReportSections {
     var intervals: [Block] {
         let metrics = videoMetrics
@@ -178,7 +187,7 @@ extension ReportSections {
         ]
         table.explanation = [
             .text(
-                " \(countPhrase). BCa bootstrap over samples, \(bootstrap.resamples) resamples, seed "
+                " \(countPhrase). Bootstrap-t over samples, \(bootstrap.resamples) resamples, seed "
                     + "\(bootstrap.seed)\(hasRates ? "; Wilson's intervals for rates" : "").")
         ]
         return [.heading(2, "Confidence intervals"), .table(table.explained(nil))]

@@ -34,7 +34,8 @@ struct VariantProcessTests {
     @Test("A dry run says how many samples the contrasts need")
     func tooFewSamples() throws {
         func dryRun(_ options: [String]) throws -> String {
-            let result = try Tool.run(["ablate", "demo", "--dry-run", "--metrics", "temporal_flickering"] + options)
+            let result = try Tool.run(
+                ["ablate", "demo", "--dry-run", "--metrics", "temporal_flickering"] + options)
             #expect(result.status == 0, "\(result.errors)")
             return result.output
         }

@@ -49,8 +49,8 @@ import Testing
         #expect((0.8...1.25).contains(ratio))
     }
 
-    @Test(arguments: [(10, 1), (32, 3), (99, 9), (100, 10), (250, 10)])
-    func aSplitHasAtLeastTenVideos(videos: Int, splits: Int) throws {
+    @Test(arguments: [(10, 1), (19, 1), (20, 10), (32, 10), (250, 10)])
+    func noSplitIsASingleVideo(videos: Int, splits: Int) throws {
         let set = PatternSet("videos", videos: videos, rows: 1, columns: 8, shift: 0, seed: 1)
         let logits = FeatureMatrix(
             name: "videos", rows: videos, columns: 8, values: set.rows.flatMap(\.values))
@@ -60,6 +60,7 @@ import Testing
         #expect(value.value == (try InceptionScore(logits: logits, form: form).mean))
         #expect(value.value > 1.01)
         #expect(value.warnings.contains { $0.contains("instead of 10") } == (splits < 10))
+        #expect(value.warnings.contains { $0.contains("cannot exceed") } == (20...90).contains(videos))
     }
 
     @Test func correctedDistancesAreNeverNegative() throws {

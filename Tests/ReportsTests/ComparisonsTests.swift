@@ -150,7 +150,9 @@ import Testing
         #expect(small.hasSuffix("within ±1 % in subject consistency (a significant but small difference)."))
         var several = content((0..<8).map { _ in [-0.1] })
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
-        #expect(try Report(several).headlineText.hasPrefix("ConsistI2V is significantly best in subject consistency ("))
+        #expect(
+            try Report(several).headlineText.hasPrefix(
+                "ConsistI2V is significantly best in subject consistency ("))
     }
 
     /// Titles of the systems with bold numbers in the first table.

@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct ContrastTests {
     /// Spatial conditioning is worth 23 points, temporal conditioning next to nothing, and FrameInit only adds scatter.
-    private func content(_ rows: [Ablation] = VerdictContent.fiveVariants, samples: Int = 8) -> ReportContent {
+    private func content(_ rows: [Ablation] = VerdictContent.fiveVariants, samples: Int = 8) -> ReportContent
+    {
         VerdictContent.make(VerdictContent.variants(rows), samples: samples) { system, _, sample in
             let toggles = system.toggles ?? Ablation()
             let sign = sample.isMultiple(of: 2) ? 1.0 : -1.0
@@ -50,7 +51,8 @@ import Testing
         let report = try Report(content(samples: 6))
         #expect(report.comparisons.contrasts.allSatisfy { $0.assessment.verdict == .notEnoughData })
         #expect(
-            report.headlineText == "Not enough data to test any component. Not tested: QUALITY (6 samples cannot "
+            report.headlineText
+                == "Not enough data to test any component. Not tested: QUALITY (6 samples cannot "
                 + "show a significant difference; at least 8 are needed).")
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })
@@ -78,8 +80,10 @@ import Testing
             samples: 8
         ) { _, _, _ in 1 }
         let contrasts = try Report(content).comparisons.contrasts
-        #expect(contrasts.filter { $0.metric == "moves" }.allSatisfy { $0.assessment.verdict == .notEnoughData })
-        #expect(contrasts.filter { $0.metric == "quality" }.allSatisfy { $0.assessment.verdict == .equivalent })
+        #expect(
+            contrasts.filter { $0.metric == "moves" }.allSatisfy { $0.assessment.verdict == .notEnoughData })
+        #expect(
+            contrasts.filter { $0.metric == "quality" }.allSatisfy { $0.assessment.verdict == .equivalent })
     }
 
     @Test(arguments: [8, 64]) func distributionMetricsNeedFiftySamples(_ samples: Int) throws {
@@ -123,7 +127,8 @@ import Testing
         let comparison = try RunComparison(report, with: report, pairs: [pair])
         #expect(comparison.findings.first?.verdict == .better)
         #expect(comparison.legend.contains { $0.contains("Holm's correction over 4 tests") })
-        let record = try JSONSerialization.jsonObject(with: Data(try comparison.json().utf8)) as? [String: Any]
+        let record =
+            try JSONSerialization.jsonObject(with: Data(try comparison.json().utf8)) as? [String: Any]
         let finding = try #require((record?["findings"] as? [[String: Any]])?.first)
         #expect(finding["verdict"] as? String == "better")
         #expect(finding["direction"] as? String == "higher")
@@ -147,7 +152,8 @@ import Testing
 
     /// Samples differ much from each other. The scatter within them cancels in pairs of samples.
     private var content: ReportContent {
-        VerdictContent.make(VerdictContent.variants(Ablation.factorialRows), samples: 64) { system, _, sample in
+        VerdictContent.make(VerdictContent.variants(Ablation.factorialRows), samples: 64) {
+            system, _, sample in
             let scatter = sin(yield(system) * Double(1 + sample / 2)) * (sample.isMultiple(of: 2) ? 1 : -1)
             return yield(system) + Double(sample % 7) + 0.3 * scatter
         }

@@ -16,18 +16,22 @@ import Testing
 
         mutating func uniform() -> Double { Double(random.next() >> 11) / 9_007_199_254_740_992 }
 
-        mutating func pick<Value>(_ values: [Value]) -> Value { values[Int(uniform() * Double(values.count))] }
+        mutating func pick<Value>(_ values: [Value]) -> Value {
+            values[Int(uniform() * Double(values.count))]
+        }
 
         mutating func report(_ systems: [System]) throws -> Report {
             let samples = pick([3, 6, 7, 8, 9, 12, 14])
             let missing = pick([0, 0, 0, 0.02, 0.08])
-            let scatter = Dictionary(uniqueKeysWithValues: metrics.map { ($0.id, pick([0.002, 0.002, 0.06])) })
+            let scatter = Dictionary(
+                uniqueKeysWithValues: metrics.map { ($0.id, pick([0.002, 0.002, 0.06])) })
             var levels: [[String]: Double] = [:]
             for metric in metrics {
                 let size = pick([0, 0.003, 0.03, 0.2])
                 for system in systems { levels[[system.id, metric.id]] = 0.6 + size * pick([-1, 0, 0, 1]) }
             }
-            var content = VerdictContent.make(systems, metrics: metrics, samples: samples) { system, metric, _ in
+            var content = VerdictContent.make(systems, metrics: metrics, samples: samples) {
+                system, metric, _ in
                 let value = (levels[[system.id, metric.id]] ?? 0) + (scatter[metric.id] ?? 0) * uniform()
                 return uniform() < missing ? nil : value
             }
@@ -64,7 +68,9 @@ import Testing
     @Test(arguments: 0..<80) func ablationsSayWhatTheirTablesShow(_ seed: UInt64) throws {
         var simulation = Simulation(random: SplitMix64(seed: seed))
         let subset = Ablation.factorialRows.filter { _ in simulation.uniform() < 0.6 }
-        var rows = simulation.pick([Ablation.paperRows, VerdictContent.fiveVariants, Ablation.factorialRows, subset])
+        var rows = simulation.pick([
+            Ablation.paperRows, VerdictContent.fiveVariants, Ablation.factorialRows, subset,
+        ])
         if rows.count < 2 { rows = Ablation.paperRows }
         if simulation.uniform() < 0.3 { rows.reverse() }
         let report = try simulation.report(VerdictContent.variants(rows))
@@ -86,15 +92,21 @@ import Testing
             let all = sentences(paragraph)
             guard let component = components.first(where: { isTitle(all[0], of: $0) })
             else {
-                for metric in all.filter({ $0.hasPrefix("Not tested") && !isAboutModels(paragraph) }).flatMap(metrics) {
-                    #expect(components.flatMap { cells($0, metric) }.allSatisfy { $0 == "not tested" }, "\(paragraph)")
+                for metric in all.filter({ $0.hasPrefix("Not tested") && !isAboutModels(paragraph) }).flatMap(
+                    metrics)
+                {
+                    #expect(
+                        components.flatMap { cells($0, metric) }.allSatisfy { $0 == "not tested" },
+                        "\(paragraph)")
                 }
                 continue
             }
             described.append(component)
             let named = all.dropFirst().flatMap(metrics)
             #expect(named == named.uniqued(), "a metric has two verdicts: \(paragraph)")
-            if all[0].contains("matters most") { #expect(paragraph.contains(" worse.") || paragraph.contains("harms")) }
+            if all[0].contains("matters most") {
+                #expect(paragraph.contains(" worse.") || paragraph.contains("harms"))
+            }
             for sentence in all.dropFirst() {
                 for metric in metrics(in: sentence) {
                     #expect(agrees(sentence, with: cells(component, metric)), "\(metric) in “\(sentence)”")
@@ -107,7 +119,10 @@ import Testing
         }
         let isUntested = report.headlineText.hasPrefix("Not enough data to test any component")
         #expect(described.sorted() == (isUntested ? [] : components.sorted()))
-        if isUntested { #expect(contrasts.cellTexts.allSatisfy { $0.dropFirst(2).allSatisfy { $0.contains("not tested") } }) }
+        if isUntested {
+            #expect(
+                contrasts.cellTexts.allSatisfy { $0.dropFirst(2).allSatisfy { $0.contains("not tested") } })
+        }
     }
 
     private func isTitle(_ sentence: String, of component: String) -> Bool {
@@ -135,7 +150,9 @@ import Testing
     /// The two values are in the metric's column, and change in the direction that the sentence says.
     private func checkValues(in sentence: String, against table: Table) {
         for match in sentence.matches(of: #/([A-Z]+) \(([0-9.]+) → ([0-9.]+)/#) {
-            let printed = column(String(match.1), of: table).map { index in table.rows.map { $0[index].spans[0].plain } }
+            let printed = column(String(match.1), of: table).map { index in
+                table.rows.map { $0[index].spans[0].plain }
+            }
             #expect(printed?.contains(String(match.2)) == true, "\(sentence)")
             #expect(printed?.contains(String(match.3)) == true, "\(sentence)")
             let rises = Double(match.3) ?? 0 > Double(match.2) ?? 0
@@ -153,17 +170,22 @@ import Testing
         guard report.content.rankedSystems.ranked.count > 1 else { return }
         /// The verdict on one model against another.
         func cell(_ one: String, _ other: String, _ metric: String) -> String {
-            guard let row = table.cellTexts.first(where: { $0[0].hasPrefix(metric) }) else { return "not tested" }
+            guard let row = table.cellTexts.first(where: { $0[0].hasPrefix(metric) }) else {
+                return "not tested"
+            }
             if let index = column("\(one) − \(other)", of: table) { return verdict(in: row[index]) }
             let back = column("\(other) − \(one)", of: table).map { verdict(in: row[$0]) } ?? "not tested"
             return ["better": "worse", "worse": "better"][back] ?? back
         }
         var named: [String] = []
-        for sentence in sentences(report.headlineText) where sentence != "Not enough data to compare the models" {
+        for sentence in sentences(report.headlineText)
+        where sentence != "Not enough data to compare the models" {
             for metric in metrics(in: sentence) {
                 named.append(metric)
                 let ranked = report.aggregates.common[metric.lowercased()]?.systems ?? []
-                func against(_ one: String) -> [String] { ranked.filter { $0 != one }.map { cell(one, $0, metric) } }
+                func against(_ one: String) -> [String] {
+                    ranked.filter { $0 != one }.map { cell(one, $0, metric) }
+                }
                 let subject = String(sentence.prefix(1))
                 let all = Set(ranked.flatMap(against))
                 let holds: Bool
@@ -174,8 +196,12 @@ import Testing
                     let open = sentence.firstMatch(of: #/rank it above (.*)/#)?.1 ?? ""
                     holds =
                         against(subject).count { $0 == "better" } == Int(match.1)
-                        && ranked.filter { equivalent.contains($0) }.allSatisfy { cell(subject, $0, metric) == "equivalent" }
-                        && ranked.filter { open.contains($0) }.allSatisfy { cell(subject, $0, metric).hasPrefix("not ") }
+                        && ranked.filter { equivalent.contains($0) }.allSatisfy {
+                            cell(subject, $0, metric) == "equivalent"
+                        }
+                        && ranked.filter { open.contains($0) }.allSatisfy {
+                            cell(subject, $0, metric).hasPrefix("not ")
+                        }
                 } else if sentence.contains("models are equivalent") {
                     holds = ranked.contains { Set(against($0)) == ["equivalent"] }
                 } else if sentence.contains("not enough data to name a best model") {

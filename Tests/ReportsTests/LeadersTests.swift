@@ -234,7 +234,8 @@ import Testing
         ablation.systems[1].toggles = Ablation(spatialConditioning: false)
         #expect(
             try Report(ablation).headlineParagraphs.last
-                == "CLIPSIM can favour blurry or static videos; measure imaging_quality and dynamic_degree, too.")
+                == "CLIPSIM can favour blurry or static videos; measure imaging_quality and dynamic_degree, too."
+        )
         // A metric that neither blur nor lack of motion improves needs no others.
         ablation.metrics[0].id = "clipsim"
         for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
@@ -246,7 +247,8 @@ import Testing
         var still = content(["A": values, "B": values.map { $0 + 0.1 }], metric: "i2v_subject")
         let unchecked = firstParagraph(try Report(still))
         #expect(unchecked.hasPrefix("B has the best CLIPSIM ("))
-        #expect(unchecked.hasSuffix("CLIPSIM can favour blurry or static videos; measure dynamic_degree, too."))
+        #expect(
+            unchecked.hasSuffix("CLIPSIM can favour blurry or static videos; measure dynamic_degree, too."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))

@@ -46,7 +46,8 @@ import Testing
 
     @Test func withoutAnIntervalNothingIsEquivalent() {
         func verdict(_ test: Verdict.Test) -> Verdict {
-            Verdict(difference: -0.1, interval: nil, test: test, goal: .higher, margin: .absolute(1), baseline: 1)
+            Verdict(
+                difference: -0.1, interval: nil, test: test, goal: .higher, margin: .absolute(1), baseline: 1)
         }
         #expect(verdict(.notSignificant) == .notEnoughData)
         #expect(verdict(.significant) == .worse)

@@ -64,6 +64,9 @@ struct DistributionSimulation {
             Scenario(
                 name: "IS, conditioned, 4 seeds", metric: score,
                 model: FeatureModel(resemblance: 0.8, seeds: 4, decay: 0, scale: 3)),
+            Scenario(
+                name: "IS, 32 videos instead of 16", metric: score, model: FeatureModel(decay: 0, scale: 3),
+                sizes: [32]),
         ]
     }
 

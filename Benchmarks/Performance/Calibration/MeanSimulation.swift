@@ -63,10 +63,10 @@ struct MeanSimulation {
         guard !real.isEmpty else { return }
         // Two models that are the same: which score of a pair belongs to which is left to chance.
         let swapped = real.flatMap(\.differences)
-        let population = Population(name: "real scores", mean: 0) { draws in
+        let equalModels = Population(name: "real scores", mean: 0) { draws in
             [swapped[draws.random.index(below: swapped.count)] * (2 * draws.success(0.5) - 1)]
         }
-        printRow(population.name) { falsePositives(population, size: $0) }
+        printRow(equalModels.name) { falsePositives(equalModels, size: $0) }
     }
 
     private func printRow(_ name: String, _ cell: (Int) -> Frequency) {

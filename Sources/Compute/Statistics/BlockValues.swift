@@ -33,6 +33,21 @@ public struct BlockValues: Sendable, Codable, Equatable {
         (self.value, self.without, self.sizes) = (value, without, sizes)
     }
 
+    /// The mean of independent values, each of which is a block.
+    ///
+    /// - Precondition: at least three values.
+    package init(meanOf values: [Double]) {
+        let count = Double(values.count)
+        let sum = values.reduce(0, +)
+        self.init(
+            value: sum / count, without: values.map { (sum - $0) / (count - 1) },
+            sizes: values.map { _ in 1 })
+        withoutPairs = values.indices.map {
+            (sum - values[$0] - values[($0 + 1) % values.count]) / (count - 2)
+        }
+        fraction = 1 / count
+    }
+
     /// The difference of two statistics over the same blocks; nil if the blocks differ.
     package func difference(from other: BlockValues) -> BlockValues? { combined(with: other, by: -) }
 

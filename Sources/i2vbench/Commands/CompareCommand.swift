@@ -85,7 +85,8 @@ struct CompareCommand: ExampleCommand {
     /// The findings of one pair of models over all videos, a line for each metric.
     private static func table(of pair: RunComparison.Pair, in comparison: RunComparison) -> String? {
         var table = ConsoleTable(
-            ["metric"], numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"], ["verdict"])
+            ["metric"], numbers: ["first", "second", "difference", "interval", "d", "p", "pairs"], ["verdict"]
+        )
         for finding in comparison.findings where finding.category == nil {
             guard finding.system == pair.system, finding.baseline == pair.baseline,
                 let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })

@@ -85,7 +85,8 @@ struct AblateCommand: ExampleCommand {
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func validate() throws {
-        try require(rows == nil || !factorial, "--factorial runs all eight variants; remove --rows or --factorial.")
+        try require(
+            rows == nil || !factorial, "--factorial runs all eight variants; remove --rows or --factorial.")
     }
 
     func run() throws {

@@ -126,7 +126,9 @@ struct SummaryTable {
         } else if hasIntervals {
             symbols.append("confidence intervals are in the report")
         }
-        return (symbols.isEmpty ? [] : [symbols.joined(separator: "; ")]) + rankingNotes + marks.legend
+        let reasons = hasIntervals ? report.reasonsForMissingIntervals : []
+        return (symbols.isEmpty ? [] : [symbols.joined(separator: "; ")]) + reasons + rankingNotes
+            + marks.legend
     }
 
     private var rankingNotes: [String] {

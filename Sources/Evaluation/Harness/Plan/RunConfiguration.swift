@@ -186,7 +186,8 @@ extension Study {
                 case Spelling("S.Cond."): ablation.spatialConditioning = false
                 default:
                     throw RunnerError.option(
-                        "--rows", expected: "full, paper, factorial, or frameinit, tcond and scond joined by +",
+                        "--rows",
+                        expected: "full, paper, factorial, or frameinit, tcond and scond joined by +",
                         found: row,
                         advice: "For example --rows full,frameinit,frameinit+tcond,frameinit+tcond+scond.")
                 }

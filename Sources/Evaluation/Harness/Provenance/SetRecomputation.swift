@@ -38,8 +38,11 @@ struct SetRecomputation {
             throw Obstacle(
                 text: "videos or reference changed since this value was computed; run the plan again")
         }
+        let result = try metric.evaluate(videos, against: reference)
+        // Earlier versions divided even the smallest sets into ten splits for an Inception Score.
+        let earlierValue = stored.details.result.calibration == nil ? result.parts?["ten_splits"] : nil
         return (
-            try metric.evaluate(videos, against: reference).value,
+            earlierValue ?? result.value,
             "from the cached features of \(CountText.text(videos.count, "video"))\(words)"
         )
     }
