@@ -61,7 +61,8 @@ import Testing
     @Test func theMarginCanBeSetForAllMetricsOrOne() throws {
         func frameInit(_ margin: String) throws -> Verdict? {
             var content = content()
-            content.margins = try #require(Margins(margin))
+            let margins: Margins = try #require(Margins(margin))
+            content.margins = margins
             return try Report(content).comparisons.contrasts.first?.assessment.verdict
         }
         #expect(try frameInit("10%") == .equivalent)

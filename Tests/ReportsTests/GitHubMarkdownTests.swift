@@ -56,12 +56,12 @@ struct GitHubMarkdownTests {
 
     @Test func everyTableOfAReportRendersWithAllItsRows() throws {
         for named in try Report(SampleContent.small).document.tablesByName {
-            let parts = named.document.blocks.flatMap {
-                if case .table(let table) = $0 { table.split() } else { [] }
+            let parts = named.document.blocks.flatMap { block -> [Table] in
+                if case .table(let table) = block { table.split() } else { [] }
             }
             let page = try html(named.document.blocks)
-            #expect(
-                page.ranges(of: "<tr>").count == parts.reduce(0) { $0 + $1.rows.count + 1 }, "\(named.name)")
+            let rows: Int = parts.reduce(0) { $0 + $1.rows.count }
+            #expect(page.ranges(of: "<tr>").count == rows + parts.count, "\(named.name)")
             #expect(!page.contains("**"), "\(named.name)")
         }
     }
