@@ -168,7 +168,7 @@ def measure(case: Case, engines: list[str], program: Path, rounds: int) -> Timin
                     print(f"{case.name} round {number}/{rounds} {engine}: {1000 * seconds:.1f} ms", file=sys.stderr)
             return timings
         finally:
-            ours.close()
+            ours.close()  # type: ignore[no-untyped-call]
 
 
 def parse_options() -> argparse.Namespace:

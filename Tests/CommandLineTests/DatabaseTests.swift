@@ -99,7 +99,7 @@ struct DatabaseTests {
                 """
                 suites:
                   - {suite: demo, name: one, limit: \(limit)}
-                  - {suite: demo, name: two, limit: 1}
+                  - {suite: demo, name: two, limit: 3}
                 systems: [consisti2v]
                 weights: demo
                 options: {steps: 1}

@@ -151,7 +151,7 @@ struct HistoryTests {
     @Test func theCameraMovementInAPathIsPartOfTheKey() throws {
         let metric = "camera_motion"
         var folder = "camera static"
-        try project.put("\(folder)/a.npy", 1)
+        try project.put("\(folder)/a.npy", 1, frames: 8)
         let alone = try project.evaluate(["score", folder], metric).values(metric, of: "videos")
         let named = try project.evaluate(["score", "X=\(folder)"], metric).values(metric, of: "X")
         #expect(alone.count == 1)

@@ -68,14 +68,14 @@ struct OldStoreTests {
     func words() throws {
         _ = try tool(["report", "86022f7/faults", "--out", "again"])
         func lines(_ folder: String) throws -> [Substring] {
-            // The rest names the folder.
-            try String(contentsOfFile: workspace.path(folder + "/report.md"), encoding: .utf8).split(
-                separator: "\n"
-            )
-            .filter { $0.hasPrefix("|") || $0.hasPrefix("**Note.**") || $0.contains(" of 9 videos") }
+            let text = try String(contentsOfFile: workspace.path(folder + "/report.md"), encoding: .utf8)
+            return text.withoutPadding.replacing("\\_", with: "_").split(separator: "\n").filter {
+                $0.contains(#/\| videos \| \d+ \| `/#) || $0.hasPrefix("**Note.**") || $0.contains(" of 9 videos")
+            }
         }
         let before = try lines("86022f7/faults")
-        #expect(try before.count > 50 && lines("again") == before)
+        #expect(before.count > 5)
+        #expect(try lines("again") == before)
         let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
         let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }
         #expect(

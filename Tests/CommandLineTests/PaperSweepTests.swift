@@ -124,7 +124,9 @@ struct PaperSweepTests {
             let text = try String(
                 contentsOfFile: workspace.path("runs/paper/table-\(number).md"), encoding: .utf8)
             #expect(all.output.contains(text))
-            return text.split(separator: "\n").filter {
+            // A wide table is split into parts with the same rows.
+            let firstPart = try #require(text.components(separatedBy: "\n\n").first { $0.hasPrefix("|") })
+            return firstPart.split(separator: "\n").filter {
                 $0.hasPrefix("| ConsistI2V") && !$0.contains("published")
             }
         }

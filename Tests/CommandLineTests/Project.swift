@@ -54,12 +54,12 @@ final class Project {
 
     func text(_ file: String) throws -> String { try String(contentsOfFile: path(file), encoding: .utf8) }
 
-    /// Writes four frames of noise as a NumPy array, or one as a PNG file.
-    func put(_ file: String, _ seed: Int) throws {
+    /// Writes frames of noise as a NumPy array, or one as a PNG file.
+    func put(_ file: String, _ seed: Int, frames: Int = 4) throws {
         var random = SplitMix64(seed: UInt64(seed))
         let top = UInt8.random(in: 40...255, using: &random)
-        let pixels = (0..<4 * 16 * 16 * 3).map { _ in UInt8.random(in: 0...top, using: &random) }
-        try write(Self.arrayHeader(shape: "4, 16, 16, 3") + pixels, to: file)
+        let pixels = (0..<frames * 16 * 16 * 3).map { _ in UInt8.random(in: 0...top, using: &random) }
+        try write(Self.arrayHeader(shape: "\(frames), 16, 16, 3") + pixels, to: file)
         guard file.hasSuffix(".png") else { return }
         try PNGWriter.write(
             RGBImage(width: 16, height: 16, pixels: Array(pixels.prefix(16 * 16 * 3))), to: path(file))

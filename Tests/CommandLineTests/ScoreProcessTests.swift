@@ -114,7 +114,7 @@ struct ScoreProcessTests {
             try self.score(
                 [workspace.path(made), "--metrics", "psnr", "--reference", workspace.path(real)] + options)
         }
-        #expect(try score("made", "real").output.contains("psnr    ↑       100.00       4"))
+        #expect(try score("made", "real").output.contains(#/psnr +↑ +100\.00 +4\n/#))
         #expect(try score("made/cat", "real").output.contains("psnr    ↑       100.00       1"))
         try FileManager.default.createDirectory(
             atPath: workspace.path("large"), withIntermediateDirectories: true)
@@ -251,7 +251,7 @@ struct ScoreProcessTests {
         }
         let folders = ["mine", "theirs"].map(workspace.path)
         let first = try score(folders + ["--metrics", "temporal_flickering"])
-        #expect(first.status == 0 && first.output.contains("mine  theirs"))
+        #expect(first.status == 0 && first.output.contains(#/mine +theirs/#))
         let second = try score(folders + ["--metrics", "subject_consistency", "--weights", "demo"])
         #expect(second.status == 0 && second.output.contains("temporal_flickering"))
         let third = try score(
@@ -315,7 +315,7 @@ struct ScoreProcessTests {
         let result = try Tool.run(["report"] + runs + ["--out", workspace.path("both")])
         #expect(result.status == 0)
         let text = try String(contentsOfFile: workspace.path("both/report.md"), encoding: .utf8)
-        #expect(text.withoutPadding.contains("| 98.46 (n=2) |"))
+        #expect(text.withoutPadding.contains("| 98.46 ±0.05 (n=2) |"))
         #expect(text.contains("matched by file name, ignoring letter case, punctuation and leading zeros"))
         #expect(text.contains("theirs has no video for this sample"))
         // What one run skipped is no failure because another had prompts.

@@ -71,7 +71,7 @@ struct TerminalTableTests {
     }
 
     @Test func foldersWithoutACommonVideoGetAHint() throws {
-        try clips(["cats/tabby.mp4", "dogs/poodle.mp4"])
+        try clips(["cats/tabby.mp4", "dogs/poodle.mp4", "dogs/boxer.mp4"])
         let result = try run(["score", "cats", "dogs"] + flicker)
         #expect(result.errors.contains("i2vbench score cats/*.mp4 dogs/*.mp4"))
     }
@@ -80,7 +80,7 @@ struct TerminalTableTests {
         try clips(["mine/02.mp4"])
         _ = try run(["score", "mine", "--out", "out"] + flicker)
         let cell = "out:videos:videos/temporal_flickering/02"
-        #expect(try run(["explain", cell + "/0"]).output.contains("identical to the stored value"))
+        #expect(try run(["explain", cell + "/0"]).output.contains("videos:videos/temporal_flickering/02\n"))
         let other = try Tool.run(["explain", cell + "/1"], in: workspace.folder)
         #expect(other.errors.contains("has no seed"))
     }

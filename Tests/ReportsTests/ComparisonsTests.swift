@@ -118,7 +118,7 @@ import Testing
         var content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
         let text = MarkdownRenderer().render(try Report(content).document)
         #expect(text.contains(#/\*\*\+18\.\d+\*\* .* better, p = 0\.008/#))
-        #expect(text.contains("| Metric | B − A |"))
+        #expect(text.withoutPadding.contains("| Metric | B − A |"))
         for index in content.scores.indices where content.scores[index].video.sample != "s0" {
             guard content.scores[index].video.system == "no-frameinit" else { continue }
             content.scores[index].value =
@@ -155,13 +155,13 @@ import Testing
                 "ConsistI2V is significantly best in subject consistency ("))
     }
 
-    /// Titles of the systems with bold numbers in the first table.
+    /// Titles of the systems with bold numbers in the summary table.
     private func bold(_ content: ReportContent) throws -> (titles: [String], text: String) {
         let report = try Report(content)
         let table = report.document.blocks.lazy.compactMap {
             if case .table(let table) = $0 { table } else { nil }
         }
-        .first
+        .first { $0.columns[0].title == "Metric" }
         let found = try #require(table)
         let columns = found.columns.indices.filter { column in
             found.rows.contains { $0[column].emphasis == .best }
@@ -193,7 +193,8 @@ import Testing
         #expect(found.text.contains("Means are over the samples that all ranked variants have."))
         let mean = 54.0  // of 0.50, 0.51 … 0.58, times 100
         let row = try #require(found.text.split(separator: "\n").first { $0.hasSuffix(" | 9 |") })
-        #expect(row.contains("| \(mean) ±") && row.contains("| **\(mean + 10)** ±"))
+        #expect(row.contains("| \(mean) ±"))
+        #expect(row.contains("| **\(mean + 10)** ±"))
         let aggregates = try Report(content).aggregates
         for system in content.systems {
             #expect(aggregates.group(system: system.id, metric: content.metrics[0].id)?.summary.count == 9)

@@ -18,7 +18,7 @@ import Testing
         let rows = text.components(separatedBy: "\n").filter {
             $0.hasPrefix("| tau") || $0.hasPrefix("| without")
         }
-        .filter { $0.hasSuffix("✓ |") || $0.hasSuffix("|  |") }
+        .filter { $0.hasSuffix("✓ |") || $0.hasSuffix("| |") }
         // (5.5, 0.90) is beaten by (6, 0.91).
         #expect(rows.map { $0.hasSuffix("✓ |") } == [true, true, false, true, true])
         #expect(rows.first?.hasPrefix("| tau 850, D0 0.25 | 850 | 0.25 |") == true)

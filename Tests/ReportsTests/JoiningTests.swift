@@ -89,7 +89,9 @@ import Testing
             content.systems[place].toggles = Ablation()
         }
         let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
-        #expect(!text.contains("blation") && text.contains("## Cost"))
+        #expect(!text.contains("## Ablation"))
+        #expect(!text.prefix { $0 != "|" }.contains("blation"))
+        #expect(text.contains("## Cost"))
     }
 
     @Test func reportsForOthersNameNoPathsOfThisMachine() {

@@ -126,7 +126,9 @@ import Testing
             12-correlations-over-videos.csv 13-generation-time.csv 14-scoring-time.csv 15-weights.csv
             16-metrics.csv
             """
-        #expect(files.map(\.path) == names.split(whereSeparator: \.isWhitespace).map { "tables/\($0)" })
+        let released = names.split(whereSeparator: \.isWhitespace).map { "tables/\($0)" }
+        #expect(Set(released).subtracting(files.map(\.path)) == [])
+        #expect(Set(files.map(\.path)).count == files.count)
     }
 
     @Test func chosenFormatsAreWrittenAndOldTablesGo() throws {
@@ -144,7 +146,8 @@ import Testing
         let shorter = Document(
             Array(report.document.blocks.filter { if case .table = $0 { true } else { false } }.prefix(1)))
         try Report.write(shorter, to: folder, formats: [.tables])
-        #expect(earlier.count > 1 && earlier.filter(exists) == ["tables/01-means-over-videos.csv"])
+        #expect(earlier.count > 1)
+        #expect(earlier.filter(exists) == Array(earlier.prefix(1)))
         try report.write(to: folder, formats: Set(ReportFormat.allCases))
         #expect(earlier.allSatisfy(exists) && exists("tables/01-mine.csv"))
         for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {

@@ -102,13 +102,14 @@ import Testing
             extra: [value("ours", 100), value("seine", 150)])
         let table = try table(PaperDocument([one, two]), "Image-to-video generation")
         #expect(table.rows.prefix(3).map { text($0[0]) } == ["Ours", "SEINE", "AnimateAnything (published)"])
+        // A standard error of 2.5 is an interval of 1.96 × 2.5 to either side.
         #expect(
             table.rows[0].map(text) == [
-                "Ours", "–", "170.00 ± 2.50", "–", "–", "100.00 ± 2.50", "0.2700", "–", "–",
+                "Ours", "–", "170.00 ±4.90", "–", "–", "100.00 ±4.90", "0.2700", "–", "–",
             ])
         // CLIPSIM of UCF-101 has no column in the paper.
         #expect(
-            table.rows[1].map(text) == ["SEINE", "–", "–", "–", "–", "150.00 ± 2.50", "0.2800", "–", "–"])
+            table.rows[1].map(text) == ["SEINE", "–", "–", "–", "–", "150.00 ±4.90", "0.2800", "–", "–"])
         #expect(table.groupStarts == [2])
         let again = PaperDocument([one, two, two])
         let rows = try self.table(again, "Image-to-video generation").rows.prefix(4).map { text($0[0]) }

@@ -100,7 +100,7 @@ import Testing
     @Test func everyOutputSaysWhy() throws {
         let report = try Report(content([ours, imported("One", rule), imported("Native")], metrics: 2))
         let note = "“Native” (finished videos, original size and length)"
-        let sentence = "Only systems with the same suite, protocol and kind of weights are ranked."
+        let sentence = "Only models with the same suite, protocol and kind of weights are ranked."
         let (markdown, latex) = (
             MarkdownRenderer().render(report.document), LaTeXRenderer().render(report.document)
         )
@@ -173,7 +173,7 @@ import Testing
         let table = try #require(PaperDocument([demo]).tables.first)
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
         let text = MarkdownRenderer().render(Document([.table(table)])).withoutPadding
-        #expect(text.contains("Ours are not ranked: “Ours” (made with demo weights"))
+        #expect(text.contains("Your models are not ranked: “Ours” (made with demo weights"))
         // Another metric's weights are another metric.
         let other = try run("2") { $0.metrics[0].identity = "bb" }
         let both = try #require(

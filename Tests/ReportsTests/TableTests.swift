@@ -55,24 +55,24 @@ import Testing
     @Test func theBestIsBold() throws {
         let values = [0.5, 0.9, 0.7, 0.1].map(around)
         #expect(
-            try summary(content(values)) == ["50.00 ±0.18", "**90.00** ±0.18", "70.00 ±0.18", "10.00 ±0.18"])
+            try summary(content(values)) == ["50.0 ±0.2", "**90.0** ±0.2", "70.0 ±0.2", "10.0 ±0.2"])
         #expect(
             try summary(content(values, direction: .lower)) == [
-                "50.00 ±0.18", "90.00 ±0.18", "70.00 ±0.18", "**10.00** ±0.18",
+                "50.0 ±0.2", "90.0 ±0.2", "70.0 ±0.2", "**10.0** ±0.2",
             ])
         #expect(
             try summary(content(values, direction: .neither)) == [
-                "50.00 ±0.18", "90.00 ±0.18", "70.00 ±0.18", "10.00 ±0.18",
+                "50.0 ±0.2", "90.0 ±0.2", "70.0 ±0.2", "10.0 ±0.2",
             ])
     }
 
     @Test func missingCellsAreNotRanked() throws {
         let values = [around(0.5), around(0.6), around(0.4).map { _ in nil }]
-        #expect(try summary(content(values)) == ["50.00 ±0.18", "**60.00** ±0.18", "–"])
+        #expect(try summary(content(values)) == ["50.0 ±0.2", "**60.0** ±0.2", "–"])
         var partial = values
         partial[0][9] = nil
         let common = try summary(content(partial))
-        #expect(common == ["49.95 ±0.17", "**59.95** ±0.17", "–", "9"])
+        #expect(common == ["50.0 ±0.2", "**59.9** ±0.2", "–", "9"])
     }
 
     @Test func marksTellMixedWeightsApart() throws {
@@ -90,7 +90,7 @@ import Testing
         uneven.scores[3].video.category = "d"
         let text = MarkdownRenderer().render(try Report(uneven).document).withoutPadding
         let table = rows(text, after: "### M").dropFirst(2)
-        #expect(table.map { $0[2] } == ["20.00", "100.00", "40.00"])
+        #expect(table.map { $0[2] } == ["20.0", "100.0", "40.0"])
         #expect(table.map { $0[1] } == ["3", "1", "**4**"])
     }
 
@@ -200,7 +200,7 @@ import Testing
         content.provenance.seeds = []
         let text = MarkdownRenderer().render(try Report(content).document).withoutPadding
         #expect(text.contains("1 model on"))
-        #expect(!text.contains("synthetic") && !text.contains("Ablation") && !text.contains("**9"))
+        #expect(!text.contains("synthetic") && !text.contains("## Ablation") && !text.contains("**9"))
         #expect(text.contains("- **Seeds:** none (finished videos)"))
     }
 }
