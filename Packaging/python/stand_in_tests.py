@@ -20,7 +20,7 @@ from typing import Any, Dict, List, Tuple
 from unittest import mock
 
 import i2vbench
-from i2vbench import torch_fidelity, vbench
+from i2vbench import _stand_in, torch_fidelity, vbench
 from i2vbench.pytorch_fid import calculate_fid_given_paths
 
 try:
@@ -354,6 +354,23 @@ class VBenchTests(StandInTests):
         os.remove("images/a red ball.png")
         with self.assertRaisesRegex(i2vbench.I2VBenchError, "a red ball.jpg"):
             self.evaluate(vbench.VBenchI2V, ["i2v_subject"], **options)
+
+    def test_a_gpu_that_cannot_be_used_is_not_chosen(self) -> None:
+        for problem, device, note in ((None, "cuda", ""), ("no runtime", None, "note: using the CPU: no runtime\n")):
+            with contextlib.ExitStack() as stack:
+                stack.enter_context(mock.patch("i2vbench._stand_in._gpu_count", return_value=1))
+                stack.enter_context(mock.patch("i2vbench._stand_in._gpu_problem", return_value=problem))
+                notes = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
+                self.assertEqual(_stand_in.device("cuda"), device)
+            self.assertEqual(notes.getvalue(), note)
+
+    def test_the_category_that_vbench_always_passes_is_accepted(self) -> None:
+        options: Dict[str, Any] = dict(dimension_list=["temporal_flickering"], mode="custom_input")
+        self.assertEqual(self.evaluate(category=None, **options), self.evaluate(**options))
+
+    def test_fid_score_is_a_module_as_in_the_tool(self) -> None:
+        module = importlib.import_module("i2vbench.pytorch_fid.fid_score")
+        self.assertIs(module.calculate_fid_given_paths, calculate_fid_given_paths)
 
     def test_ngpus_chooses_the_devices(self) -> None:
         for available, options, device, note in (

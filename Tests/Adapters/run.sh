@@ -15,6 +15,8 @@ trap 'rm -rf "$work"' EXIT
 source "$here/../private-home.sh"
 enter_private_home "$work/home"
 
+python3 "$here/judge_tests.py" "$program"
+
 if [[ ! -e $environment/complete ]]; then
     python3 -m venv "$environment"
     if ! "$environment/bin/pip" install --quiet --disable-pip-version-check "${packages[@]}" >&2; then

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import functools
 import json
 import os
 import re
@@ -13,7 +14,7 @@ from pathlib import Path
 from typing import Any, Callable, Dict, Iterable, Iterator, List, NoReturn, Optional, Sequence, Tuple, Union
 
 from ._commands import score
-from ._program import I2VBenchError
+from ._program import I2VBenchError, execute
 from ._results import Result
 
 #: As argparse ends for a wrong call.
@@ -47,10 +48,15 @@ def run(command: Callable[[], None]) -> NoReturn:
 
 
 def device(name: Any) -> Optional[str]:
-    """The device for the program. ``cuda`` alone, the default of most tools, is the GPU if there is one."""
+    """The device for the program. ``cuda`` alone, the default of most tools, is the GPU if one can be used."""
     text = str(name)
     if text == "cuda":
-        return "cuda" if _gpu_count() > 0 else None
+        if _gpu_count() == 0:
+            return None
+        problem = _gpu_problem()
+        if problem is not None:
+            note(f"using the CPU: {problem}")
+        return "cuda" if problem is None else None
     if text != "cpu" and re.fullmatch(r"cuda:(all|\d+(,\d+)*)", text) is None:
         refuse(f"unknown device {text!r}; expected cpu, cuda, cuda:N, cuda:N,M or cuda:all")
     return text
@@ -63,6 +69,14 @@ def first_gpus(wanted: int) -> str:
         note(f"--ngpus {wanted}: this machine has {available}; using {available or 'the CPU'}")
     count = min(wanted, available)
     return "cuda:" + ",".join(map(str, range(count))) if count > 0 else "cpu"
+
+
+@functools.lru_cache(maxsize=None)
+def _gpu_problem() -> Optional[str]:
+    """Why the program cannot use this machine's GPU, for example without ONNX Runtime; None if it can."""
+    diagnosis = json.loads(execute(["doctor", "--json"], progress=False)[0])
+    reason: Optional[str] = diagnosis["gpu"].get("reason")
+    return reason
 
 
 def _gpu_count() -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import sys
 import tempfile
 from pathlib import Path
 from typing import Any, List, Optional, Sequence
@@ -124,6 +125,10 @@ def _main() -> None:
     else:
         print("FID: ", calculate_fid_given_paths(given.path, **choices), flush=True)
 
+
+# The tool keeps its functions in the module `pytorch_fid.fid_score`.
+fid_score = sys.modules[__name__]
+sys.modules[f"{__name__}.fid_score"] = fid_score
 
 if __name__ == "__main__":
     _stand_in.run(_main)

@@ -148,7 +148,9 @@ class VBench:
         preparation = options.get("imaging_quality_preprocessing_mode", "longer")
         if preparation != "longer":
             _stand_in.refuse(f"imaging_quality_preprocessing_mode {preparation} is not measured, only longer")
-        unknown = sorted(set(options) - {"imaging_quality_preprocessing_mode"})
+        # VBench's evaluate.py passes `category=None` in every mode, and reads it in mode vbench_category only.
+        _stand_in.ignore(["category"] if options.get("category") is not None else [])
+        unknown = sorted(set(options) - {"imaging_quality_preprocessing_mode", "category"})
         if unknown:
             _stand_in.refuse(f"unknown argument {', '.join(unknown)}")
         return list(dict.fromkeys(wanted))

@@ -31,7 +31,8 @@ from i2vbench_worker import given, serve, tell
 choices = {str(word).strip().lower(): float(value) for word, value in (given.get("choices") or {}).items()}
 lowest = given.get("lowest", min(choices.values(), default=1))
 highest = given.get("highest", max(choices.values(), default=5))
-asks_probabilities = bool(choices)
+# Fields that some models refuse. One that an error names is not sent again.
+optional = {"temperature": 0, "seed": 0} | ({"logprobs": True, "top_logprobs": 20} if choices else {})
 busy = {429, 502, 503, 504, 529}
 
 
@@ -43,34 +44,50 @@ def judge(request):
         with open(path, "rb") as file:
             data = base64.b64encode(file.read()).decode()
         content.append({"type": "image_url", "image_url": {"url": f"data:image/png;base64,{data}"}})
-    reply = ask(options, {"model": options["model"], "temperature": 0, "seed": 0, "messages": [{"role": "user", "content": content}]})
+    reply = ask(options, {"model": options["model"], "messages": [{"role": "user", "content": content}]})
     message = reply["message"]
     text = message.get("content") or message.get("refusal") or ""
     print(json.dumps({"video": request["video"], "reply": text}, ensure_ascii=False), file=sys.stderr)
-    # What a model thinks before it answers is no answer.
-    answer = re.sub(r"<think>.*?</think>", "", text, flags=re.DOTALL).strip()
+    answer = without_thoughts(text).strip()
+    if not answer and reply.get("finish_reason") == "length":
+        raise ValueError("the model reached its token limit before it answered; raise the limit on the server")
     if choices:
-        value = probable(reply) if answer == text.strip() else None
+        value = probable(answer_token(reply, answer))
         return chosen(answer) if value is None else value
     return number(answer, options["answer"])
 
 
+def without_thoughts(text: str) -> str:
+    """The text after a model's reasoning. Some chat templates write the opening tag themselves, so only the closing one is there."""
+    answer = re.split(r"</think(?:ing)?>|\[/THINK\]|◁/think▷", text)[-1]
+    return re.split(r"<think(?:ing)?>|\[THINK\]|◁think▷", answer)[0]
+
+
+def drop_refused(reason: str) -> bool:
+    """Stops sending the optional fields that an error names. Returns whether there were any."""
+    named = [field for field in optional if re.search(rf"\b{field}\b", reason, flags=re.IGNORECASE)]
+    if "logprobs" in optional and re.search(r"log[ _]?prob", reason, flags=re.IGNORECASE):
+        named = list(dict.fromkeys([*named, "logprobs", "top_logprobs"]))
+    for field in named:
+        del optional[field]
+    if named:
+        tell(log=f"the server refuses {' and '.join(named)}; asking without")
+    return bool(named)
+
+
 def ask(options, body):
     """The server's first choice. Waits while the server is busy, as long as it says."""
-    global asks_probabilities
     headers = {"Content-Type": "application/json", "Authorization": f"Bearer {os.environ.get('OPENAI_API_KEY', 'none')}"}
     server, limit, pause = options["server"].rstrip("/"), options["time_limit"], 1
     end = time.monotonic() + limit
     while True:
-        extra = {"logprobs": True, "top_logprobs": 20} if asks_probabilities else {}
-        call = urllib.request.Request(server + "/chat/completions", json.dumps(body | extra).encode(), headers)
+        call = urllib.request.Request(server + "/chat/completions", json.dumps(body | optional).encode(), headers)
         try:
             with urllib.request.urlopen(call, timeout=max(end - time.monotonic(), 1)) as response:
                 return json.load(response)["choices"][0]
         except urllib.error.HTTPError as error:
             reason = said(error)
-            if error.code in (400, 422) and asks_probabilities and "logprobs" in reason:
-                asks_probabilities = False
+            if error.code in (400, 403, 422) and drop_refused(reason):
                 continue
             told = error.headers.get("Retry-After")
             wait = seconds(told) if told else pause
@@ -130,18 +147,51 @@ def chosen(reply):
     raise ValueError(f"expected one of {', '.join(choices)}, found {what} in the reply “{reply[:200]}”")
 
 
-def probable(reply):
-    """The mean over the choices, weighted by the probability that the reply begins with each; nil without probabilities.
+def choice_begun_by(token: str) -> "str | None":
+    """The only choice that a token is, or is the beginning of."""
+    start = token.strip(" ▁Ġ\n*\"'“").lower()
+    fits = [word for word in choices if word == start] or [word for word in choices if start and word.startswith(start)]
+    return fits[0] if len(fits) == 1 else None
+
+
+def answer_token(reply: dict, answer: str) -> dict:
+    """The token at which the answer begins with a choice; empty if there is none.
+
+    The tokens may include the model's reasoning, also where the server has removed it from the text.
+    """
+    tokens = (reply.get("logprobs") or {}).get("content") or []
+    pieces = [re.sub(r"<\|.*?\|>|</s>|<end_of_turn>|<eos>|[▁ĠĊ]|[\W_]", "", token["token"]).lower() for token in tokens]
+    wanted = re.sub(r"[\W_]", "", answer).lower()
+    has_thoughts = (
+        any(reply["message"].get(field) for field in ("reasoning", "reasoning_content"))
+        or answer != (reply["message"].get("content") or "").strip())
+    if has_thoughts:
+        # The answer is the end of the tokens.
+        start, rest = len(tokens), ""
+        while start > 0 and len(rest) < len(wanted):
+            start -= 1
+            rest = pieces[start] + rest
+        if not wanted or rest != wanted:
+            return {}
+    else:
+        start = next((place for place, piece in enumerate(pieces) if piece), None)
+        if start is None or not wanted.startswith(pieces[start]):
+            return {}
+    word = choice_begun_by(tokens[start]["token"])
+    begins_answer = word and re.match(rf"[\W_]*{re.escape(word)}(?![^\W_])", answer.lower())
+    return tokens[start] if begins_answer else {}
+
+
+def probable(token):
+    """The mean over the choices, weighted by their probabilities at the answer's token; None without probabilities.
 
     Of two choices, such as yes and no, this is the probability of the higher one, as in VQAScore.
     """
-    tokens = (reply.get("logprobs") or {}).get("content") or []
     shares = dict.fromkeys(choices, 0.0)
-    for token in tokens[0].get("top_logprobs") or [] if tokens else []:
-        start = token["token"].strip(" ▁Ġ\n").lower()
-        fits = [word for word in choices if word == start] or [word for word in choices if start and word.startswith(start)]
-        if len(fits) == 1:
-            shares[fits[0]] += math.exp(token["logprob"])
+    for alternative in token.get("top_logprobs") or []:
+        word = choice_begun_by(alternative["token"])
+        if word:
+            shares[word] += math.exp(alternative["logprob"])
     total = sum(shares.values())
     if total == 0:
         return None
