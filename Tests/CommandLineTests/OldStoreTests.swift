@@ -70,7 +70,8 @@ struct OldStoreTests {
         func lines(_ folder: String) throws -> [Substring] {
             let text = try String(contentsOfFile: workspace.path(folder + "/report.md"), encoding: .utf8)
             return text.withoutPadding.replacing("\\_", with: "_").split(separator: "\n").filter {
-                $0.contains(#/\| videos \| \d+ \| `/#) || $0.hasPrefix("**Note.**") || $0.contains(" of 9 videos")
+                $0.contains(#/\| videos \| \d+ \| `/#) || $0.hasPrefix("**Note.**")
+                    || $0.contains(" of 9 videos")
             }
         }
         let before = try lines("86022f7/faults")

@@ -191,10 +191,10 @@ import Testing
         content.scores.removeAll { $0.video.system == "full" && $0.video.sample == "s9" }
         let found = try bold(content)
         #expect(found.text.contains("Means are over the samples that all ranked variants have."))
-        let mean = 54.0  // of 0.50, 0.51 … 0.58, times 100
         let row = try #require(found.text.split(separator: "\n").first { $0.hasSuffix(" | 9 |") })
-        #expect(row.contains("| \(mean) ±"))
-        #expect(row.contains("| **\(mean + 10)** ±"))
+        // The mean of 0.50, 0.51 … 0.58, times 100.
+        #expect(row.contains("| 54.00 ±"))
+        #expect(row.contains("| **64.00** ±"))
         let aggregates = try Report(content).aggregates
         for system in content.systems {
             #expect(aggregates.group(system: system.id, metric: content.metrics[0].id)?.summary.count == 9)

@@ -144,10 +144,13 @@ import Testing
         #expect(!exists("report.md") && !exists("report.tex") && !exists("scores.csv"))
         let earlier = TablesCSV().files(report.document).map(\.path)
         let shorter = Document(
-            Array(report.document.blocks.filter { if case .table = $0 { true } else { false } }.prefix(1)))
+            Array(
+                report.document.blocks.filter {
+                    if case .table(let table) = $0 { table.columns[0].title == "Metric" } else { false }
+                }.prefix(1)))
         try Report.write(shorter, to: folder, formats: [.tables])
         #expect(earlier.count > 1)
-        #expect(earlier.filter(exists) == Array(earlier.prefix(1)))
+        #expect(earlier.filter(exists) == ["tables/01-means-over-videos.csv"])
         try report.write(to: folder, formats: Set(ReportFormat.allCases))
         #expect(earlier.allSatisfy(exists) && exists("tables/01-mine.csv"))
         for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {
