@@ -101,10 +101,11 @@ import Testing
         let folder = try TemporaryFolder()
         let row = "| ✓ | ✓ | ✓ | 1 |\n"
         let head = "# Demo (synthetic weights)\nN = 32\n![a](a.png)\n![b](b.svg)\n![c](c.svg)\n\n"
-        let table = "| F.I. | T.Cond. | S.Cond. | x |\n|:-:|:-:|:-:|---|\n"
+        let table = "| FrameInit | T.Cond | S.Cond | x |\n|:-:|:-:|:-:|---|\n"
         let report = try folder.write(
             head + table + row + row + row + row + "\nend\n", to: "report.md")
         try folder.write("{}", to: "report.json")
+        for name in ["summary", "ablation", "categories"] { try folder.write(table, to: "tables/\(name).md") }
         try folder.write(String(repeating: "1,2\n", count: 40), to: "scores.csv")
         try folder.image("a.png")
         try folder.write("<svg></svg>", to: "b.svg")

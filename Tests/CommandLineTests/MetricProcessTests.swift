@@ -153,9 +153,10 @@ struct MetricProcessTests {
             score + [workspace.path("real"), "--weights", "demo", "--out", workspace.path("videos")])
         let kept = try Tool.run(score + [file, "--weights", "demo", "--out", workspace.path("kept")])
         #expect(videos.status == 2 && kept.status == 2, "\(videos.errors)")
-        // The cells of a row; how wide they are is for the table's other rows to say.
-        func line(_ result: ChildProcess, _ id: String) -> [Substring]? {
+        // A row up to its value. The intervals differ: statistics do not tell how the reference videos vary.
+        func line(_ result: ChildProcess, _ id: String) -> ArraySlice<Substring>? {
             result.output.split(separator: "\n").first { $0.hasPrefix(id + " ") }?.split(separator: " ")
+                .prefix(3)
         }
         for id in ["fvd@i3d-tats", "fvd@i3d-styleganv", "fid@inception-2015"] {
             #expect(line(videos, id) != nil && line(videos, id) == line(kept, id), "\(id)")

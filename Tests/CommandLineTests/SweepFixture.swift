@@ -59,7 +59,7 @@ struct SweepFixture {
                 }
                 files[name] = Data((played ?? page[...]).utf8)
             // These hold times.
-            case "report.tex", "tables/ablation.tex", "tables/runtime.tex", "tables/runtime-2.tex":
+            case "report.tex", "tables/costs.tex", "tables/runtime.tex", "tables/runtime-2.tex":
                 files[name] = Data()
             default: files[name] = bytes
             }

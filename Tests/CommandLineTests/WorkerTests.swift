@@ -193,14 +193,17 @@ import Testing
         let score = ["score", workspace.path("videos"), "--out", workspace.path("out"), "--metrics"]
         let first = try Tool.run(score + [workspace.path("count")])
         #expect(
-            first.status == 2 && first.output.contains("frame_count@external  ↑        7.00       2"),
+            first.status == 2
+                && first.output.contains("frame_count@external  ↑       7.00 [7.00, 7.00]       2"),
             "\(first.output)")
         #expect(first.output.contains("expected 0.0 to 100.0, found 101.0"))
         // Another program of the same name gives other values.
         let script = try String(contentsOfFile: workspace.path("count"), encoding: .utf8)
         try write(script.replacing("\\\"value\\\":7}", with: "\\\"value\\\":8}"), to: "count")
         let edited = try Tool.run(score + [workspace.path("count")])
-        #expect(edited.output.contains("frame_count@external  ↑        8.00       2"), "\(edited.output)")
+        #expect(
+            edited.output.contains("frame_count@external  ↑       8.00 [8.00, 8.00]       2"),
+            "\(edited.output)")
         // It stays in the table of later runs.
         let second = try Tool.run(score + ["temporal_flickering"])
         #expect(
@@ -280,7 +283,7 @@ import Testing
             "import-scores", workspace.path("scores.csv"), "--suite", "folder", "--data", videos, "--out",
             workspace.path("people"),
         ])
-        #expect(people.status == 0 && people.output.contains("3.00       3"), "\(people)")
+        #expect(people.status == 0 && people.output.contains("3.00 [-3.57, 9.57]       3"), "\(people)")
         #expect(
             people.errors.contains("scores imported, but their video cannot be read: \(videos)/b.mp4"),
             "\(people.errors)")
@@ -311,7 +314,7 @@ import Testing
             "import-scores", workspace.path("scores.csv"), "--suite", "demo", "--out", workspace.path("out"),
         ])
         #expect(result.status == 2 && result.errors.contains("A/odd.mp4: no sample has this name"))
-        #expect(result.output.contains("beauty@external  ↑       2.00  4.50*       8"), "\(result.output)")
+        #expect(result.output.contains("2.00  [2.00, 2.00]  4.50* [4.50, 4.50]       8"), "\(result.output)")
         let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
         #expect(report.contains("Beauty (2 judges)"))
     }
