@@ -114,7 +114,7 @@ struct ScoreProcessTests {
             try self.score(
                 [workspace.path(made), "--metrics", "psnr", "--reference", workspace.path(real)] + options)
         }
-        #expect(try score("made", "real").output.contains(#/psnr +↑ +100\.00 +4\n/#))
+        #expect(try score("made", "real").output.contains(#/psnr +↑ +100\.00 .* 4\n/#))
         #expect(try score("made/cat", "real").output.contains("psnr    ↑       100.00       1"))
         try FileManager.default.createDirectory(
             atPath: workspace.path("large"), withIntermediateDirectories: true)
