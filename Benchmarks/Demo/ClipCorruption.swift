@@ -84,14 +84,14 @@ extension RGBImage {
 
     /// The sum of twelve uniform draws is as good as normal, and alike on every machine.
     fileprivate func noisy(deviation: Double, random: inout DemoRandom) -> RGBImage {
-        var result = self
-        for index in result.pixels.indices {
+        var result = pixels
+        for index in result.indices {
             var sum = -6.0
             for _ in 0..<12 { sum += random.unit() }
             let level = (Double(pixels[index]) + deviation * sum + 0.5).rounded(.down)
-            result.pixels[index] = UInt8(min(255, max(0, level)))
+            result[index] = UInt8(min(255, max(0, level)))
         }
-        return result
+        return RGBImage(width: width, height: height, pixels: result)
     }
 
     /// Passes of the weights ¼, ½, ¼ down and across; each adds half a squared pixel of variance. Edges are repeated.
@@ -108,23 +108,21 @@ extension RGBImage {
                 }
             }
         }
-        var result = self
-        for index in levels.indices { result.pixels[index] = UInt8((levels[index] + 0.5).rounded(.down)) }
-        return result
+        return RGBImage(width: width, height: height, pixels: levels.map { UInt8(($0 + 0.5).rounded(.down)) })
     }
 
     /// The picture moved; its edges are repeated where nothing was.
     fileprivate func shifted(right: Int, down: Int) -> RGBImage {
-        var result = self
+        var result = pixels
         for row in 0..<height {
             for column in 0..<width {
                 let source =
                     min(max(row - down, 0), height - 1) * width + min(max(column - right, 0), width - 1)
                 for channel in 0..<3 {
-                    result.pixels[(row * width + column) * 3 + channel] = pixels[source * 3 + channel]
+                    result[(row * width + column) * 3 + channel] = pixels[source * 3 + channel]
                 }
             }
         }
-        return result
+        return RGBImage(width: width, height: height, pixels: result)
     }
 }
