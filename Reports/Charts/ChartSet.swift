@@ -21,10 +21,14 @@ struct ChartSet {
     /// Motion against consistency.
     private(set) var grids: [Chart] = []
     let gridViews: [GridView]
+    /// Each metric over the steps of a training run.
+    private(set) var checkpoints: [Chart] = []
+    let checkpointSeries: CheckpointSeries?
 
     /// In the order of the report.
     var all: [Chart] {
-        [overview].compactMap(\.self) + grids + metrics.compactMap { extrapolations[$0.id] } + curves
+        [overview].compactMap(\.self) + checkpoints + grids + metrics.compactMap { extrapolations[$0.id] }
+            + curves
             + metrics.compactMap { bars[$0.id] }
     }
 
@@ -35,6 +39,7 @@ struct ChartSet {
     init(_ report: Report) {
         (self.report, metrics) = (report, report.content.metrics)
         gridViews = GridView.all(report.content, report.aggregates)
+        checkpointSeries = CheckpointSeries(report)
         overview = OverviewChart(report).map {
             Chart(path: names.path("overview"), svg: $0.svg, description: $0.description, caption: "")
         }
@@ -42,6 +47,16 @@ struct ChartSet {
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         curves = report.curves.grouped(by: \.id).map { lines($0) }
+        checkpoints = metrics.compactMap { overSteps($0) }
+    }
+
+    private mutating func overSteps(_ metric: MetricInfo) -> Chart? {
+        guard let series = checkpointSeries else { return nil }
+        let label = Self.label([metric.weights] + series.checkpoints.map(\.system.weights))
+        guard let chart = CheckpointChart(metric, series, report, label: label) else { return nil }
+        return Chart(
+            path: names.path("checkpoints-" + metric.id), svg: chart.svg, description: chart.description,
+            caption: "")
     }
 
     /// Marks what was made with weights that say nothing about a published model.

@@ -152,7 +152,7 @@ extension RunComparison.Pair {
 
 extension RunComparison {
     /// `compare.json`.
-    package func json() throws -> String {
+    package func json(gate: RegressionGate? = nil) throws -> String {
         func facts(_ content: ReportContent) -> JSONObject {
             [
                 "run": content.provenance.run, "suite": content.suite.id,
@@ -165,7 +165,7 @@ extension RunComparison {
             "format": "i2vbench.comparison", "format_version": 1, "run": facts(run.content),
             "baseline_run": facts(baselineRun.content), "findings": findings,
             "totals": totals.isEmpty ? nil : totals, "gaps": gaps, "apart": apart.isEmpty ? nil : apart,
-            "notices": notices, "margins": margins,
+            "notices": notices, "margins": margins, "gate": gate,
         ]
         return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
     }

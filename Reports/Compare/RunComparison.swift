@@ -41,10 +41,15 @@ package struct RunComparison: Sendable {
     /// - Parameters:
     ///   - named: none for all rows with one title in both runs, or the only row of each.
     ///   - margins: nil for those of the first run.
+    ///   - isPlanned: whether these pairs are the only question. Two systems of one run then get the p values that they would
+    ///     have in two runs, not those of the report, which corrects over all its pairs.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
-    package init(_ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil)
+    package init(
+        _ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil,
+        isPlanned: Bool = false
+    )
         throws
     {
         let (one, other) = (run.content, baseline.content)
@@ -74,7 +79,7 @@ package struct RunComparison: Sendable {
             ? Self.pairs(one, other)
             : named.map { (try system($0.system, one), try system($0.baseline, other)) }
         // A system can be compared with itself, for which a report has no test.
-        let isOneRun = one == other && candidates.allSatisfy { $0.id != $1.id }
+        let isOneRun = !isPlanned && one == other && candidates.allSatisfy { $0.id != $1.id }
         let margins = margins ?? one.margins ?? Margins()
         self.margins = margins
         var (works, apart): ([PairedWork], [Apart]) = ([], [])

@@ -2,7 +2,9 @@ import Statistics
 
 extension ReportSections {
     /// The result in a few paragraphs: what each component of an ablation does, or which model is best.
-    var headline: [Block] { Headline(self).paragraphs.map(Block.paragraph) }
+    var headline: [Block] {
+        ([checkpointConclusion].compactMap(\.self) + Headline(self).paragraphs).map(Block.paragraph)
+    }
 }
 
 /// Puts the verdicts of a report into sentences. It decides nothing itself, so it cannot disagree with the tables.

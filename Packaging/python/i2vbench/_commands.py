@@ -18,7 +18,17 @@ Option = Union[None, str, int, float, bool, "os.PathLike[str]", Sequence[Union[s
 Options = Mapping[str, Option]
 
 #: Options that are repeated for several values. All others take one list with commas.
-_REPEATED = {"--annotations", "--data", "--reference", "--row", "--suite", "--suite-version", "--suites"}
+_REPEATED = {
+    "--annotations",
+    "--data",
+    "--exclude",
+    "--include",
+    "--reference",
+    "--row",
+    "--suite",
+    "--suite-version",
+    "--suites",
+}
 
 
 def score(
@@ -153,21 +163,27 @@ def generate(
 
 def compare(
     first: Union[PathLike, Result],
-    second: Union[PathLike, Result],
+    second: Union[PathLike, Result, None] = None,
     *,
     system: Optional[str] = None,
     baseline: Optional[str] = None,
     margin: Optional[str] = None,
+    fail_if_worse: bool = False,
+    metrics: Optional[Sequence[str]] = None,
 ) -> Comparison:
     """Tests whether two runs over the same samples differ.
 
     Args:
         first: a folder of results, or what :func:`score` and :func:`run` return.
+        second: the baseline's run; None if ``system`` and ``baseline`` are both in the first.
         system: the first run's system, where its name is not that of ``baseline``.
         margin: differences up to this size count as equivalent, such as ``"1%"``; see ``i2vbench compare --help``.
+        fail_if_worse: whether to decide if the first is no worse than the margin. The answer is ``Comparison.outcome``;
+            nothing is raised.
+        metrics: those that ``fail_if_worse`` checks; by default all of the second run's.
     """
-    words = ["compare", _folder(first), _folder(second), "--json"]
-    words += command_options(system=system, baseline=baseline, margin=margin)
+    words = ["compare", _folder(first), _folder(first if second is None else second), "--json"]
+    words += command_options(system=system, baseline=baseline, margin=margin, fail_if_worse=fail_if_worse, metrics=metrics)
     return Comparison(json.loads(execute(words)[0]))
 
 

@@ -44,10 +44,16 @@ class Comparison:
     """How two runs differ."""
 
     findings: list[Finding]
+    #: With ``fail_if_worse``: ``"passed"``, ``"failed"`` or ``"undecided"``. Otherwise None.
+    outcome: str | None
+    #: About how many samples would settle an undecided outcome.
+    samples_needed: int | None
 
     def __init__(self, record: Mapping[str, Any]) -> None:
         self._record = dict(record)
         self.findings = [_finding(finding) for finding in record["findings"]]
+        self.outcome = record.get("gate", {}).get("outcome")
+        self.samples_needed = record.get("gate", {}).get("samples_needed")
 
     def to_dict(self) -> dict[str, Any]:
         """What ``i2vbench compare --json`` prints."""
@@ -77,7 +83,8 @@ class Comparison:
                     (finding.verdict or "").replace("_", " "),
                 ]
             )
-        return header, rows, scale_remark([finding.scale for finding in overall])
+        outcome = [f"outcome: {self.outcome}"] if self.outcome else []
+        return header, rows, scale_remark([finding.scale for finding in overall]) + outcome
 
     def __repr__(self) -> str:
         return as_text(*self._table())

@@ -125,7 +125,8 @@ def execute(arguments: Sequence[str], *, progress: bool = True) -> Tuple[str, bo
         display.close()
         process.stdout.close()
         process.stderr.close()
-    if status not in (0, 2):
+    # 3 and 4 are outcomes of `compare --fail-if-worse`.
+    if status not in (0, 2, 3, 4):
         raise I2VBenchError(messages.error, status)
     return output, status == 0
 

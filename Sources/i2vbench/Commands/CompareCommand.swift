@@ -15,6 +15,10 @@ struct CompareCommand: ExampleCommand {
 
             Models with the same name are compared. To compare others, name them with --system and \
             --baseline.
+
+            Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
+            in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
+            affect the exit code.
             """)
 
     static let examples = """
@@ -27,8 +31,9 @@ struct CompareCommand: ExampleCommand {
     @Argument(help: .value("run", RunReference.help))
     var first: RunReference
 
-    @Argument(help: .value("baseline-run", "Baseline run."))
-    var second: RunReference
+    @Argument(
+        help: .value("baseline-run", "Baseline run (default: the same run, with --system and --baseline)."))
+    var second: RunReference?
 
     @Option(help: .value("file", "Database to use when runs are given by number."))
     var store: String?
@@ -41,6 +46,12 @@ struct CompareCommand: ExampleCommand {
 
     @OptionGroup var margin: MarginOption
 
+    @Flag(help: "Exit with 3 or 4 unless the first model is shown to be no worse than the margin.")
+    var failIfWorse = false
+
+    @Option(help: .value("a,b", "The metrics that --fail-if-worse checks (default: all of the baseline's)."))
+    var metrics: String?
+
     @Option(
         help: .value("folder", "Also write the comparison to this folder, as Markdown, LaTeX, CSV and JSON."))
     var out: String?
@@ -48,8 +59,13 @@ struct CompareCommand: ExampleCommand {
     @Flag(help: "Print the result as JSON.")
     var json = false
 
+    @Flag(help: "Print the result as Markdown; with --fail-if-worse, a short table for a pull request.")
+    var markdown = false
+
     func validate() throws {
-        if first == second, system == nil || system == baseline {
+        try require(!(json && markdown), "--json and --markdown cannot be combined.")
+        try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
+        if first == second ?? first, system == nil || system == baseline {
             throw ValidationError(
                 "to compare two models of one run, name them with --system and --baseline.")
         }
@@ -59,7 +75,7 @@ struct CompareCommand: ExampleCommand {
     }
 
     func run() throws {
-        let runs = try [first, second].map { reference in
+        let runs = try [first, second ?? first].map { reference in
             let found = try reference.open(store: store)
             return try found.report()
         }
@@ -69,17 +85,75 @@ struct CompareCommand: ExampleCommand {
         }
         try margin.margins?.check(against: reports[0].content.metrics)
         let comparison = try RunComparison(
-            reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins)
-        let record = try comparison.json()
+            reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
+            isPlanned: failIfWorse)
+        let gate = failIfWorse ? RegressionGate(comparison, metrics: try checkedMetrics(in: reports)) : nil
+        let record = try comparison.json(gate: gate)
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)
-            try Report.write(comparison.document, to: folder, formats: ReportFormat.text)
+            var blocks = comparison.document.blocks
+            blocks.insert(contentsOf: gate?.document.blocks ?? [], at: 1)
+            try Report.write(Document(blocks), to: folder, formats: ReportFormat.text)
             try Report.write(record, to: folder.appendingPathComponent("compare.json"))
         }
-        if json { return print(record, terminator: "") }
-        print(Self.text(comparison))
-        if let matching { print("samples of the runs were matched \(matching)") }
-        if let out { print("comparison: \(out)/report.md") }
+        if json {
+            print(record, terminator: "")
+        } else if markdown {
+            print(MarkdownRenderer().render(gate?.document ?? comparison.document), terminator: "")
+        } else {
+            print(gate.map(Self.text) ?? Self.text(comparison))
+            if let matching { print("samples of the runs were matched \(matching)") }
+            if let out { print("comparison: \(out)/report.md") }
+        }
+        switch gate?.outcome {
+        case .failed: throw ExitStatus.worse.exit
+        case .undecided: throw ExitStatus.undecided.exit
+        case .passed, nil: break
+        }
+    }
+
+    /// - Throws: `RunnerError.unknown` for a name that is no metric of either run.
+    private func checkedMetrics(in reports: [Report]) throws -> [String]? {
+        let known = reports.flatMap(\.content.metrics).map(\.id).uniqued()
+        return try metrics.map(HarnessOptions.list)?.flatMap { name -> [String] in
+            let ids = (MetricRegistry.ids(named: name) + [name]).filter(known.contains)
+            guard !ids.isEmpty else { throw RunnerError.unknownName(kind: "metric", name, known) }
+            return ids
+        }
+    }
+
+    /// A table for every pair of models, then the conclusion.
+    private static func text(_ gate: RegressionGate) -> String {
+        let tables = gate.checks.grouped { [$0.pair.system, $0.pair.baseline] }.map { checks in
+            var table = ConsoleTable(
+                ["metric"], numbers: ["new", "baseline", "difference", "interval"], ["verdict", "gate"])
+            table.rows = checks.map { check in
+                let metric = check.metric
+                let found = check.assessment
+                return [metric.id + metric.direction.arrow]
+                    + [found?.mean, found?.baselineMean, found?.difference].map {
+                        NumberFormat.cell($0, of: metric)
+                    }
+                    + [
+                        NumberFormat.interval(found?.interval, of: metric), found?.words ?? "not compared",
+                        check.outcome.rawValue,
+                    ]
+            }
+            return heading(of: checks[0].pair, in: gate.comparison, "new", "baseline") + "\n" + table.text
+                + "\n"
+        }
+        return (tables + gate.comparison.notices + gate.remarks + [gate.conclusion]).joined(separator: "\n")
+    }
+
+    private static func heading(
+        of pair: RunComparison.Pair, in comparison: RunComparison, _ first: String, _ second: String
+    ) -> String {
+        func name(_ model: String, _ run: Report) -> String {
+            model + (run.content.provenance.reference.map { " (\($0))" } ?? "")
+        }
+        return
+            "\(first): \(name(pair.system, comparison.run)); \(second): \(name(pair.baseline, comparison.baselineRun))"
+            .withoutControlCharacters
     }
 
     /// The findings of one pair of models over all videos, a line for each metric.
@@ -100,12 +174,8 @@ struct CompareCommand: ExampleCommand {
                 finding.samples == nil ? "\(finding.pairs) blocks" : "\(finding.pairs)", finding.words,
             ])
         }
-        func name(_ model: String, _ run: Report) -> String {
-            model + (run.content.provenance.reference.map { " (\($0))" } ?? "")
-        }
-        let heading =
-            "first: \(name(pair.system, comparison.run)); second: \(name(pair.baseline, comparison.baselineRun))"
-        return table.rows.isEmpty ? nil : heading.withoutControlCharacters + "\n" + table.text + "\n"
+        return table.rows.isEmpty
+            ? nil : heading(of: pair, in: comparison, "first", "second") + "\n" + table.text + "\n"
     }
 
     /// A table for every pair of models, and what was not compared.

@@ -146,6 +146,10 @@ enum ExitStatus: Int32, Sendable {
     case failure = 1
     /// Some samples or metrics could not be computed; the rest was.
     case partial = 2
+    /// `compare --fail-if-worse`: significantly worse, and not shown to be within the margin.
+    case worse = 3
+    /// `compare --fail-if-worse`: neither shown to be worse nor within the margin.
+    case undecided = 4
     /// The command line was not understood.
     case usage = 64
     /// An input is not what it should be.
