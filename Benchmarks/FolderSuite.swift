@@ -16,16 +16,30 @@ public struct FolderSuite: Suite {
     ///
     /// Throws: `SuiteError` saying which file and line is wrong and how.
     public init(definition: SuiteDefinition, path: String, decoder: MediaDecoder = MediaDecoder()) throws {
+        try self.init(definition: definition, path: path, decoder: decoder, options: InputOptions())
+    }
+
+    init(definition: SuiteDefinition, path: String, decoder: MediaDecoder, options: InputOptions) throws {
         self.decoder = decoder
+        var samples: [Sample]
         var counts: FileCounts
+        let excluded: [Sample]
         switch PathKind(at: path) {
         case nil: throw SuiteError.unreadable(file: path, reason: "no such file or folder")
         case .folder:
-            let scan = try FolderScan(root: path, purpose: .inputs)
-            (samples, counts) = (scan.samples, scan.counts)
+            let scan = try FolderScan(root: path, purpose: .inputs, options: options)
+            samples = scan.samples
+            counts = scan.counts
+            excluded = scan.excluded
         case .file:
-            samples = try Manifest(file: path).samples
+            samples = try Manifest(file: path, options: options).samples
             counts = FileCounts(of: samples, noun: "sample")
+            excluded = options.select(from: &samples, below: path.parentFolder, &counts)
+        }
+        guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
+        self.samples = samples
+        for note in options.unusedPatterns(among: samples + excluded) + Self.notes(onCategoriesOf: samples) {
+            counts.note(note)
         }
         let silent = samples.filter { ($0.prompt ?? "").isEmpty }
         if let first = silent.first, silent.count < samples.count {
@@ -43,8 +57,23 @@ public struct FolderSuite: Suite {
         var definition = folder
         (definition.id, definition.title) = ("videos", "Scored videos")
         self.definition = definition
-        (samples, files, self.videos) = (videos.samples, videos.counts, videos)
+        var counts = videos.counts
+        for note in Self.notes(onCategoriesOf: videos.samples) { counts.note(note) }
+        samples = videos.samples
+        files = counts
+        self.videos = videos
         systems = videos.isPlain ? [] : videos.systems
+    }
+
+    /// Names categories that were probably meant to be one.
+    private static func notes(onCategoriesOf samples: [Sample]) -> [String] {
+        let alike = samples.map(\.category).uniqued().twins {
+            $0.lowercased().filter { !$0.isWhitespace && !"_-".contains($0) }
+        }
+        return alike.prefix(3).map { names in
+            "the categories \(SuiteError.list(names)) differ only in letter case or spacing, but are counted "
+                + "separately; spell them alike to make them one"
+        }
     }
 
     public func inputRule(of sample: Sample) -> String? { definition.conditioningRule }
@@ -96,7 +125,8 @@ extension SuiteRegistry {
         by choice: SampleMatching.Choice? = nil
     ) throws -> FolderSuite {
         let videos = try VideoSet(
-            systems: paths, prompts: prompts, images: images, categories: categories, by: choice)
+            systems: paths, prompts: prompts, images: images, categories: categories, by: choice,
+            options: inputOptions)
         return FolderSuite(videos, try definition("folder"), decoder)
     }
 }

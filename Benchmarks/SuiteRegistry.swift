@@ -9,6 +9,8 @@ public struct SuiteRegistry: Sendable {
     /// The user's definitions. Those of the program are read when they are asked for: most commands need one.
     private var checked: [String: SuiteDefinition] = [:]
     let decoder: MediaDecoder
+    /// How the user's own folders and manifests are read.
+    package var inputOptions = InputOptions()
 
     /// Finds every `ID/suite.yaml` below some folders.
     ///
@@ -107,10 +109,16 @@ public struct SuiteRegistry: Sendable {
                 file: annotations,
                 reason: "the suite “\(id)” is not a public dataset and takes no annotations")
         }
+        if let option = inputOptions.words.first, [.dataset, .procedural].contains(definition.source) {
+            throw SuiteError.unmatched(
+                "\(option) applies to your own folders and manifests, not to the suite “\(id)”; "
+                    + "select its samples with --categories or --limit")
+        }
         let folder = folder(of: definition)
         switch (definition.source, files) {
         case (.user, let files?):
-            return try FolderSuite(definition: definition, path: files, decoder: decoder)
+            return try FolderSuite(
+                definition: definition, path: files, decoder: decoder, options: inputOptions)
         case (.user, nil): throw SuiteError.needsData(suite: id)
         case (.dataset, let files?):
             var suite = try DatasetSuite(
@@ -126,7 +134,8 @@ public struct SuiteRegistry: Sendable {
         case (.procedural, nil): return try DemoSuite(definition: definition)
         case (.manifest, nil):
             return try FolderSuite(
-                definition: definition, path: "\(folder)/\(definition.manifest ?? "")", decoder: decoder)
+                definition: definition, path: "\(folder)/\(definition.manifest ?? "")", decoder: decoder,
+                options: inputOptions)
         }
     }
 }

@@ -140,6 +140,8 @@ public struct ClipFeatures: Sendable {
     /// Size, frame rate and exact number of frames.
     public let metadata: VideoMetadata
     public let labels: ClipLabels
+    /// The pairs of frames that paired metrics average; nil for all but the first.
+    package var scoredPairs: Range<Int>?
     private let ofFrames: Found
     private let ofImage: Found?
     private let ofPrompt: Found?

@@ -5,7 +5,7 @@ import Tensor
 
 /// A video against the real continuation of its first frame, frame by frame.
 ///
-/// The value is the mean over frames without the first, which the model was given; `@with-first` counts it.
+/// The value is the mean over frames without the conditioning frames, by default the first; `@with-first` counts all.
 /// Source: common_metrics_on_video_quality for PSNR and SSIM, LPIPS 0.1.
 package struct PairedMetric: PerVideoMetric {
     package enum Measure: Sendable, CaseIterable {
@@ -48,7 +48,14 @@ package struct PairedMetric: PerVideoMetric {
 
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
         let values = PairedValues.read(try clip.frames(measure.key))
-        let counted = countsFirst ? values[...] : values.dropFirst()
+        let pairs = countsFirst ? values.indices : clip.scoredPairs ?? 1..<Int.max
+        let counted = values[pairs.clamped(to: values.indices)]
+        if counted.isEmpty, clip.scoredPairs != nil {
+            throw MetricError.unlikeClips(
+                expected: "frames to compare besides the conditioning frames",
+                found: "none among \(values.count)",
+                advice: "lower --conditioning-frames or --last-conditioning-frames")
+        }
         guard !counted.isEmpty else {
             throw MetricError.tooFewFrames(
                 sample: clip.sampleID, metric: descriptor.id, needed: 2, found: values.count)

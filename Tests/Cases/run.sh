@@ -21,7 +21,9 @@ fi
 PATH="$environment/bin:$PATH"
 
 "$here/make.sh" "$scratch/inputs" >/dev/null 2>"$scratch/log" || { cat "$scratch/log" >&2; exit 1; }
+"$here/draw_outputs.py" "$scratch/outputs" >/dev/null
 for program; do
     python3 "$here/check.py" "$program" "$scratch/inputs"
     python3 "$here/check_formats.py" "$program" "$scratch/inputs"
+    python3 "$here/check_outputs.py" "$program" "$scratch/outputs"
 done

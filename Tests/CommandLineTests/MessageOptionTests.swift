@@ -44,6 +44,7 @@ struct MessageOptionTests {
         "--seeds: expected": generating,
         "--shard: expected": ["sweep"],
         "--tau and --d0": ["grid"],
+        "; skip such files with": ["score"],
         // Other commands print these without the option.
         "add prompts with": ["score"],
         "add images with": ["score"],

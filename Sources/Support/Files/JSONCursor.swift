@@ -34,6 +34,13 @@ package struct JSONCursor {
         return true
     }
 
+    /// Moves past a word if it comes next.
+    package mutating func take(word: String) -> Bool {
+        guard next() != nil, bytes[position...].starts(with: word.utf8) else { return false }
+        position += word.utf8.count
+        return true
+    }
+
     /// - Parameter reason: nil to say what was found instead.
     package func fault(_ expected: String, _ reason: String? = nil) -> Fault {
         Fault(

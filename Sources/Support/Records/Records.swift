@@ -28,6 +28,15 @@ public struct Sample: Sendable, Hashable, Codable {
     public var scene: String?
     /// Expected motion: `left`, `right`, `up`, `down`, `zoom in`, `zoom out`, `rotate`.
     public var motion: [String]
+    /// The frame rate of `video` according to a manifest.
+    public var framesPerSecond: Double?
+
+    /// Without the frame rate, which plans record only where it changes a score.
+    private enum CodingKeys: String, CodingKey {
+        case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
+            objects,
+            scene, motion
+    }
 
     public init(
         id: String, category: String, prompt: String? = nil, promptSource: String? = nil,

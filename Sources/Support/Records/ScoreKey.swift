@@ -74,6 +74,8 @@ package struct ScoreKey: Sendable, Hashable {
     package let name: String?
     /// The sample's id, only where a video is skipped: the reason may name it.
     package var sample: String?
+    /// Only what the metric depends on.
+    package var frames = FrameSelection()
 
     package init(
         _ metric: MetricInfo, video: String, assumedRate: Double?, inputs: VideoInputs, name: String?
@@ -97,8 +99,9 @@ package struct ScoreKey: Sendable, Hashable {
                 inputs.scene, inputs.movement?.rawValue, inputs.clip,
             ] + inputs.objects
         // With their lengths, so that no text can run into the next field.
-        return SHA256.hex(
-            of: fields.map { field in field.map { "\($0.utf8.count):\($0)" } ?? "-" }.joined().utf8)
+        let text = fields.map { field in field.map { "\($0.utf8.count):\($0)" } ?? "-" }.joined()
+        // The default selection adds nothing, so scores that were stored without one are found.
+        return SHA256.hex(of: (frames.isDefault ? text : "\(text) \(frames.text)").utf8)
     }
 }
 

@@ -52,12 +52,14 @@ struct ScoreCommand: ExampleCommand {
     var images: String?
 
     @OptionGroup(title: "Run") var options: HarnessOptions
+    @OptionGroup(title: "Frames") var rate: FrameRateArgument
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
-        let configuration = options.configuration(
+        var configuration = options.configuration(
             .score(videos: videos, prompts: prompts, images: images), computing)
+        try rate.add(to: &configuration.frames)
         if videos == ["-"] {
             try require(
                 try computing.device.devices().count == 1,

@@ -109,6 +109,8 @@ struct ReferenceOptions: ParsableArguments {
 
     @Flag(help: "For psnr, ssim and lpips: compare only the common frames if the reference is shorter.")
     var matchLength = false
+
+    @OptionGroup(title: "Frames") var frames: FrameArguments
 }
 
 /// How the work is done; the same for `score`, `run`, `ablate`, `grid` and `sweep`.
@@ -177,6 +179,7 @@ struct HarnessOptions: ParsableArguments {
     var recompute = false
 
     @OptionGroup var own: SuiteOptions
+    @OptionGroup var input: InputArguments
 
     func validate() throws {
         if timeLimit <= 0 { throw ValidationError("--time-limit must be above 0, found \(timeLimit).") }
@@ -189,10 +192,12 @@ struct HarnessOptions: ParsableArguments {
         configuration.metrics = metrics.map(Self.list)
         configuration.reference = references.reference
         configuration.match = references.match
+        configuration.input = input.options
         configuration.weights = weights
         configuration.limit = limit
         configuration.fitting.matchesSize = references.matchSize
         configuration.fitting.matchesLength = references.matchLength
+        configuration.frames = references.frames.options
         configuration.timeLimit = timeLimit
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }

@@ -74,6 +74,7 @@ struct OverrideOptions: ParsableArguments {
     var timeLimit: Double?
 
     @OptionGroup var margin: MarginOption
+    @OptionGroup var input: InputArguments
 
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
@@ -90,6 +91,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.tables = tables.compactMap { Int($0) }
         overrides.data = data
         overrides.annotations = annotations
+        overrides.input = input.options
         overrides.limit = limit
         overrides.categories = categories.map(HarnessOptions.list) ?? []
         overrides.seeds = seeds
@@ -99,6 +101,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.match = references.match
         overrides.matchesSize = references.matchSize
         overrides.matchesLength = references.matchLength
+        overrides.frames = references.frames.options
         overrides.timeLimit = timeLimit
         overrides.margin = margin.text
         return overrides

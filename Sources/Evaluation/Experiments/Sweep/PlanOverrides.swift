@@ -16,6 +16,8 @@ public struct PlanOverrides: Sendable {
     public var data: [String] = []
     /// The annotation file of the only dataset, or `SUITE=FILE`.
     public var annotations: [String] = []
+    /// For the suites that are the user's own folders or manifests.
+    public var input = InputOptions()
     /// Maximum number of samples of each suite.
     public var limit: Int?
     public var categories: [String] = []
@@ -31,6 +33,8 @@ public struct PlanOverrides: Sendable {
     public var match: SampleMatching.Choice?
     public var matchesSize = false
     public var matchesLength = false
+    /// Each option replaces the plan's key of the same name.
+    public var frames = FrameOptions()
     /// Seconds that a custom generator or metric may take for one video.
     public var timeLimit: Double?
     /// The equivalence margin, as in a plan: `2%` or `1%,psnr=0.5`.
@@ -51,6 +55,7 @@ public struct PlanOverrides: Sendable {
         add("--table", [list(tables.map(String.init))])
         add("--data", data)
         add("--annotations", annotations)
+        words += input.words
         add("--limit", [limit.map(String.init)])
         add("--categories", [list(categories)])
         add("--seeds", [seeds])
@@ -66,6 +71,7 @@ public struct PlanOverrides: Sendable {
         add("--match", [match?.rawValue])
         if matchesSize { words.append("--match-size") }
         if matchesLength { words.append("--match-length") }
+        words += frames.words
         add("--time-limit", [timeLimit.map { "\($0)" }])
         add("--margin", [margin])
         add("--device", [device])
@@ -85,6 +91,7 @@ public struct PlanOverrides: Sendable {
         fields.set("match", match?.rawValue)
         fields.set("match_size", matchesSize ? "true" : nil)
         fields.set("match_length", matchesLength ? "true" : nil)
+        for option in FrameOptions.Option.allCases { fields.set(option.rawValue, frames.text(of: option)) }
         fields.set("time_limit", timeLimit.map { "\($0)" })
         if !options.isEmpty {
             var common = fields["options"]?.mapping ?? [:]
@@ -99,7 +106,8 @@ public struct PlanOverrides: Sendable {
     }
 
     private var changesSuites: Bool {
-        limit != nil || !tables.isEmpty || !(data + annotations + categories + reference).isEmpty
+        limit != nil || input != InputOptions() || !tables.isEmpty
+            || !(data + annotations + categories + reference).isEmpty
     }
 
     private func applied(to listed: [Node], suites: SuiteRegistry) throws -> [Node] {
@@ -119,11 +127,22 @@ public struct PlanOverrides: Sendable {
         }
         let locations = try DatasetLocations(
             data: data, annotations: annotations, for: entries.compactMap(definition), suites: suites)
+        func isOwn(_ entry: Node) -> Bool {
+            ![.dataset, .procedural].contains(definition(of: entry)?.source)
+        }
+        // If no suite is the user's own, each gets these options and rejects them.
+        let hasOwn = entries.contains(where: isOwn)
         return entries.map { entry in
             guard var fields = entry.mapping else { return entry }
             fields.set("limit", limit.map(String.init))
             fields.set("categories", list: categories)
             fields.set("reference", list: reference.map(Self.fullPath))
+            if isOwn(entry) || !hasOwn {
+                fields.set("include", list: input.include)
+                fields.set("exclude", list: input.exclude)
+                fields.set("key_column", input.keyColumn)
+                fields.set("prompt_column", input.promptColumn)
+            }
             if let suite = definition(of: entry) {
                 fields.set("data", locations.data(of: suite).map(Self.fullPath))
                 fields.set("annotations", locations.annotations(of: suite).map(Self.fullPath))

@@ -29,6 +29,7 @@ public struct SweepPlan: Sendable {
         var metrics: [String]?
         var study: Study?
         var generation: Generation?
+        var input = InputOptions()
     }
 
     /// The generators of a plan with their options.
@@ -79,6 +80,7 @@ extension SweepPlan {
             (run.limit, run.categories) = (suite.limit, suite.categories)
             (run.reference, run.systems) = (suite.reference, suite.systems)
             run.annotations = suite.annotations
+            run.input = suite.input
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics
             run.onlySystems = part.systems
             run.study = suite.study ?? run.study

@@ -31,6 +31,7 @@ extension SweepPlanReader {
             .flatMap(SampleMatching.Choice.init(rawValue:))
         run.fitting.matchesSize = fields.flag("match_size") ?? false
         run.fitting.matchesLength = fields.flag("match_length") ?? false
+        run.frames = frameOptions(fields)
         run.reportSettings.margins = margins(fields)
         run.reportSettings.omitsPublished = fields.flag("with_published") == false
         return run
@@ -52,6 +53,10 @@ extension SweepPlanReader {
         common: GeneratorOptionValues
     ) {
         entry.metrics = metrics(fields)
+        entry.input.include = fields.texts("include")?.map(\.value) ?? []
+        entry.input.exclude = fields.texts("exclude")?.map(\.value) ?? []
+        entry.input.keyColumn = fields.text("key_column")?.value
+        entry.input.promptColumn = fields.text("prompt_column")?.value
         if fields.node("ablations") != nil { entry.study = study(fields, generators) }
         guard let field = fields.node("options") else { return }
         let options = common.merging(given(field, for: generators.map(\.choice.id)))

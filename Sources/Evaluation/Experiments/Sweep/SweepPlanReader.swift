@@ -22,7 +22,8 @@ struct SweepPlanReader {
 
     /// - Throws: `RunnerError.plan` with every problem.
     func read(_ root: Node) throws -> SweepPlan {
-        let plan = PlanFields(root, "the plan", known: Self.fields, problems: problems).map(plan)
+        let plan = PlanFields(root, "the plan", known: Self.fields + Self.frameKeys, problems: problems).map(
+            plan)
         guard problems.list.isEmpty, let plan else {
             throw RunnerError.plan(file: file, problems: problems.list.uniqued().sorted { $0.line < $1.line })
         }
@@ -93,8 +94,7 @@ struct SweepPlanReader {
 extension SweepPlanReader {
     private static let suiteFields = [
         "suite", "data", "name", "limit", "categories", "reference", "annotations", "metrics", "ablations",
-        "options",
-        "table",
+        "options", "table", "include", "exclude", "key_column", "prompt_column",
     ]
 
     private func suiteEntries(

@@ -199,11 +199,13 @@ extension RowCarrier {
             let isSame = plan.reference.map { $0.hash == source.run.plan.reference?.hash }
             guard isSame ?? !source.hasReferenceChanged else { return nil }
         }
-        if read.contains(.realClip) { matchClips() }
+        if read.contains(.realClip) { try matchClips() }
         let matches = try targets.indices.compactMap { index -> Part.Match? in
             let target = targets[index]
             let fitting = source.videos(like: target, of: plan.systems[target.unit.system].id).filter {
                 target.accepts(source.run.inputs(of: $0), reading: read, from: source)
+                    && source.run.plan.frameSelection(of: $0, for: metric)
+                        == plan.frameSelection(of: target.unit, for: metric)
             }
             for theirs in fitting {
                 guard var score = source.run.scores[theirs.video]?.first(where: { $0.metric == metric.id })
@@ -257,9 +259,9 @@ extension RowCarrier {
     }
 
     /// Matching real clips takes a while, so a command without paired metrics does it only when a row needs them.
-    private mutating func matchClips() {
+    private mutating func matchClips() throws {
         guard !hasMatchedClips, let resolved, resolved.plan.reference != nil,
-            let clips = resolved.matchClips?()
+            let clips = try resolved.matchClips?()
         else { return }
         hasMatchedClips = true
         let inputs = PlannedInputs(resolved, clips: clips)

@@ -67,8 +67,11 @@ extension EvaluationDriver {
                 // Copying locks both stores, and the other may be in use: a few videos at a time.
                 let wanted = theirs.subtracting(own).map(\.content).uniqued().sorted()
                 for start in stride(from: 0, to: wanted.count, by: 256) {
+                    let some = wanted[start...].prefix(256)
+                    // A video with features is not decoded again, so what was found in it comes along.
                     try store.takeFeatures(
-                        of: Set(wanted[start...].prefix(256)), madeBy: Compute.current.kernels, from: other)
+                        of: Set(some + some.map(StoredFindings.key(ofPicture:))),
+                        madeBy: Compute.current.kernels, from: other)
                 }
                 own = try store.features(of: contents, by: extractors)
             } catch StoreError.locked {

@@ -181,4 +181,6 @@ package struct ReferenceVideo: Sendable {
     package var comparison: ComparisonProtocol?
     /// The position of the only system that is compared with it; nil for all.
     package var system: Int?
+    /// What the user's frame options leave of it.
+    var view = FrameView()
 }

@@ -53,13 +53,16 @@ public struct PlanResolver: Sendable {
             if let input { for system in answers.systems { try system.check(input, of: place.sample) } }
             return try SampleRecord(place.sample, position: place.position, suite: suite, input: input)
         }
-        let reference = try reference(configuration, answers.systems, suite, samples)
+        var reference = try reference(configuration, answers.systems, suite, samples)
         try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
+        let frames = try FramePlanner(
+            configuration, answers.systems, samples, in: suite, settings: answers.settings,
+            referenceClips: reference.clips, makeDecoder: guardedDecoder)
         let matchClips = { @Sendable [clips = reference.clips] in
-            RealClips(clips, for: samples, in: suite, hash: described.hash, configuration)
+            try RealClips(clips, for: samples, in: suite, hash: described.hash, configuration, frames)
         }
-        let realClips = metrics.contains { $0.descriptor.inputs.contains(.realClip) } ? matchClips() : nil
+        let realClips = metrics.contains { $0.descriptor.inputs.contains(.realClip) } ? try matchClips() : nil
         realClips?.mark(&columns)
         var plan = RunPlan(
             configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
@@ -71,6 +74,7 @@ public struct PlanResolver: Sendable {
         plan.datasetWarnings = try datasetWarnings(of: suite, about: samples)
         plan.notices = try versionNotices(for: suite)
         plan.reference = reference.planned
+        frames.complete(&plan, reference: &reference.source, pairNotes: realClips?.alignment.notes ?? [])
         (plan.realClips, plan.clipGaps) = (realClips?.contents, realClips?.gaps)
         var resolved = ResolvedPlan(
             plan: plan, suite: suite, members: members, sources: answers.systems,
@@ -109,6 +113,8 @@ public struct PlanResolver: Sendable {
 
     private func suite(_ configuration: RunConfiguration) throws -> any Suite {
         if let outline { return outline }
+        var suites = suites
+        suites.inputOptions = configuration.input
         switch configuration.task {
         case .score(let videos, let prompts, let images):
             return try suites.systems(

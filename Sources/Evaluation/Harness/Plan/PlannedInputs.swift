@@ -50,7 +50,7 @@ struct PlannedInputs {
         values.objects = sample.objects
         values.scene = sample.scene
         values.movement = sample.requestedMovement
-        values.clip = clips?.identity(of: sample, at: place)
+        values.clip = clips.flatMap { $0.identity(of: sample, at: place, $0.pairing(of: unit)) }
         return RecordedInputs(
             values, imagePath: sample.image.map(Self.fullPath),
             clipPath: clips?.file(at: place).map(Self.fullPath))
@@ -72,7 +72,7 @@ struct PlannedInputs {
                 ? nil : rate ?? resolved.plan.suite.settings.framesPerSecond,
             inputs: (unit.inputs ?? inputs(of: unit)).values,
             name: String(name.split(separator: "/").last ?? ""),
-            sample: unit.sample)
+            sample: unit.sample, frames: resolved.plan.frameSelection(of: unit))
     }
 
     /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
@@ -122,12 +122,15 @@ struct ScoredFile {
     var name: String
     /// The id of its sample.
     var sample: String
+    var frames: FrameSelection
 
     func key(for metric: MetricInfo) -> ScoreKey {
-        ScoreKey(
+        var key = ScoreKey(
             metric, video: content, assumedRate: assumedRate,
             inputs: inputs.restricted(to: metric.readInputs),
             name: metric.program == nil ? nil : name)
+        key.frames = frames.restricted(to: metric, reading: metric.readInputs)
+        return key
     }
 
     /// The key of the reason why a metric skips it.

@@ -56,6 +56,9 @@ public struct PlannedSystem: Sendable {
         cost.map { ($0.frames, $0.width, $0.height) } ?? format.map { ($0.frames, $0.width, $0.height) }
     }
 
+    /// The frame rate of its videos, where it is known before they are made.
+    var framesPerSecond: Double? { format?.framesPerSecond }
+
     /// Looks at the size of a sample's first frame, where a generator cannot use all.
     func check(_ input: InputImage, of sample: Sample) throws {
         guard let firstFrameCheck, let pixels = input.pixels else { return }
@@ -132,7 +135,7 @@ public struct ResolvedPlan: Sendable {
     /// nil unless a metric compares each video with its real clip.
     var realClips: RealClips?
     /// Matches the real clips when only a row of an earlier command needs them.
-    var matchClips: (@Sendable () -> RealClips)?
+    var matchClips: (@Sendable () throws -> RealClips)?
     /// Whether the user chose the metrics, instead of taking the suite's.
     var areMetricsChosen = false
     /// Whether the user said that there are no input images.

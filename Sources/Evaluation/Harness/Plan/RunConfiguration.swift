@@ -39,10 +39,14 @@ public struct RunConfiguration: Sendable {
     public var reference: [String] = []
     /// The annotation file of a dataset; nil for those that its suite looks for.
     public var annotations: String?
+    /// Which of the user's own files are used, and which columns of their tables.
+    public var input = InputOptions()
     /// What the user says of file names, of prompts, images, real clips and systems; nil if nothing.
     public var match: SampleMatching.Choice?
     /// How real clips are fitted to the videos that they are compared with one by one.
     public var fitting = PairFitting()
+    /// Which frames are scored: frame rates, crops, alignment and conditioning frames.
+    public var frames = FrameOptions()
     /// Metric ids, or prefixes of several ids (`isim` for `isim_…`); nil for the suite's metrics.
     public var metrics: [String]?
     public var seeds: [UInt64] = [0]

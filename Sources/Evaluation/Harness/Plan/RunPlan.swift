@@ -81,6 +81,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
     var clipGaps: [String: [String: [String]]]?
     /// How the copy of a dataset differs from its release. Not part of the plan's hash.
     var datasetWarnings: [String]?
+    /// Which frames are scored; nil for the defaults.
+    var frames: PlannedFrames?
+    /// What the files' headers have shown about frame rates and sizes. Not part of the plan's hash.
+    var frameNotes: [String]?
+    /// True if some videos of the reference set state no frame rate. Not part of the plan's hash.
+    var isReferenceRateUnknown: Bool?
     /// What to tell the user before the run starts, but not the readers of its report. Not stored.
     package var notices: [String] = []
 
@@ -88,7 +94,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
-            ownInputsHash, promptsFile, reportSettings
+            ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown
     }
 
     public init(
@@ -303,13 +309,14 @@ extension RunPlan {
         var weights: String
         var encoding: String
         var arithmetic: String
-        /// These two are left out of the text when they are nil, so that plans without them keep their hash.
+        /// These are left out of the text when they are nil, so that plans without them keep their hash.
         var reference: String?
         var inputs: String?
+        var frames: PlannedFrames?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs
+                reference, inputs, frames
         }
     }
 
@@ -321,7 +328,8 @@ extension RunPlan {
                 systems: try systems.map { [$0.id, try $0.generatorHash(arithmetic: arithmetic)] },
                 seeds: seeds, metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights,
                 encoding: encoding, arithmetic: arithmetic,
-                reference: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash }, inputs: ownInputsHash)
+                reference: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash }, inputs: ownInputsHash,
+                frames: frames)
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }

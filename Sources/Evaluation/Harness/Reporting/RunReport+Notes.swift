@@ -22,7 +22,16 @@ extension RunReport {
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
         // The report adds the full stop to a note.
         let warnings = plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-        return warnings + weightCaveats + traits + mixture + ofSets + carriedNotes
+        return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
+    }
+
+    private var unevenSeeds: [String] {
+        let few = units.samplesWithFewerSeeds
+        guard let example = few.min(by: { $0.key < $1.key }) else { return [] }
+        return [
+            "\(few.count) of \(samples.count) samples have fewer videos than others, such as “\(example.key)” with "
+                + "\(example.value.count) of \(Set(units.map(\.seed)).count) seeds; every video has the same weight in the means"
+        ]
     }
 
     /// Weights that were taken for official files, but differ from them or cannot be verified.

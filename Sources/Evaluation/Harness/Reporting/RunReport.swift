@@ -59,6 +59,12 @@ package struct RunReport {
             ($0, try CanonicalJSON.value(SetEvaluation.Details.self, $0.details))
         }
         setFailures = try store.setFailures(run: run)
+        // Previews and studies play a video at the rate that it was scored with.
+        for index in units.indices {
+            if let rate = plan.frameSelection(of: units[index]).rate {
+                units[index].file?.framesPerSecond = rate
+            }
+        }
     }
 
     /// Takes the samples of a report of several runs in the place of its own.
@@ -118,7 +124,7 @@ package struct RunReport {
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            notes: notes, provenance: provenance, files: try files())
+            notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
         content.referenceHash = plan.reference?.hash
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }

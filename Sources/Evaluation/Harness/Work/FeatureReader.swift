@@ -29,8 +29,9 @@ struct FeatureReader {
         /// Identifies what is seen of the file, and that together with its real clip.
         let content: String
         let pair: String?
-        /// With the true number of frames.
-        var metadata: VideoMetadata
+        let view: FrameView
+        /// Of the whole file, with the true number of frames.
+        var file: VideoMetadata
         fileprivate var made = VideoFeatureAccumulator.Result()
         /// nil where the store had everything.
         var decodeSeconds: Double?
@@ -38,7 +39,10 @@ struct FeatureReader {
         var traits: [FileTrait] = []
         /// Frames that a report would show, by place.
         var shown: [Int: RGBImage] = [:]
+        var findings = PictureFindings()
 
+        /// Of what metrics see.
+        var metadata: VideoMetadata { view.metadata(of: file) }
         var wasDecoded: Bool { decodeSeconds != nil }
         /// The features that were made, or failed.
         var keys: [FeatureKey] { Array(made.found.keys) }
@@ -56,27 +60,30 @@ struct FeatureReader {
     /// - Parameters:
     ///   - hash: SHA-256 of the file.
     ///   - comparison: brings the video to this size, length and rate; nil leaves it as it is.
-    ///   - known: what was found out about the video before; nil for nothing.
+    ///   - view: the frames and the part of them that features are made of.
+    ///   - known: what was found out about the file before; nil for nothing.
     ///   - keys: the features that are wanted.
     ///   - real: what those of pairs compare the frames with.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
-        _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, known: VideoMetadata?,
+        _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, view: FrameView,
+        known: VideoMetadata?,
         _ keys: [FeatureKey], beside real: RealClip? = nil
     ) throws -> Pass {
-        let content = Self.content(hash, under: comparison)
-        if let known, case let pass = Pass(content: content, pair: real?.pair, metadata: known),
+        let content = view.content(Self.content(hash, under: comparison))
+        if let known, case let pass = Pass(content: content, pair: real?.pair, view: view, file: known),
             try cache.missing(keys, of: [pass.subject])[0].isEmpty
         {
             return pass
         }
         return try decoder.decode(path, content: hash, pair: real?.pair) {
-            var result = try pass(over: path, content, comparison, frames: known?.frames, keys, beside: real)
+            var result = try pass(
+                over: path, content, comparison, view, frames: known?.frames, keys, beside: real)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
             guard !miscounted.isEmpty else { return result }
             // The container lied about its length, which chosen frames depend on; now the truth is known.
             let again = try pass(
-                over: path, content, comparison, frames: result.metadata.frames, miscounted, beside: nil)
+                over: path, content, comparison, view, frames: result.file.frames, miscounted, beside: nil)
             result.made.found.merge(again.made.found) { $1 }
             result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
             result.decodeSeconds? += again.decodeSeconds ?? 0
@@ -124,14 +131,15 @@ struct FeatureReader {
 
     /// Decodes a video and makes those of some features that the store lacks.
     private func pass(
-        over path: String, _ content: String, _ comparison: ComparisonProtocol?, frames known: Int?,
+        over path: String, _ content: String, _ comparison: ComparisonProtocol?, _ view: FrameView,
+        frames known: Int?,
         _ wanted: [FeatureKey], beside real: RealClip?
     ) throws -> Pass {
         let begin = environment.uptime()
         let source = try environment.decoder.video(at: path)
         var metadata = metadata(under: comparison) { source.properties }
         if let known { metadata.frames = known }
-        var result = Pass(content: content, pair: real?.pair, metadata: metadata)
+        var result = Pass(content: content, pair: real?.pair, view: view, file: metadata)
         let keys = try cache.missing(wanted, of: [result.subject])[0]
         let nextFrame = try comparison?.reading(source, decoder: environment.decoder) ?? source.next
         var seconds = environment.uptime() - begin
@@ -143,22 +151,27 @@ struct FeatureReader {
             return images
         }
         defer { ahead.stop() }
-        let accumulator = try networks.begin(keys, of: metadata)
+        let accumulator = try networks.begin(keys, of: result.metadata)
         let shown = Set(metadata.frames.map(ShownFrames.places) ?? [])
         var frames = 0
+        var inspector = PictureInspector()
         while case let images = try ahead.next(), let first = images.first {
-            if frames == 0 { (result.metadata.width, result.metadata.height) = (first.width, first.height) }
+            if frames == 0 { (result.file.width, result.file.height) = (first.width, first.height) }
             for (place, image) in zip(frames..., images) where shown.contains(place) {
                 result.shown[place] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
             }
+            let seen = try view.frames(images, from: frames, of: path)
             frames += images.count
-            accumulator.append(images) { try real?.joined(to: $0) }
+            guard !seen.isEmpty else { continue }
+            if metadata.areImages != true { for image in seen { inspector.add(image) } }
+            accumulator.append(seen) { try real?.joined(to: $0) }
         }
         guard frames > 0 else { throw MediaError.noFrames(path: path, found: "none") }
         if let comparison, frames < comparison.frames {
             throw SuiteError.tooShort(file: path, expected: comparison.frames, found: frames)
         }
-        result.metadata.frames = frames
+        result.file.frames = frames
+        result.findings = inspector.findings(crop: view.window(in: result.file))
         (result.decodeSeconds, result.traits, result.made) = (
             seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }
         )

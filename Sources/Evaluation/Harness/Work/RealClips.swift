@@ -4,7 +4,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
-import Tensor
+import Store
 
 /// What to do with real clips of another size or length than the video.
 public struct PairFitting: Sendable, Hashable {
@@ -45,6 +45,8 @@ struct RealClips: Sendable {
     private(set) var gaps: [String: [String: [String]]] = [:]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
+    /// Which of their frames are compared.
+    private(set) var alignment = PlannedPairs()
     private let suite: any Suite
     private let hash: String
     private let fitting: PairFitting
@@ -56,8 +58,8 @@ struct RealClips: Sendable {
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
         _ given: [Sample], for samples: [Sample], in suite: any Suite, hash: String,
-        _ configuration: RunConfiguration
-    ) {
+        _ configuration: RunConfiguration, _ frames: FramePlanner
+    ) throws {
         (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
         framing = suite.definition.clipStride == nil ? nil : ComparisonProtocol(suite.protocolSettings)
         let groups = Self.groups(in: suite)
@@ -87,6 +89,7 @@ struct RealClips: Sendable {
             videos.allSatisfy { $0.parts == videos[0].parts }
                 ? videos[0].parts.map { ["": $0] } : videos.reduce(into: [:]) { $0[$1.video] = $1.parts }
         }
+        alignment = try frames.pairs(with: self, samples, fitting: fitting)
     }
 
     private var areRendered: Bool { suite.definition.source == .procedural }
@@ -113,7 +116,8 @@ struct RealClips: Sendable {
     {
         guard !clips.isEmpty else { return [:] }
         let (files, names) = (clips.compactMap(\.video), clips.map { $0.matchingNames[0] })
-        let folder = configuration.reference.joined(separator: " ")
+        let given = configuration.reference
+        let folder = given.count > 3 ? "\(given[0]) …" : given.joined(separator: " ")
         var matched: [VideoPlace: Result<String, Reason>] = [:]
         var reports: [MatchReport] = []
         for group in groups where !group.places.isEmpty {
@@ -150,7 +154,7 @@ struct RealClips: Sendable {
 
     /// Tells the columns that compare with these clips from those of other clips.
     func mark(_ columns: inout [MetricInfo]) {
-        let lines = pairs.map { "\($0.sample) \($0.content)" }
+        let lines = pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
         let stride = suite.definition.clipStride.map { " at stride \($0)" } ?? ""
         for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
             columns[place].counterpart =
@@ -162,8 +166,17 @@ struct RealClips: Sendable {
 
     func file(at place: VideoPlace) -> String? { files[place] ?? files[VideoPlace(sample: place.sample)] }
 
+    func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
+
+    /// Whether the suite's protocol chooses the frames of a clip.
+    func isPreparedBySuite(_ sample: Sample, in file: String) -> Bool { section(of: sample, in: file) != nil }
+
     /// Identifies the frames that a video is compared with; nil if it has no clip. It begins with the hash of the clip's file.
-    func identity(of sample: Sample, at place: VideoPlace) -> String? {
+    func identity(of sample: Sample, at place: VideoPlace, _ pairing: FramePairing) -> String? {
+        identity(ofClipOf: sample, at: place).map { $0 + pairing.id }
+    }
+
+    private func identity(ofClipOf sample: Sample, at place: VideoPlace) -> String? {
         guard let file = file(at: place) else { return areRendered ? "rendered \(hash) \(sample.id)" : nil }
         let content = (try? FileHash.of(file)) ?? "unreadable"
         if let framing = section(of: sample, in: file).flatMap({ self.framing?.taking($0) }) {
@@ -184,8 +197,11 @@ struct RealClips: Sendable {
 
     /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
-    /// - Parameter digest: SHA-256 of the video.
-    func clip(of sample: Sample, at place: VideoPlace, hash digest: String, _ decoder: GuardedDecoder)
+    /// - Parameter digest: `FrameView.content` of the video.
+    func clip(
+        of sample: Sample, at place: VideoPlace, hash digest: String, _ pairing: FramePairing,
+        _ decoder: GuardedDecoder
+    )
         -> RealClip
     {
         let file = file(at: place)
@@ -196,10 +212,11 @@ struct RealClips: Sendable {
             let startsLater = clip == nil && suite.definition.conditioningFrame != .first
             let start = startsLater ? try suite.start(inClipOf: sample) : 0
             let selection = framing.map { " \($0.id)" } ?? (start == 0 ? "" : " from \(start)")
-            let pair = SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(selection)".utf8)
+            let pair = SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(selection)\(pairing.id)".utf8)
             // The video is then read alone, which tells whether the fault was its own.
             try decoder.check(file ?? sample.id, content: pair)
-            return RealClip(pair: pair, fitting, framing: framing) { [suite, clip] in
+            return RealClip(pair: pair, name: file ?? sample.id, fitting, pairing, framing: framing) {
+                [suite, clip] in
                 if let file {
                     let reader = try VideoReader(path: file)
                     if let clip { return try clip.reading(reader, decoder: MediaDecoder()) }
@@ -212,76 +229,7 @@ struct RealClips: Sendable {
                 return { rest.popFirst() }
             }
         } catch {
-            return RealClip(pair: nil, fitting) { throw error }
+            return RealClip(pair: nil, name: sample.id, fitting, pairing) { throw error }
         }
-    }
-}
-
-/// The real clip of one video, read a frame at a time beside it.
-final class RealClip {
-    typealias Frames = () throws -> RGBImage?
-
-    /// Identifies the video together with the clip, from the frame on that they are compared; nil for a clip that cannot be read.
-    let pair: String?
-    private let fitting: PairFitting
-    private let framing: ComparisonProtocol?
-    private let open: () throws -> Frames
-    private var next: Frames?
-    private var framesRead = 0
-
-    /// - Parameters:
-    ///   - framing: how distribution metrics scale and crop the clip. Videos of that aspect ratio get the same window.
-    ///   - open: is called when the first frame is wanted.
-    fileprivate init(
-        pair: String?, _ fitting: PairFitting, framing: ComparisonProtocol? = nil,
-        open: @escaping () throws -> Frames
-    ) {
-        self.framing = framing
-        (self.pair, self.fitting, self.open) = (pair, fitting, open)
-    }
-
-    /// The video's next frame together with the clip's; nil where the clip has ended.
-    ///
-    /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unlikeClips` for frames of another size.
-    func joined(to frame: RGBImage) throws -> RGBImage? {
-        if next == nil { next = try open() }
-        guard let real = try next?() else {
-            next = { nil }
-            return nil
-        }
-        framesRead += 1
-        return PairedFrame.joined(frame, try fitted(real, to: frame))
-    }
-
-    /// Throws: `MetricError.unlikeClips` where the clip has ended before a video of so many frames.
-    func check(frames: Int) throws {
-        guard framesRead < frames, !fitting.matchesLength || framesRead == 0 else { return }
-        throw MetricError.unlikeClips(
-            expected: "a real clip of at least \(frames) frames", found: "\(framesRead)",
-            advice: "--match-length compares the frames that both have")
-    }
-
-    /// Source: covers the video by antialiased bicubic scaling, then the centre; values rounded half to even.
-    private func fitted(_ real: RGBImage, to frame: RGBImage) throws -> RGBImage {
-        let (width, height) = (frame.width, frame.height)
-        if (real.width, real.height) == (width, height) { return real }
-        if let framing, framing.width * height == framing.height * width {
-            let form = SuiteProtocol(
-                frames: framing.frames, width: width, height: height, framesPerSecond: framing.framesPerSecond
-            )
-            return ComparisonProtocol(form).frame(real)
-        }
-        guard fitting.matchesSize else {
-            throw MetricError.unlikeClips(
-                expected: "a real clip of \(width)×\(height)", found: "\(real.width)×\(real.height)",
-                advice: "--match-size scales and cuts the real clip")
-        }
-        let scale = max(Double(width) / Double(real.width), Double(height) / Double(real.height))
-        let size = (
-            max(width, Int((Double(real.width) * scale).rounded())),
-            max(height, Int((Double(real.height) * scale).rounded()))
-        )
-        let scaled = Resize.torchBicubicAntialias(real.tensor, height: size.1, width: size.0)
-        return RGBImage(rounding: Framing.centreCrop(scaled, width: width, height: height))
     }
 }

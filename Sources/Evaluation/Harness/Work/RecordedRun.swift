@@ -96,7 +96,18 @@ extension [RunUnit] {
         let finished = filter { $0.status == .finished }
         let samples = Dictionary(grouping: finished, by: \.sample).mapValues { Set($0.map(\.system)).count }
         let areApart = Set(finished.map(\.system)).count > 1 && samples.values.allSatisfy { $0 == 1 }
-        return areApart ? filter { !$0.isAbsent } : self
+        if areApart { return filter { !$0.isAbsent } }
+        let few = samplesWithFewerSeeds
+        return few.isEmpty ? self : filter { few[$0.sample]?.contains($0.seed) ?? true }
+    }
+
+    /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
+    /// prompts and 5 of the others, and those are not missing 20.
+    var samplesWithFewerSeeds: [String: Set<Int>] {
+        guard contains(where: \.isAbsent) else { return [:] }
+        let all = Set(map(\.seed)).count
+        return Dictionary(grouping: filter { !$0.isAbsent }, by: \.sample).mapValues { Set($0.map(\.seed)) }
+            .filter { all > 2 && 2 * $0.value.count <= all }
     }
 }
 

@@ -92,7 +92,8 @@ struct ReferenceVideos {
         let comparison = reference.comparison
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
-        let pass = try reader.read(path, hash: hash, under: comparison, known: metadata, keys)
+        let pass = try reader.read(
+            path, hash: hash, under: comparison, view: reference.view, known: metadata, keys)
         // Those that the store has are loaded when a value is computed.
         let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {

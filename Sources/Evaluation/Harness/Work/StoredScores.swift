@@ -69,7 +69,7 @@ struct StoredScores {
 
     private func legacyScore(_ metric: MetricInfo, _ key: ScoreKey, in source: Source) throws -> ScoreRecord?
     {
-        guard source.hasLegacyScores else { return nil }
+        guard source.hasLegacyScores, key.frames.isDefault else { return nil }
         // Earlier formats knew the files that options name only by their paths.
         let changed = metric.formerComponent?.filesChanged.map {
             Date(timeIntervalSince1970: $0 - Self.clockTolerance)

@@ -28,7 +28,7 @@ struct VideoScorer {
     ///
     /// - Parameters:
     ///   - isWanted: which videos to look at.
-    ///   - pruned: SHA-256 of videos whose features are wanted again.
+    ///   - pruned: `FrameView.content` of videos whose features are wanted again.
     @discardableResult
     func scoreMissing(
         where isWanted: (RunUnit) -> Bool = { _ in true }, again pruned: Set<String> = [], waits: Bool = true
@@ -57,8 +57,11 @@ struct VideoScorer {
     }
 
     private func realClip(of unit: RunUnit, content: String) -> RealClip? {
-        resolved.realClips?.clip(
-            of: run.inputs.sample(of: unit), at: resolved.plan.place(of: unit), hash: content, reader.decoder)
+        resolved.realClips.map { clips in
+            clips.clip(
+                of: run.inputs.sample(of: unit), at: resolved.plan.place(of: unit),
+                hash: resolved.plan.view(of: unit).content(content), clips.pairing(of: unit), reader.decoder)
+        }
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
@@ -68,7 +71,8 @@ struct VideoScorer {
         if !run.wasFinished, run.hasChanged(unit) { return resolved.metrics }
         let metrics = run.missing.metrics(
             for: run.member(unit), unit, settled[unit.video],
-            isPruned: unit.file.map { pruned.contains($0.sha256) } ?? false)
+            isPruned: unit.file.map { pruned.contains(resolved.plan.view(of: unit).content($0.sha256)) }
+                ?? false)
         // Finished files of others are read here for the first time; made ones must have been made.
         let isOpen = unit.file == nil ? run.isImported(unit) : !metrics.isEmpty
         return isOpen ? metrics : nil
@@ -114,10 +118,15 @@ struct VideoScorer {
         let real =
             scored.frameFeatures.contains(where: \.isPaired) ? realClip(of: unit, content: content) : nil
         let pass = try reader.read(
-            path, hash: content, known: file.map(VideoMetadata.init), scored.frameFeatures, beside: real)
+            path, hash: content, view: FrameView(ofVideo: video.frames), known: file.map(VideoMetadata.init),
+            scored.frameFeatures, beside: real)
         shown.keep(pass.shown, of: content, sample: unit.sample)
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
-        let features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
+        try keepFindings(of: pass, beside: real, video.inputs, frames)
+        var features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
+        if let pairing = resolved.realClips?.pairing(of: unit), pairing != FramePairing() {
+            features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
+        }
         var timings = pass.timings
         let scores = try metrics.map { metric in
             let begin = share.uptime()
@@ -130,7 +139,7 @@ struct VideoScorer {
             work.scored += scored.count
             if pass.wasDecoded { work.decoded += 1 }
         }
-        let (fresh, form) = (features.fresh, pass.metadata)
+        let (fresh, form) = (features.fresh, pass.file)
         return ScoredVideo(
             file: unit.file == nil
                 ? VideoFile(
@@ -139,6 +148,18 @@ struct VideoScorer {
                     traits: pass.wasDecoded ? pass.traits : file?.traits ?? []) : nil,
             extractors: reader.cache.extractors(of: fresh.map(\.key)), features: fresh.map(\.record),
             scores: scores, timings: [whole] + timings)
+    }
+
+    /// Stores what a pass has noticed. This comes before the features are stored: a video with features is not decoded again.
+    private func keepFindings(
+        of pass: FeatureReader.Pass, beside real: RealClip?, _ inputs: VideoInputs, _ features: KnownFeatures
+    ) throws {
+        let stored = StoredFindings(store: store)
+        try stored.keep(pass.findings, of: pass.content)
+        guard let real, let clip = inputs.clip, features.fresh.contains(where: \.key.isPaired),
+            let metric = resolved.plan.metrics.first(where: { $0.neededInputs.contains(.realClip) })
+        else { return }
+        try stored.keep(real.findings, of: pass.content, clip: clip, metric)
     }
 
     /// What the store knows of a file. Throws: `Reason.changed`.
@@ -251,6 +272,8 @@ private struct FeaturesAtHand {
     let frames: KnownFeatures
     let image: KnownFeatures?
     let prompt: KnownFeatures?
+    /// See `ClipFeatures.scoredPairs`.
+    var scoredPairs: Range<Int>?
 
     /// What a metric reads, which is no more than it lists, and the kernels that computed it.
     ///
@@ -259,12 +282,13 @@ private struct FeaturesAtHand {
         let frames = frames.filter { metric.features.contains($0.key) }
         let image = inputs.image == nil ? nil : image?.filter { metric.imageFeatures.contains($0.key) }
         let prompt = inputs.prompt == nil ? nil : prompt?.filter { metric.features.contains($0.key) }
-        let clip = ClipFeatures(
+        var clip = ClipFeatures(
             sampleID: sample.id, metadata: metadata,
             labels: ClipLabels(
                 objects: inputs.objects, scene: inputs.scene, request: inputs.movement?.phrase ?? ""),
             frames: frames.mapValues(\.tensor), firstFrame: image?.mapValues(\.tensor),
             prompt: prompt?.mapValues(\.tensor))
+        clip.scoredPairs = scoredPairs
         let all = [frames, image, prompt].compactMap(\.self).joined()
         return (clip, Set(all.compactMap(\.value.kernels)))
     }

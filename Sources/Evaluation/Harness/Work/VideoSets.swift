@@ -53,9 +53,11 @@ struct VideoSets {
     func set(of system: Int, _ metric: any SetMetric) -> StoredFeatureSet {
         let members = videos(of: system, metric.descriptor.id).compactMap { unit -> SetMember? in
             let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
+            let view = plan.view(of: unit)
             return unit.file.map {
                 SetMember(
-                    content: $0.sha256, metadata: VideoMetadata($0), prompt: prompt, sample: unit.sample)
+                    content: view.content($0.sha256), metadata: view.metadata(of: VideoMetadata($0)),
+                    prompt: prompt, sample: unit.sample)
             }
         }
         return StoredFeatureSet(name: plan.systems[system].id, members: members, cache: cache)

@@ -23,6 +23,8 @@ public struct FileCounts: Sendable, Hashable, Codable {
         case undecodable = "video that cannot be read"
         case unsuitable = "video that the metrics cannot use"
         case unmade = "sample without a video"
+        /// By `--include` or `--exclude`.
+        case excluded = "excluded file"
 
         fileprivate func counted(_ count: Int) -> String {
             // Raw values are stored and appear in JSON, so they cannot follow the wording.

@@ -21,9 +21,13 @@ package struct FolderScan {
     package internal(set) var counts: FileCounts
     /// Files that samples are made of or described by, below the root.
     var used: Set<String> = []
+    let options: InputOptions
+    /// The samples that `options` leave out.
+    package private(set) var excluded: [Sample] = []
 
-    package init(root: String, purpose: Purpose) throws {
+    package init(root: String, purpose: Purpose, options: InputOptions = InputOptions()) throws {
         self.purpose = purpose
+        self.options = options
         tree = try FileTree(root: root)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
         // Texts may name the samples, or hold their prompts.
@@ -43,6 +47,8 @@ package struct FolderScan {
         }
         samples.sort { NaturalOrder.precedes($0.id, $1.id) }
         counts.samples += samples.count
+        excluded = options.select(from: &samples, below: root, &counts)
+        countExcludedFrames(of: contents.videos)
         if purpose != .inputs {
             DuplicateVideos.remove(from: &samples, &counts)
             noteTwins(of: contents.videos)
@@ -50,7 +56,7 @@ package struct FolderScan {
         if hasTexts {
             try addCaptions(free, to: Array(samples.indices))
             try addPrompts(free)
-            tell(issues)
+            tell(try issues.filter { try !addPrompts(in: $0) })
         }
         counts.see(tree, using: used)
     }
@@ -59,8 +65,9 @@ package struct FolderScan {
     /// would have if the folder were named.
     ///
     /// - Parameter files: names in the folder. Each is a sample here, whatever it holds.
-    init(naming files: [String], in folder: String) throws {
+    init(naming files: [String], in folder: String, options: InputOptions) throws {
         purpose = .videos
+        self.options = options
         tree = try FileTree(root: folder, entering: Set(Self.promptNames))
         counts = FileCounts(noun: "video")
         collectVideos(FolderContents(tree.folders, of: tree, findsFrames: false))
@@ -72,6 +79,14 @@ package struct FolderScan {
             append(.init(name), id: name.withoutEnding, image: nil, video: name)
         }
         try addCaptions(tree.folders, to: Array(samples.indices[start...]))
+    }
+
+    /// An excluded folder of frames has been counted as one file.
+    private mutating func countExcludedFrames(of videos: [FolderContents.Item]) {
+        let paths = Set(excluded.compactMap(\.video))
+        for video in videos where video.files.count > 1 && paths.contains(tree.absolute(video.path)) {
+            for _ in video.files.dropFirst() { counts.leaveOut(video.path.fileName, .excluded) }
+        }
     }
 
     private mutating func collect(_ contents: FolderContents) throws {
@@ -188,7 +203,7 @@ enum DuplicateVideos {
     }
 
     /// Decodes two videos once for their contents, not in every run; nil where either cannot be read.
-    private static func compared(
+    static func compared(
         _ one: String, _ other: String, _ question: String, _ answer: (String, String) throws -> Bool
     ) -> Bool? {
         try? FileDigests.current.fact(

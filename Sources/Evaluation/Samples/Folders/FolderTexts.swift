@@ -8,6 +8,8 @@ extension FolderScan {
     struct Issue {
         var folder: String
         var error: SuiteError
+        /// A table that lists no files, but may have the names and prompts of the videos.
+        var table: String?
     }
 
     /// Adds the samples of the outermost manifests. A manifest describes its folder and those below.
@@ -31,7 +33,7 @@ extension FolderScan {
             }
             let file = tree.absolute(folder.path + name)
             do {
-                let manifest = try Manifest(file: file, isComplete: false)
+                let manifest = try Manifest(file: file, isComplete: false, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
                 manifests.append((folder.path, manifest.samples))
                 let inner = below[folder.path, default: []]
@@ -43,7 +45,7 @@ extension FolderScan {
                 }
             } catch let error as SuiteError where name.hasPrefix("metadata") {
                 free.append(folder)
-                issues.append(Issue(folder: folder.path, error: error))
+                issues.append(Issue(folder: folder.path, error: error, table: folder.path + name))
             }
         }
         for (folder, found) in manifests {
@@ -124,14 +126,28 @@ extension FolderScan {
             guard let (path, files) = prompts(in: folder, known) else { continue }
             let below = members[folder.path, default: []].filter { samples[$0].prompt == nil }
             guard !below.isEmpty else { continue }
-            let source = PromptSource(file: tree.absolute(path))
+            let source = PromptSource(file: tree.absolute(path), options: options)
             used.formUnion(files + (source.videos == nil ? [] : [folder.path + "videos.txt"]))
             do {
-                if let text = try source.give(to: &samples, below).text { counts.note(text) }
+                let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
+                if let text = try source.give(to: &samples, below, besides: others).text { counts.note(text) }
             } catch let error as SuiteError {
                 try tell(error, below)
             }
         }
+    }
+
+    /// Takes the prompts from a `metadata` table that names the videos without their paths. Returns whether it does.
+    mutating func addPrompts(in issue: Issue) throws -> Bool {
+        guard let table = issue.table else { return false }
+        let below = samples.indices.filter {
+            samples[$0].prompt == nil && samples[$0].file?.hasPrefix(tree.absolute(issue.folder)) == true
+        }
+        let source = PromptSource(file: tree.absolute(table), options: options)
+        guard !below.isEmpty, source.names(below.map { samples[$0] }) else { return false }
+        if let text = try source.give(to: &samples, below).text { counts.note(text) }
+        used.insert(table)
+        return true
     }
 
     /// - Returns: the path of the file or folder, and the files that it consists of.

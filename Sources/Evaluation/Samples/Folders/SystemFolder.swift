@@ -56,7 +56,8 @@ struct SystemFolder {
 extension SystemFolder {
     /// The systems of several folders or of `NAME=FOLDER`, without places; nil for other words, which name videos together.
     static func named(
-        _ words: [String], prompts: String?, images: String?, by choice: SampleMatching.Choice?
+        _ words: [String], prompts: String?, images: String?, by choice: SampleMatching.Choice?,
+        options: InputOptions
     ) throws -> [SystemFolder]? {
         let named = words.map(Word.init)
         let isAsked = named.contains { $0.name != nil }
@@ -66,13 +67,15 @@ extension SystemFolder {
         var failure: SuiteError?
         let sets = try named.map { word -> VideoSet in
             do {
-                return try VideoSet(paths: [word.path], prompts: prompts, images: images, by: choice)
+                return try VideoSet(
+                    [word.path], for: .videos, prompts: prompts, images: images, by: choice, options: options)
             } catch let error as SuiteError {
                 // Images may be called like the videos of one system alone.
                 guard case .unmatched = error else { throw error }
                 failure = error
                 return try VideoSet(
-                    paths: [word.path], prompts: prompts, images: VideoSet.noImages, by: choice)
+                    [word.path], for: .videos, prompts: prompts, images: VideoSet.noImages, by: choice,
+                    options: options)
             }
         }
         let areFrames = zip(named, sets).allSatisfy { $1.samples.map(\.video) == [$0.path] }

@@ -19,6 +19,9 @@ public struct VideoSet: Sendable {
     package internal(set) var inputs = OwnInputs()
     /// What became of the files that belong to the videos.
     var matches: [MatchReport] = []
+    private var options = InputOptions()
+    /// The videos that `options` leave out.
+    private(set) var excluded: [Sample] = []
 
     init() {}
 
@@ -31,16 +34,21 @@ public struct VideoSet: Sendable {
     /// - Throws: `SuiteError` as for `paths`, and for two systems of one name.
     package init(
         systems words: [String], prompts: String? = nil, images: String? = nil,
-        categories: [String] = [], by choice: SampleMatching.Choice? = nil
+        categories: [String] = [], by choice: SampleMatching.Choice? = nil,
+        options: InputOptions = InputOptions()
     ) throws {
         var folders =
-            try SystemFolder.named(words, prompts: prompts, images: images, by: choice)
+            try SystemFolder.named(words, prompts: prompts, images: images, by: choice, options: options)
             ?? SystemFolder.listed(
-                VideoSet(paths: words, prompts: prompts, images: images, by: choice), words)
+                VideoSet(words, for: .videos, prompts: prompts, images: images, by: choice, options: options),
+                words)
         if categories.contains(where: SeededName.isSeed) {
             for index in folders.indices { folders[index].takeSeedsAsCategories() }
         }
         self.init(folders, by: choice)
+        let videos = folders.map { $0.videos.compactMap(\.video) }
+        let all = folders.flatMap { $0.videos + $0.given.excluded }
+        for note in options.unusedPatterns(among: all) + SuspectFiles(videos).notes { counts.note(note) }
     }
 
     /// - Parameters:
@@ -61,16 +69,20 @@ public struct VideoSet: Sendable {
     /// Real videos, which others are compared with.
     package init(references paths: [String]) throws { try self.init(paths, for: .references) }
 
-    private init(
+    init(
         _ paths: [String], for purpose: FolderScan.Purpose, prompts: String? = nil, images: String? = nil,
-        by choice: SampleMatching.Choice? = nil
+        by choice: SampleMatching.Choice? = nil, options: InputOptions = InputOptions()
     ) throws {
+        self.options = options
         if paths.count == 1, PathKind(at: paths[0]) == .folder {
-            let folder = try FolderScan(root: paths[0], purpose: purpose)
-            (samples, counts) = (folder.samples, folder.counts)
+            let folder = try FolderScan(root: paths[0], purpose: purpose, options: options)
+            samples = folder.samples
+            counts = folder.counts
+            excluded = folder.excluded
         } else {
             try add(paths, for: purpose)
         }
+        if samples.isEmpty, !excluded.isEmpty { throw options.nothingSelected(in: paths[0], of: excluded) }
         try requireUniqueIDs()
         if let prompts {
             try add(prompts: prompts, by: choice)
@@ -129,7 +141,8 @@ public struct VideoSet: Sendable {
         }
         do {
             matches.append(
-                try PromptSource(file: file, by: choice).give(to: &samples, Array(samples.indices)))
+                try PromptSource(file: file, by: choice, options: options).give(
+                    to: &samples, Array(samples.indices), besides: excluded))
         } catch let error as SuiteError {
             counts.note("\(error)")
             for index in samples.indices where samples[index].prompt == nil {
@@ -180,13 +193,14 @@ extension VideoSet {
                 videos.contains(path.withoutEnding)
                 || !videos.isEmpty && FolderScan.promptNames.contains(path.fileName.withoutEnding)
             if PathKind(at: path) == .folder {
-                let scan = try FolderScan(root: path, purpose: purpose)
+                let scan = try FolderScan(root: path, purpose: purpose, options: options)
                 samples += scan.samples
+                excluded += scan.excluded
                 counts.add(scan.counts)
             } else if ManifestText.isTable(path) && !isPrompt
                 || FileKind(path: path) == .text && paths.count == 1
             {
-                let manifest = try Manifest(file: path)
+                let manifest = try Manifest(file: path, options: options)
                 try manifest.requireVideos()
                 samples += manifest.samples
                 counts.add(FileCounts(of: manifest.samples, noun: "video"))
@@ -198,6 +212,11 @@ extension VideoSet {
                 }
                 files.formUnion(samples[count...].compactMap(\.video))
                 counts.add(FileCounts(of: Array(samples[count...]), noun: "video"))
+            }
+            if PathKind(at: path) != .folder {
+                var added = Array(samples[count...])
+                excluded += options.select(from: &added, below: path.parentFolder, &counts)
+                samples.replaceSubrange(count..., with: added)
             }
             removeRepeated(known, from: count)
             known.formUnion(samples[count...].compactMap(\.video).map { Data($0.standardizedPath.utf8) })
@@ -218,7 +237,9 @@ extension VideoSet {
         for (folder, members) in folders.sorted(by: { $0.key < $1.key }) {
             let names = members.map { path($0).fileName }.filter { FileKind(path: $0) != .text }
             // Of a folder that cannot be listed, nothing else is known.
-            guard let scan = try? FolderScan(naming: names, in: folder.isEmpty ? "." : folder) else {
+            guard
+                let scan = try? FolderScan(naming: names, in: folder.isEmpty ? "." : folder, options: options)
+            else {
                 continue
             }
             let found = Dictionary(scan.samples.map { (($0.video ?? "").fileName, $0) }) { first, _ in first }

@@ -163,7 +163,10 @@ struct SeededName: Hashable {
             let mark = first - sign.count
             let stem = end(letters, before: mark)
             guard stem > 0, stem < mark else { continue }
-            let isPrompt = letters[..<stem].contains(UInt8(ascii: " ")) && text(letters[stem..<mark]) == "-"
+            // A prompt that was cut off may end in a space.
+            let isPrompt =
+                letters[..<stem].contains(UInt8(ascii: " "))
+                && ["-", " -"].contains(text(letters[stem..<mark]))
             return SeededName(
                 stem: text(letters[..<stem]), seed: text(letters[first..<last]),
                 isCertain: isPrompt && !isOpen)
@@ -192,7 +195,7 @@ package struct PromptName: Sendable {
         let name = FileName(path).leaf
         let seeded = SeededName(name)
         guard seeded.isCertain, let seed = seeded.seed, let index = Int(seed),
-            name == "\(seeded.stem)-\(index)"
+            ["\(seeded.stem)-\(index)", "\(seeded.stem) -\(index)"].contains(name)
         else { return nil }
         (prompt, self.index) = (seeded.stem, index)
     }

@@ -10,6 +10,8 @@ package struct MatchReport: Sendable {
     private var without: [String] = []
     private var unused: [String]
     private var example: (video: String, file: String)?
+    /// What else was assumed about the files.
+    var remarks: [String] = []
 
     package init(
         _ matching: SampleMatching, place: String, use: SampleMatching.Use, videos: [String], files: [String]
@@ -37,7 +39,7 @@ package struct MatchReport: Sendable {
     package var text: String? {
         // Nobody doubts whose the only prompt beside a single video is.
         let isPlain = rule == .name || rule == .order && use == .prompts && videos == 1
-        guard !isPlain || !without.isEmpty || !unused.isEmpty else { return nil }
+        guard !isPlain || !without.isEmpty || !unused.isEmpty || !remarks.isEmpty else { return nil }
         func examples(_ names: [String]) -> String {
             ", such as " + names.prefix(2).map { String($0.prefix(60)) }.joined(separator: " and ")
         }
@@ -56,7 +58,7 @@ package struct MatchReport: Sendable {
                 CountText.text(unused.count, "\(use.noun) matches", "\(use.noun)s match") + " no \(use.owner)"
                     + examples(unused))
         }
-        return parts.joined(separator: "; ")
+        return (parts + remarks).joined(separator: "; ")
     }
 }
 
@@ -134,7 +136,7 @@ extension SampleMatching.Failure {
                 use == .prompts
                 ? "write a name and a prompt in each line, or, if prompts and videos are in the same "
                     + "order, add --match order"
-                : "rename them, or add --match order"
+                : "rename them, or add --match order if there are equally many"
             return
                 "\(place): no \(use.noun) has the name of a \(use.owner); \(use.owner)s are called \(called[0]), "
                 + "\(use.noun)s \(called[1]); \(advice)"

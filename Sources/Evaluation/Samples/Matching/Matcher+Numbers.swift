@@ -8,13 +8,16 @@ extension Matcher {
             partners: Partners([], items, lists: lists.count))
         if choice != .order {
             found = steps()
+            try addPromptsInNames(to: &found)
             if choice == nil, let columns = try recounted(found) { take(columns, as: .shift, &found) }
             try refuseAmbiguity(found)
         }
         if found.rule == nil, use == .systems || use == .joined, let columns = sameSamples() {
             return result(.samples, columns, [])
         }
-        if found.rule == nil, let columns = inOrder(isAsked: choice == .order) {
+        if found.rule == nil,
+            let columns = inOrder(isAsked: choice == .order) ?? linesForSeeds(isAsked: choice == .order)
+        {
             take(columns, as: .order, &found)
         }
         let lonely = lists.filter { list in !list.contains { found.partners.has($0) } }
@@ -54,7 +57,9 @@ extension Matcher {
         }
         var matching = SampleMatching(
             rule: rule, places: lists.map { Array(places[$0]) },
-            left: lists.map { list in list.filter { !partners.has($0) }.map { $0 - list.lowerBound } })
+            left: lists.map { list in
+                list.filter { !partners.has($0) && !repeatedLines.contains($0) }.map { $0 - list.lowerBound }
+            })
         if lists.count == 2 {
             matching.pairs = pairs.map { ($0.one, $0.other - lists[1].lowerBound) }.sorted(by: <)
         }

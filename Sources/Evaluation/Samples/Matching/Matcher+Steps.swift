@@ -62,7 +62,7 @@ extension Matcher {
     }
 
     /// Whether no pair can be added.
-    private func isComplete(_ partners: Partners) -> Bool {
+    func isComplete(_ partners: Partners) -> Bool {
         lists.indices.allSatisfy { one in
             lists.indices.dropFirst(one + 1).allSatisfy { other in
                 lists[one].allSatisfy { partners.has($0, in: other) }
@@ -96,7 +96,8 @@ extension Matcher {
         guard !found.hasClasses || !leavesClass,
             rule == .content || promptsAgree(pairs, mayDiffer: rule == .name || rule == .words),
             !rule.isWeak || 2 * fewest > lists.map(\.count).min() ?? 0,
-            rule != .series || !isCrossed(plain), rule != .number || lists.contains(where: areSingleWords)
+            rule != .series || !isCrossed(plain),
+            rule != .number || lists.contains(where: areSingleWords) || pairs.allSatisfy(isShortened)
         else { return }
         (found.rule, found.columns, found.pairs) = (rule, columns, pairs)
         (found.plain, found.partners) = (plain, partners)
@@ -108,6 +109,13 @@ extension Matcher {
 
     private func areSingleWords(_ list: Range<Int>) -> Bool {
         Series.cores(of: items[list].map { $0.read(plain: false).words }).allSatisfy { $0.count == 1 }
+    }
+
+    /// Whether one name of a pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`.
+    private func isShortened(_ pair: Pair) -> Bool {
+        let one = Set(items[pair.one].words)
+        let other = Set(items[pair.other].words)
+        return one.isSubset(of: other) || other.isSubset(of: one)
     }
 
     /// Whether the main series of a list is a minor one of another.
@@ -253,5 +261,5 @@ extension Matcher {
     }
 
     /// Texts with the same beginning that are looked at.
-    private static let mostTexts = 1000
+    static let mostTexts = 1000
 }

@@ -33,6 +33,8 @@ struct Matcher {
     private let prompts: [Set<[Word]>]
     /// Whether all files of a list have one name: `001/video.mp4`, `002/video.mp4`.
     let areNamedByFolders: [Bool]
+    /// Lines of a prompt list that repeat an earlier line. They count only where lines are matched by position.
+    let repeatedLines: Set<Int>
 
     init(_ names: [[SampleMatching.Name]], _ use: SampleMatching.Use) {
         self.use = use
@@ -47,6 +49,11 @@ struct Matcher {
                 items[index] = Item(list: 1, name: items[index].name)
             }
         }
+        var seen: Set<String> = []
+        let lines = use == .prompts ? lists[lists.count - 1].filter { items[$0].name.path == nil } : []
+        let repeated = lines.filter { !seen.insert(items[$0].name.text).inserted }
+        for index in repeated { items[index].prompt = [] }
+        repeatedLines = Set(repeated)
         prompts = lists.map { list in Set(items[list].lazy.map(\.prompt).filter { !$0.isEmpty }) }
         areNamedByFolders = lists.map { list in
             list.count > 1 && items[list].allSatisfy { $0.leaf == items[list.lowerBound].leaf }

@@ -62,6 +62,9 @@ enum JSONReader {
             return .list(values)
         case UInt8(ascii: "\""): return .text(try cursor.string())
         default:
+            // Python writes these, although JSON has no such values. pandas means a missing value by NaN.
+            if cursor.take(word: "NaN") { return .null }
+            for word in ["Infinity", "-Infinity"] where cursor.take(word: word) { return .literal(word) }
             let text = try cursor.literal()
             return text == "null" ? .null : .literal(text)
         }

@@ -14,16 +14,21 @@ package struct Manifest: Sendable {
 
     /// - Parameter isComplete: whether every file that it names has to be there. `missing` lists the others.
     /// - Throws: `SuiteError` naming the file and line; every missing file is listed in one error.
-    package init(file: String, isComplete: Bool = true) throws {
+    package init(file: String, isComplete: Bool = true, options: InputOptions = InputOptions()) throws {
         self.file = file
-        let document = try ManifestDocument(file: file)
-        let records = try document.records()
-        if let header = document.header { try Self.require(header: header, file: file) }
+        let roles = try ManifestRoles(ManifestDocument(file: file), options: options)
+        let records = roles.records
+        if let header = roles.header { try Self.require(header: header, file: file) }
         guard !records.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one sample") }
         /// By sample, where no column names it: the path of its file as written, without ending.
         var paths: [String?] = []
         for record in records {
-            let (sample, path) = try read(record)
+            var (sample, path) = try read(record)
+            if sample.prompt == nil {
+                sample.promptIssue = roles.promptIssue
+            } else if let column = roles.promptColumn {
+                sample.promptSource = column
+            }
             samples.append(sample)
             paths.append(path)
         }
@@ -99,6 +104,7 @@ package struct Manifest: Sendable {
         sample.objects = try record.words(ManifestColumns.objects)
         sample.scene = try record.text(ManifestColumns.scene)?.text
         sample.motion = try record.words(ManifestColumns.motion)
+        sample.framesPerSecond = try record.frameRate(of: sample.video)
         return (sample, written == nil ? place.id : nil)
     }
 

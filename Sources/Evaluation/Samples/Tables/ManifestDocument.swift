@@ -19,8 +19,11 @@ package struct ManifestDocument: Sendable {
         case "csv", "tsv": (root, header) = try CSVTable.parse(text, file: file)
         case "json", "jsonl", "ndjson": root = try JSONReader.parse(text, file: file)
         case "yaml", "yml": root = try YAMLReader.parse(text, file: file)
-        case "txt" where text.contains(PublishedLists.mark): root = PublishedLists.lines(text, file: file)
         default:
+            if file.fileEnding == "txt", let lines = PublishedLists.lines(text, file: file) {
+                root = lines
+                return
+            }
             throw SuiteError.definition(
                 file: file,
                 reason: "expected a folder, or a manifest ending in .csv, .tsv, .json, .jsonl, .ndjson, .yaml"
@@ -28,15 +31,14 @@ package struct ManifestDocument: Sendable {
         }
     }
 
-    /// The rows of a manifest: the list itself, the list under `items` or `samples`, or one made of a list for each column.
+    /// The rows of a manifest: the list itself, the list in a record, or one made of a list for each column.
     package func records() throws -> [ManifestRecord] {
         switch root {
         case .list(let values):
             return try values.map { PublishedLists.pair($0, file: file) ?? $0 }.records("sample", file)
         case .record(let record):
             if let records = try PublishedLists.columns(record) { return records }
-            let holder = record.fields.first { ["items", "samples"].contains($0.name.lowercased()) }
-            guard case .list(let values)? = holder?.value else {
+            guard case .list(let values)? = record.sampleList?.value else {
                 throw record.lacks("a list of samples, or one under `items`", among: record.fields)
             }
             return try values.records("sample", file)
@@ -103,6 +105,15 @@ package struct ManifestRecord: Sendable, Hashable {
 
     package init(file: String, line: Int, fields: [Field]) {
         (self.file, self.line, self.fields) = (file, line, fields)
+    }
+
+    /// The field `items` or `samples`, or else the only one that holds a list of records.
+    var sampleList: Field? {
+        let lists = fields.filter {
+            if case .list(let values) = $0.value, case .record? = values.first { true } else { false }
+        }
+        return fields.first { ["items", "samples"].contains($0.name.lowercased()) }
+            ?? (lists.count == 1 ? lists[0] : nil)
     }
 
     /// The first column of the list that holds something.

@@ -6,9 +6,13 @@ enum PublishedLists {
     /// Stands between image and prompt in the lists of I2VGen-XL.
     static let mark = "|||"
 
-    /// `image.jpg|||A prompt` in each line; lines that begin with `#` are comments.
-    static func lines(_ text: String, file: String) -> ManifestValue {
-        .list(
+    /// `image.jpg|||A prompt` in each line, or a form of `PromptLine`; lines that begin with `#` are comments. nil for a text
+    /// that names no images.
+    static func lines(_ text: String, file: String) -> ManifestValue? {
+        guard text.contains(mark) else {
+            return PromptLine.records(text, file: file).map { .list($0.map { .record($0) }) }
+        }
+        return .list(
             ManifestText.lines(text).enumerated().compactMap { index, line in
                 guard let end = line.range(of: mark), !line.trimmed.hasPrefix("#") else { return nil }
                 return record(

@@ -43,7 +43,17 @@ package struct ScoreTable: Sendable {
     private static let absent = ["", "na", "n/a", "nan", "null", "none", "-", "–"]
 
     package init(file: String, samples: [Sample]) throws {
-        let ratings = try ManifestDocument(file: file).records().flatMap(Self.ratings)
+        let document = try ManifestDocument(file: file)
+        var ratings = try (VBenchResults.records(in: document.root) ?? document.records()).flatMap(
+            Self.ratings)
+        // People who type names differ in capitals.
+        if Set(samples.map { $0.id.lowercased() }).count == samples.count {
+            let spellings = Dictionary(ratings.map { ($0.video.lowercased(), $0.video) }) { first, _ in first
+            }
+            for index in ratings.indices where PathKind(at: file.resolving(ratings[index].video)) == nil {
+                ratings[index].video = spellings[ratings[index].video.lowercased()] ?? ratings[index].video
+            }
+        }
         let numbers = WrittenNumbers(ratings.compactMap(\.text))
         let places = Self.places(Set(ratings.map(\.video)), VideoMatcher(samples), file)
         var (metrics, judges) = (Spellings(), Spellings())

@@ -352,7 +352,7 @@ struct ArrayLayout: Equatable {
                     + "width, colours.")
         }
         axes = found[0]
-        self.areImages = areImages && axes.count == 4
+        self.areImages = areImages && axes.count == 4 && axes.contains("C")
     }
 
     private static func readings(_ shape: [Int]) -> [String] {
@@ -369,7 +369,8 @@ struct ArrayLayout: Equatable {
             }
             if !fitting.isEmpty { return fitting }
         }
-        return []
+        // Grey videos. A short axis is more likely to hold channels of something else, such as optical flow.
+        return shape.count == 4 && shape[1] > 4 && min(shape[2], last) >= 16 ? ["BTHW"] : []
     }
 
     /// Elements along an axis, 1 where the array has none of that name.

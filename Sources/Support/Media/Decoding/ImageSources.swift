@@ -101,6 +101,7 @@ final class WebPSource: FrameSource {
 
     func nextFrame() throws -> VideoFrame? {
         guard index < frames else {
+            traits.end(at: Double(milliseconds) / 1000)
             properties.traits = traits.all(frames: index, declared: frames, tick: 0.001)
             return nil
         }

@@ -20,6 +20,11 @@ package final class LibAVSource: FrameSource {
     private let messagesMeanDamage: Bool
     /// Where the last packet ends in the file.
     private var packetEnd: Int64 = 0
+    /// The sum of the packets' durations, in the container's unit of time.
+    private var ticks: Int64 = 0
+
+    /// When the last frame of an animation disappears, in seconds.
+    private var animationEnd: Double { input.seconds(ticks) }
 
     /// How stored frames are turned for display.
     var orientation: Orientation { converter.orientation }
@@ -57,9 +62,11 @@ package final class LibAVSource: FrameSource {
             return delivered
         }
         if next == nil {
+            let isAnimation = ["gif", "apng"].contains(properties.codec)
+            if isAnimation { traits.end(at: animationEnd) }
             properties.traits = traits.all(
                 frames: framesRead, declared: properties.declaredFrames, tick: input.seconds(1),
-                isAnimation: ["gif", "apng"].contains(properties.codec), isGIF: properties.codec == "gif")
+                isAnimation: isAnimation, isGIF: properties.codec == "gif")
         }
         return next
     }
@@ -81,6 +88,7 @@ package final class LibAVSource: FrameSource {
         if let found = undoubted() { return found }
         let delivered = framesRead
         (input, framesRead) = (try input.again(), 0)
+        ticks = 0
         while framesRead < delivered {
             guard try decode() else { throw truncated("the file changed while it was read") }
             framesRead += 1
@@ -149,6 +157,7 @@ package final class LibAVSource: FrameSource {
                 throw truncated(LibAV.message ?? "the next packet is incomplete")
             }
             packetEnd = packet.pointee.pos + Int64(packet.pointee.size)
+            ticks &+= packet.pointee.duration
             let sent = libav.avcodec_send_packet(input.decoder, packet)
             guard sent == 0 else { throw truncated(LibAV.reason(sent)) }
             return try checkMessages()
@@ -200,6 +209,11 @@ struct HiddenTraits {
         guard let seconds else { return }
         if let last { (shortest, longest) = (min(shortest, seconds - last), max(longest, seconds - last)) }
         last = seconds
+    }
+
+    /// Takes the time at which the last frame of an animation disappears. Equal frames at the end are merged into that one.
+    mutating func end(at seconds: Double) {
+        if let last { longest = max(longest, seconds - last) }
     }
 
     /// - Parameter tick: the container's unit of time, to which times are rounded.

@@ -110,6 +110,7 @@ final class PackedPNGSource: FrameSource {
 
     func nextFrame() throws -> VideoFrame? {
         guard index < frames.count else {
+            traits.end(at: seconds)
             properties.traits = traits.all(frames: index, declared: frames.count, tick: 0.001)
             return nil
         }

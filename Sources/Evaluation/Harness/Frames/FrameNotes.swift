@@ -1,0 +1,298 @@
+import Foundation
+import Media
+import Metrics
+import Store
+
+/// The notes of a report about frame rates, conditioning frames and what the frames show. They change no score.
+struct FrameNotes {
+    /// A scored video.
+    private struct Video {
+        var unit: RunUnit
+        var file: VideoFile
+        var selection: FrameSelection
+        var name: String
+
+        var content: String { FrameView(ofVideo: selection).content(file.sha256) }
+    }
+
+    private let report: RunReport
+    private let videos: [Video]
+    /// The built-in metrics that have values.
+    private let metrics: [MetricDescriptor]
+
+    private var plan: RunPlan { report.plan }
+
+    /// FVD is said to miss most of a video from three times the frames that it reads.
+    private static let clipFrames = 16
+
+    init(_ report: RunReport) {
+        self.report = report
+        let plan = report.plan
+        videos = report.units.compactMap { unit in
+            let system = plan.systems[unit.system]
+            guard let file = unit.file, system.kind != .reference, !file.traits.contains(.setOfImages) else {
+                return nil
+            }
+            var own = unit
+            own.sample = report.ownNames[unit.sample] ?? unit.sample
+            let name = system.kind == .imported ? (file.path as NSString).lastPathComponent : unit.sample
+            return Video(
+                unit: unit, file: file, selection: plan.frameSelection(of: own),
+                name: (plan.systems.count > 1 ? "\(system.id)/" : "") + name)
+        }
+        let scored = Set(report.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
+        metrics = MetricRegistry.all.map(\.descriptor).filter { scored.contains($0.id) }
+    }
+
+    var all: [String] {
+        get throws {
+            try options + (plan.frameNotes ?? []) + assumedRates + ratesOfModels + rateOfReference
+                + unseenFrames
+                + pairs() + pictures()
+        }
+    }
+
+    private static func subject(_ videos: [Video]) -> String { FrameNoteText.videos(videos.map(\.name)) }
+
+    /// The options that were given, because numbers cannot be compared without knowing them.
+    private var options: [String] {
+        guard let frames = plan.frames else { return [] }
+        let groups = zip(plan.systems, frames.systems).filter { $0.0.kind != .reference }.grouped(by: \.1)
+        let lines = groups.filter { !$0[0].1.isDefault }.map { group in
+            let models = groups.count > 1 ? " of \(group.map(\.0.id).joined(separator: ", "))" : ""
+            return "frames\(models) were selected with \(group[0].1.text)"
+        }
+        let custom = plan.metrics.filter { $0.program != nil }.map(\.id)
+        guard !custom.isEmpty else { return lines }
+        return lines + [
+            "\(custom.joined(separator: ", ")): custom metrics read the files as they are, without frame options"
+        ]
+    }
+}
+
+// Frame rates.
+extension FrameNotes {
+    /// nil if it is only assumed.
+    private func rate(of video: Video) -> Double? {
+        let isKnown =
+            plan.systems[video.unit.system].kind != .imported
+            || MediaPath(report.store.absolute(video.file.path)).canStateFrameRate
+        return video.selection.rate ?? (isKnown ? video.file.framesPerSecond : nil)
+    }
+
+    private static func median(_ values: [Double]) -> Double? {
+        values.isEmpty ? nil : values.sorted()[values.count / 2]
+    }
+
+    private struct ModelRate {
+        var model: String
+        var rate: Double
+
+        var text: String { "\(model) \(FrameNoteText.rates([rate]))" }
+    }
+
+    /// The median of the known rates of each model.
+    private var modelRates: [ModelRate] {
+        videos.grouped(by: \.unit.system).compactMap { group in
+            Self.median(group.compactMap(rate(of:))).map {
+                ModelRate(model: plan.systems[group[0].unit.system].id, rate: $0)
+            }
+        }
+    }
+
+    private var assumedRates: [String] {
+        let timed = metrics.filter { $0.features.contains(where: \.isTimed) }.map(\.id)
+        let assumed = timed.isEmpty ? [] : videos.filter { rate(of: $0) == nil }
+        guard !assumed.isEmpty else { return [] }
+        let remedy =
+            plan.suite.id == "videos" ? "; give the rate with --fps or in a manifest's column “fps”" : ""
+        return [
+            "\(Self.subject(assumed)): arrays and folders of frames state no frame rate, so "
+                + "\(FrameNoteText.rates(assumed.map(\.file.framesPerSecond))) was assumed for \(timed.joined(separator: ", "))\(remedy)"
+        ]
+    }
+
+    private var ratesOfModels: [String] {
+        guard plan.systems.count > 1,
+            metrics.contains(where: { !$0.takesImages && !$0.inputs.contains(.realClip) })
+        else { return [] }
+        let rates = modelRates
+        guard rates.contains(where: { FrameSelection.areDifferent($0.rate, rates[0].rate) }) else {
+            return []
+        }
+        return [
+            "the models' frame rates differ (\(rates.map(\.text).joined(separator: ", "))); a higher rate means less "
+                + "change between frames, which favours a model in flickering, smoothness and consistency"
+        ]
+    }
+
+    /// Metrics that see motion only in the first frames of a video.
+    private var clipMetrics: [MetricDescriptor] {
+        metrics.filter { !Set($0.features).isDisjoint(with: [.i3dTATS, .i3dStyleGANV, .c3dLogits]) }
+    }
+
+    private var rateOfReference: [String] {
+        let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
+        let members = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
+        guard plan.isReferenceRateUnknown != true,
+            let theirs = Self.median(members.map(\.metadata.framesPerSecond))
+        else { return [] }
+        let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
+        guard let first = different.first else { return [] }
+        let stride = theirs / first.rate * (plan.frames?.shared.referenceStride ?? 1)
+        let hasStride = stride >= 1 && plan.suite.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
+        return [
+            "the frame rate differs from the reference's (\(different.map(\.text).joined(separator: ", ")), reference "
+                + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "
+                + "reads cover different times"
+                + (hasStride
+                    ? "; --reference-stride \(FrameNoteText.number(stride)) reads the reference at the same rate"
+                    : "")
+        ]
+    }
+
+    private var unseenFrames: [String] {
+        let long = videos.filter { $0.file.frames >= 3 * Self.clipFrames }
+        let lengths = long.map(\.file.frames)
+        guard !clipMetrics.isEmpty, let shortest = lengths.min(), let longest = lengths.max() else {
+            return []
+        }
+        let length = shortest == longest ? "\(longest)" : "\(shortest) to \(longest)"
+        return [
+            "\(Self.subject(long)): \(clipMetrics.map(\.id).joined(separator: ", ")) saw only the first "
+                + "\(Self.clipFrames) of \(length) frames"
+        ]
+    }
+}
+
+// What was found in the pixels.
+extension FrameNotes {
+    /// A value that was found for a video.
+    private struct Found<Value> {
+        var video: Video
+        var value: Value
+    }
+
+    /// An option with the value that was found, for each model: `--crop wide=64x48+24+0`.
+    ///
+    /// - Parameter isForAll: whether a value is for all models, also those in which nothing was found.
+    private func advice<Value: Hashable>(
+        _ option: FrameOptions.Option, _ found: [Found<Value>], isForAll: Bool = false
+    )
+        -> String
+    {
+        let commonest = found.grouped(by: \.video.unit.system).compactMap {
+            $0.grouped(by: \.value).max { $0.count < $1.count }?.first
+        }
+        let isShared =
+            Set(commonest.map(\.value)).count == 1 && (isForAll || commonest.count == plan.systems.count)
+        let values =
+            isShared
+            ? ["\(commonest[0].value)"]
+            : commonest.map { "\(plan.systems[$0.video.unit.system].id)=\($0.value)" }
+        return ShellWords([option.flag, values.joined(separator: ",")]).text
+    }
+
+    private func pictures() throws -> [String] {
+        let stored = StoredFindings(store: report.store)
+        let all = try videos.compactMap { video in
+            try stored.picture(video.content).map { Found(video: video, value: $0) }
+        }
+        func having<Value>(_ field: (PictureFindings) -> Value?) -> [Found<Value>] {
+            all.compactMap { found in field(found.value).map { Found(video: found.video, value: $0) } }
+        }
+        var notes = having(\.blank).grouped(by: \.value).map { found in
+            let colour = found[0].value == .black ? "black" : "one plain colour"
+            let remedy = plan.suite.id == "videos" ? "; skip such files with --exclude PATTERN" : ""
+            return
+                "\(Self.subject(found.map(\.video))): all or most frames are \(colour), as after a failed generation. "
+                + "Such videos are counted, and get the best flickering and consistency scores\(remedy)"
+        }
+        func note(_ found: [Found<FrameCrop.Window>], _ matter: String, _ result: String) {
+            guard !found.isEmpty else { return }
+            // A crop applies to all videos of a model.
+            let isUniform = found.grouped(by: \.video.unit.system).allSatisfy { group in
+                Set(group.map(\.value)).count == 1
+                    && group.count == videos.count { $0.unit.system == group[0].video.unit.system }
+            }
+            notes.append(
+                "\(Self.subject(found.map(\.video))): \(matter); \(advice(.crop, found)) scores only \(result)"
+                    + (isUniform ? "" : ", but crops the model's other videos in the same way"))
+        }
+        note(
+            having(\.insideBars), "the frames have black bars, which raise flickering and consistency scores",
+            "the picture")
+        note(
+            having(\.panel),
+            "the frames seem to show the input or the ground truth side by side with the video",
+            "the video's panel")
+        let repeating = having(\.repeatsFrames)
+        if !repeating.isEmpty {
+            notes.append(
+                "\(Self.subject(repeating.map(\.video))): frames are repeated throughout, as after a conversion to a higher "
+                    + "frame rate, which raises flickering and consistency scores; score the original files")
+        }
+        return notes
+    }
+
+    private func pairs() throws -> [String] {
+        let paired = plan.metrics.filter { $0.neededInputs.contains(.realClip) && $0.carriedFrom == nil }
+        guard let metric = paired.first else { return [] }
+        let ids = Set(paired.map(\.id))
+        let scored = videos.filter { video in
+            report.scores[video.unit.video]?.contains { ids.contains($0.metric) && $0.status == .finished }
+                == true
+        }
+        let stored = StoredFindings(store: report.store)
+        let all = try scored.compactMap { video -> Found<PairFindings>? in
+            guard let clip = video.unit.inputs?.values.clip else { return nil }
+            return try stored.pair(video.content, clip: clip, metric).map { Found(video: video, value: $0) }
+        }
+        /// One video may look like this by chance. So unless the sign is certain, half of a model's videos must agree.
+        func confirmed(
+            _ value: (Found<PairFindings>) -> Int?, isCertain: (PairFindings) -> Bool = { _ in false }
+        ) -> [Found<Int>] {
+            all.filter { value($0) != nil }.grouped { [$0.video.unit.system, value($0)] }.flatMap { group in
+                let total = scored.count { $0.unit.system == group[0].video.unit.system }
+                return group.filter { 2 * group.count >= total || isCertain($0.value) }.compactMap { found in
+                    value(found).map { Found(video: found.video, value: $0) }
+                }
+            }
+        }
+        let shifted = confirmed { found in found.value.shift.map { $0 + (found.video.selection.offset ?? 0) }
+        }
+        var notes: [String] = []
+        if !shifted.isEmpty {
+            notes.append(
+                "\(Self.subject(shifted.map(\.video))): the frames seem shifted against the reference's, as when only "
+                    + "predicted frames are saved; \(advice(.referenceOffset, shifted)) aligns them")
+        }
+        guard ids.contains(where: { !$0.hasSuffix("with-first") }) else { return notes }
+        let leading = confirmed(
+            { found in
+                found.value.leading.flatMap {
+                    $0.count > FramePairing(found.video.selection).skippedFrames ? $0.count : nil
+                }
+            },
+            isCertain: { $0.leading?.areExact == true })
+        let trailing = confirmed(
+            { found in
+                found.value.trailing.flatMap {
+                    $0.count > found.video.selection.lastConditioningFrames ?? 0 ? $0.count : nil
+                }
+            },
+            isCertain: { $0.trailing?.areExact == true })
+        func note(_ found: [Found<Int>], _ end: String, _ option: FrameOptions.Option) {
+            guard let most = found.map(\.value).max() else { return }
+            let frames = most == 1 ? "frame equals" : "\(most) frames equal"
+            // Models are comparable only on the same frames.
+            let all = advice(option, found.map { Found(video: $0.video, value: most) }, isForAll: true)
+            notes.append(
+                "\(Self.subject(found.map(\.video))): the \(end) \(frames) the reference, or nearly, which improves "
+                    + "paired metrics; if the model was given \(most == 1 ? "it" : "them"), use \(all)")
+        }
+        note(leading, "first", .conditioningFrames)
+        note(trailing, "last", .lastConditioningFrames)
+        return notes
+    }
+}

@@ -1,0 +1,174 @@
+import Benchmarks
+import Foundation
+import Hashing
+import Media
+
+/// How the videos of a plan are aligned with their reference videos.
+struct PlannedPairs: Sendable {
+    fileprivate(set) var pairings: [PlannedFrames.Address: FramePairing] = [:]
+    /// What readers of the scores should know about it.
+    fileprivate(set) var notes: [String] = []
+
+    func pairing(of video: PlannedFrames.Address) -> FramePairing {
+        var anySeed = video
+        anySeed.seed = nil
+        return pairings[video] ?? pairings[anySeed] ?? FramePairing()
+    }
+
+    /// A line for each pair whose frames are not the default ones, for the hash that tells runs apart.
+    var identities: [String] {
+        pairings.filter { !$0.value.id.isEmpty }.map { $0.key.key + $0.value.id }.sorted()
+    }
+}
+
+extension FramePlanner {
+    /// What is remarkable about one pair.
+    private struct Remark {
+        enum Kind { case byTime, equalLength, shortReference, unknownRate, aspectRatio }
+
+        var kind: Kind
+        var name: String
+        var video: VideoHeader
+        var reference: VideoHeader
+    }
+
+    /// Clips of different rates are aligned by time, unless they have the same length, which suggests that one of the rates
+    /// is arbitrary, or the reference is too short for it.
+    ///
+    /// - Throws: `RunnerError.option` if alignment by time is asked for and a rate is unknown.
+    func pairs(with clips: RealClips, _ samples: [Sample], fitting: PairFitting) throws -> PlannedPairs {
+        var result = PlannedPairs()
+        var remarks: [Remark] = []
+        var reader = VideoHeader.Reader(makeDecoder)
+        let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
+        let hasSeveralSystems = frames.systems.count > 1
+        for video in videos {
+            let selection = frames.selection(of: video.address)
+            result.pairings[video.address] = FramePairing(selection)
+            // A suite's protocol has chosen the frames of its clips already.
+            guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
+                !clips.isPreparedBySuite(sample, in: path),
+                var own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
+                var theirs = try reader.header(of: path)
+            else { continue }
+            own.apply(rate: selection.rate, crop: selection.crop)
+            theirs.apply(
+                rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
+                crop: selection.referenceCrop)
+            let name = (hasSeveralSystems ? "\(video.system.id)/" : "") + (video.path?.fileName ?? sample.id)
+            if own.rate != theirs.rate {
+                own.frames = try own.frames ?? video.path.flatMap { try reader.length(of: $0) }
+                theirs.frames = try theirs.frames ?? reader.length(of: path)
+            }
+            let alignment = try Self.align(own, with: theirs, selection, fitting, name: name)
+            result.pairings[video.address] = alignment.pairing
+            let isCropped =
+                fitting.matchesSize && selection.referenceFit == nil && own.hasOtherShape(than: theirs)
+            for kind in [alignment.remark, isCropped ? .aspectRatio : nil].compactMap(\.self) {
+                remarks.append(Remark(kind: kind, name: name, video: own, reference: theirs))
+            }
+        }
+        result.notes = remarks.grouped(by: \.kind).map(Self.note)
+        return result
+    }
+
+    private struct Alignment {
+        var pairing: FramePairing
+        var remark: Remark.Kind?
+    }
+
+    private static func align(
+        _ video: VideoHeader, with reference: VideoHeader, _ selection: FrameSelection,
+        _ fitting: PairFitting, name: String
+    ) throws -> Alignment {
+        let byIndex = FramePairing(selection)
+        guard selection.alignment != .index, selection.referenceStride == nil else {
+            return Alignment(pairing: byIndex)
+        }
+        guard let rate = video.rate, let referenceRate = reference.rate else {
+            if selection.alignment == .time {
+                throw RunnerError.option(
+                    "--align", expected: "known frame rates for “time”",
+                    found: "\(video.rate == nil ? "" : "the reference of ")\(name), which states none",
+                    advice: "Give the rate with \(video.rate == nil ? "--fps" : "--reference-fps").")
+            }
+            let isMuchLonger = 2 * ((reference.frames ?? 0) - byIndex.offset) >= 3 * (video.frames ?? 1 << 30)
+            return Alignment(pairing: byIndex, remark: isMuchLonger ? .unknownRate : nil)
+        }
+        let byTime = FramePairing(selection, step: referenceRate / rate)
+        if selection.alignment == .time { return Alignment(pairing: byTime) }
+        guard FrameSelection.areDifferent(rate, referenceRate), let frames = video.frames,
+            let available = reference.frames
+        else { return Alignment(pairing: byIndex) }
+        // Many models write 4n + 1 frames for a clip of 4n.
+        if abs(frames + byIndex.offset - available) <= 1 {
+            return Alignment(pairing: byIndex, remark: .equalLength)
+        }
+        guard fitting.matchesLength || byTime.neededFrames(forVideoOf: frames) <= available else {
+            return Alignment(pairing: byIndex, remark: .shortReference)
+        }
+        return Alignment(pairing: byTime, remark: .byTime)
+    }
+
+    private static func note(_ remarks: [Remark]) -> String {
+        let first = remarks[0]
+        let subject = FrameNoteText.videos(remarks.map(\.name))
+        let rates =
+            "\(subject): the frame rate differs from the reference's (\(FrameNoteText.rates(remarks.compactMap(\.video.rate))) "
+            + "against \(FrameNoteText.rates(remarks.compactMap(\.reference.rate))))"
+        switch first.kind {
+        case .byTime:
+            return
+                "\(rates), so paired metrics compare frames of the same time; --align index compares them by number"
+        case .equalLength:
+            return
+                "\(rates), but the clips have the same length, so paired metrics compare frames by number; "
+                + "if both rates are right, use --align time --match-length"
+        case .shortReference:
+            return "\(rates), but the reference lasts less long, so paired metrics compare frames by number; "
+                + "if both rates are right, use --align time --match-length"
+        case .unknownRate:
+            return "\(subject): the reference has more frames (such as \(first.reference.frames ?? 0) for "
+                + "\(first.video.frames ?? 0)) and a frame rate is unknown, so paired metrics assume equal rates; "
+                + "if they differ, give them with --fps and --reference-fps"
+        case .aspectRatio:
+            return
+                "\(subject): the aspect ratio differs from the reference's (such as \(first.video.size) against "
+                + "\(first.reference.size)), so the reference was cropped; if the model stretched its input, "
+                + "use --reference-fit stretch"
+        }
+    }
+}
+
+extension VideoHeader {
+    fileprivate var size: String { "\(width)×\(height)" }
+
+    fileprivate mutating func apply(rate given: Double?, crop: FrameCrop?) {
+        rate = given ?? rate
+        guard let window = crop?.window(width: width, height: height) else { return }
+        width = window.width
+        height = window.height
+    }
+
+    /// Whether the aspect ratios differ by more than rounding a side explains.
+    fileprivate func hasOtherShape(than other: VideoHeader) -> Bool {
+        let products = [width * other.height, height * other.width].sorted()
+        return 100 * products[1] > 102 * products[0]
+    }
+}
+
+/// Phrases that the notes on frames share.
+enum FrameNoteText {
+    /// `5 videos (a.mp4, b.mp4, c.mp4 and 2 more)`
+    static func videos(_ names: [String]) -> String {
+        let more = names.count > 3 ? " and \(names.count - 3) more" : ""
+        return "\(CountText.text(names.count, "video")) (\(names.prefix(3).joined(separator: ", "))\(more))"
+    }
+
+    /// `16 fps`, or `24 to 30 fps`
+    static func rates(_ rates: [Double]) -> String {
+        [rates.min(), rates.max()].compactMap(\.self).map(number).uniqued().joined(separator: " to ") + " fps"
+    }
+
+    static func number(_ value: Double) -> String { String(format: "%.4g", value) }
+}

@@ -1,0 +1,194 @@
+import Benchmarks
+import Foundation
+import Hashing
+import Media
+import Metrics
+
+/// Decides, when a plan is made, which frames of each video and of its reference video are compared.
+struct FramePlanner: Sendable {
+    /// A video of the plan.
+    struct Video: Sendable {
+        var address: PlannedFrames.Address
+        var place: VideoPlace
+        var system: System
+        /// nil for a video that is yet to be generated.
+        var path: String?
+        /// Of a video that is yet to be generated.
+        var expected: VideoHeader?
+    }
+
+    private(set) var frames = PlannedFrames()
+    private(set) var notes: [String] = []
+    let videos: [Video]
+    let settings: SuiteProtocol
+    /// Opens the store that remembers which files crash the decoder.
+    let makeDecoder: @Sendable () throws -> GuardedDecoder?
+
+    /// - Parameter settings: the format of generated videos.
+    /// - Throws: `RunnerError` for an unknown model, and for options that the suite's protocol overrides.
+    init(
+        _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ samples: [Sample],
+        in suite: any Suite,
+        settings: SuiteProtocol, referenceClips: [Sample],
+        makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
+    ) throws {
+        self.settings = settings
+        self.makeDecoder = makeDecoder
+        let options = configuration.frames
+        frames.shared = options.selection()
+        frames.systems = systems.map(\.system).map {
+            $0.kind == .reference ? FrameSelection() : options.selection(for: [$0.id, $0.title])
+        }
+        let ids = samples.map(\.id)
+        videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, settings) }
+        try check(configuration, systems.map(\.system), suite)
+        try takeRates(ofVideos: suite.finished?.inputs.videos ?? [], references: referenceClips)
+    }
+
+    private static func videos(
+        of planned: PlannedSystem, at position: Int, samples: [String], _ settings: SuiteProtocol
+    )
+        -> [Video]
+    {
+        let system = planned.system
+        guard case .files(let files) = planned.producer else {
+            let header = VideoHeader(
+                width: planned.size?.width ?? settings.width, height: planned.size?.height ?? settings.height,
+                frames: planned.size?.frames ?? settings.frames,
+                rate: planned.framesPerSecond ?? settings.framesPerSecond)
+            return samples.map {
+                Video(
+                    address: .init(system: position, sample: $0), place: VideoPlace(sample: $0),
+                    system: system,
+                    expected: header)
+            }
+        }
+        let name = system.generator?.settings[System.nameSetting] ?? System.unnamed
+        return files.readable(of: samples).map {
+            Video(
+                address: .init(system: position, sample: $0.sample, seed: $0.index),
+                place: VideoPlace(sample: $0.sample, system: name, seed: $0.index), system: system,
+                path: $0.file)
+        }
+    }
+
+    private mutating func check(_ configuration: RunConfiguration, _ systems: [System], _ suite: any Suite)
+        throws
+    {
+        let names = systems.flatMap { [$0.id, $0.title] }.uniqued()
+        for model in configuration.frames.models
+        where !names.contains(model) && configuration.onlySystems.isEmpty {
+            // The suites of a sweep share their options, but not all of their models.
+            guard configuration.reportFolder != nil else {
+                throw RunnerError.unknownName(kind: "model", model, names)
+            }
+            notes.append(
+                "the frame options for “\(model)” have no effect: this suite has no model of that name")
+        }
+        guard configuration.reference.isEmpty, [.dataset, .procedural].contains(suite.definition.source)
+        else { return }
+        for option in [FrameOptions.Option.referenceFPS, .referenceCrop, .referenceStride] {
+            guard let text = configuration.frames.text(of: option) else { continue }
+            throw RunnerError.option(
+                option.flag,
+                expected: "no value, because the suite “\(suite.id)” prepares its own reference videos",
+                found: text, advice: "Use it together with --reference.")
+        }
+    }
+
+    /// Takes the rates of a manifest's column `fps`. One that repeats what the file states changes nothing, not even a key.
+    private mutating func takeRates(ofVideos found: [Sample], references: [Sample]) throws {
+        var reader = VideoHeader.Reader(makeDecoder)
+        var replaced = 0
+        func rates(of samples: [Sample]) throws -> [String: Double] {
+            var rates: [String: Double] = [:]
+            for sample in samples {
+                guard let path = sample.video, let rate = sample.framesPerSecond else { continue }
+                if MediaPath(path).canStateFrameRate {
+                    guard let stated = try reader.header(of: path)?.rate,
+                        FrameSelection.areDifferent(stated, rate)
+                    else { continue }
+                    replaced += 1
+                }
+                rates[path] = rate
+            }
+            return rates
+        }
+        let needed = videos.filter { frames.systems[$0.address.system].rate == nil }
+        let paths = Set(needed.compactMap(\.path))
+        let own = try rates(of: found.filter { $0.video.map(paths.contains) ?? false })
+        for video in needed { frames.rates[video.address.key] = video.path.flatMap { own[$0] } }
+        for (path, rate) in try rates(of: frames.shared.referenceRate == nil ? references : []).sorted(by: <)
+        {
+            if let content = try? FileHash.of(path) { frames.referenceRates[content] = rate }
+        }
+        guard replaced > 0 else { return }
+        notes.append(
+            "the manifest's column “fps” replaces the frame rate that \(CountText.text(replaced, "file")) "
+                + (replaced == 1 ? "states" : "state"))
+    }
+
+    /// Adds the selections to a plan, and to the reference videos of its distribution metrics.
+    func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
+        plan.frames = frames.isDefault ? nil : frames
+        plan.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
+        guard case .videos(var videos) = reference else { return }
+        let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
+        for index in videos.indices where videos[index].comparison == nil {
+            let path = videos[index].path
+            let selection = frames.selection(ofReference: try? FileHash.of(path))
+            videos[index].view = FrameView(ofReference: selection)
+            if readsSet, selection.referenceRate == nil, !MediaPath(path).canStateFrameRate {
+                plan.isReferenceRateUnknown = true
+            }
+        }
+        reference = .videos(videos)
+    }
+}
+
+/// What a file says about its video, without decoding it.
+struct VideoHeader: Sendable, Codable {
+    var width: Int
+    var height: Int
+    var frames: Int?
+    /// nil for arrays and folders of frames.
+    var rate: Double?
+
+    /// Reads each file once; later commands find the answer in the store.
+    struct Reader {
+        private let makeDecoder: () throws -> GuardedDecoder?
+        /// Made when the first file is opened, because that creates the store.
+        private lazy var decoder = Result(catching: makeDecoder)
+
+        init(_ makeDecoder: @escaping () throws -> GuardedDecoder?) { self.makeDecoder = makeDecoder }
+
+        /// nil for a file that cannot be read. It fails with its reason when it is scored.
+        mutating func header(of path: String) throws -> VideoHeader? {
+            try fact("header", of: path) {
+                let found = try MediaDecoder().head(of: path).properties
+                return VideoHeader(
+                    width: found.width, height: found.height, frames: found.declaredFrames,
+                    rate: found.frameRate?.value)
+            }
+        }
+
+        /// Cost: decodes the video. Only containers that do not declare a length need it.
+        mutating func length(of path: String) throws -> Int? {
+            try fact("length", of: path) {
+                let reader = try VideoReader(path: path)
+                while try reader.next() != nil {}
+                return reader.frameCount
+            }
+        }
+
+        private mutating func fact<Fact: Codable>(_ name: String, of path: String, read: () throws -> Fact)
+            throws -> Fact?
+        {
+            guard let content = try? FileHash.of(path) else { return nil }
+            let decoder = try decoder.get()
+            return try? FileDigests.current.fact(FileStamp(path: "\(path)?\(name)", text: content)) {
+                try decoder?.decode(path, content: content, read) ?? read()
+            }
+        }
+    }
+}

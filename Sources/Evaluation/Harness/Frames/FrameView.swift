@@ -1,0 +1,75 @@
+import Hashing
+import Media
+import Metrics
+
+/// The part of a `FrameSelection` that concerns one file: what its features are computed from.
+struct FrameView: Sendable {
+    private var rate: Double?
+    private var crop: FrameCrop?
+    /// Takes every n-th frame; nil for all frames.
+    private var thinning: FramePairing?
+
+    /// The whole file.
+    init() {}
+
+    init(ofVideo selection: FrameSelection) {
+        rate = selection.rate
+        crop = selection.crop
+    }
+
+    /// For distribution metrics.
+    init(ofReference selection: FrameSelection) {
+        rate = selection.referenceRate
+        crop = selection.referenceCrop
+        thinning = selection.referenceStride.map { FramePairing(step: $0) }
+    }
+
+    /// Identifies the pixels in the feature cache. Features that depend on the rate have it in their address.
+    ///
+    /// - Parameter hash: identifies the file's frames.
+    func content(_ hash: String) -> String {
+        let changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
+        return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
+    }
+
+    /// The size, length and rate that metrics see of a file.
+    func metadata(of file: VideoMetadata) -> VideoMetadata {
+        var result = file
+        if let window = window(in: file) {
+            result.width = window.width
+            result.height = window.height
+        }
+        result.framesPerSecond = (rate ?? file.framesPerSecond) / (thinning?.step ?? 1)
+        if thinning != nil { result.frames = file.frames.map { (0..<$0).count(where: takes) } }
+        return result
+    }
+
+    /// nil without a crop, and for one that does not fit.
+    func window(in file: VideoMetadata) -> FrameCrop.Window? {
+        crop?.window(width: file.width, height: file.height)
+    }
+
+    /// - Parameter start: the number of the first of these frames in the file.
+    /// - Throws: `MediaError.unsupported` if the crop does not fit.
+    func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
+        try zip(start..., frames).filter { takes($0.0) }.map { try $0.1.cropped(to: crop, of: path) }
+    }
+
+    private func takes(_ frame: Int) -> Bool {
+        guard let thinning else { return true }
+        return thinning.referenceFrame(for: Int((Double(frame) / thinning.step).rounded())) == frame
+    }
+}
+
+extension RGBImage {
+    /// - Throws: `MediaError.unsupported` if the crop does not fit.
+    func cropped(to crop: FrameCrop?, of path: String) throws -> RGBImage {
+        guard let crop else { return self }
+        guard let part = crop.window(width: width, height: height) else {
+            throw MediaError.unsupported(
+                path: path, found: "the crop \(crop) of frames of \(width)×\(height)",
+                advice: "Choose a crop that fits, or give each model its own with --crop NAME=VALUE.")
+        }
+        return window(x: part.x, y: part.y, width: part.width, height: part.height)
+    }
+}

@@ -1,0 +1,60 @@
+import Store
+
+/// The `FrameSelection` of every video of a plan. Plans in which all videos have the default have none.
+struct PlannedFrames: Sendable, Hashable, Codable {
+    /// By the position of the system.
+    var systems: [FrameSelection] = []
+    /// What applies to the reference set.
+    var shared = FrameSelection()
+    /// Frame rates from the column `fps` of a manifest, by `Address.key`.
+    var rates: [String: Double] = [:]
+    /// The same for reference videos, by SHA-256 of the file.
+    var referenceRates: [String: Double] = [:]
+
+    /// One video of a plan.
+    struct Address: Sendable, Hashable {
+        var system: Int
+        var sample: String
+        /// nil for all seeds of a generated system.
+        var seed: Int?
+
+        var key: String { "\(system) \(seed ?? 0) \(sample)" }
+    }
+
+    var isDefault: Bool {
+        shared.isDefault && systems.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
+    }
+
+    func selection(of video: Address) -> FrameSelection {
+        var selection = systems[video.system]
+        selection.rate = selection.rate ?? rates[video.key]
+        return selection
+    }
+
+    /// - Parameter content: SHA-256 of the reference video.
+    func selection(ofReference content: @autoclosure () -> String?) -> FrameSelection {
+        var selection = shared
+        if selection.referenceRate == nil, !referenceRates.isEmpty {
+            selection.referenceRate = content().flatMap { referenceRates[$0] }
+        }
+        return selection
+    }
+}
+
+extension PlannedFrames.Address {
+    init(_ unit: RunUnit) { self.init(system: unit.system, sample: unit.sample, seed: unit.seed) }
+}
+
+extension RunPlan {
+    func frameSelection(of unit: RunUnit) -> FrameSelection {
+        frames?.selection(of: .init(unit)) ?? FrameSelection()
+    }
+
+    /// What the scores of a metric depend on.
+    func frameSelection(of unit: RunUnit, for metric: MetricInfo) -> FrameSelection {
+        frames?.selection(of: .init(unit)).restricted(to: metric, reading: metric.readInputs)
+            ?? FrameSelection()
+    }
+
+    func view(of unit: RunUnit) -> FrameView { FrameView(ofVideo: frameSelection(of: unit)) }
+}

@@ -1,0 +1,40 @@
+import Media
+import Store
+
+/// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
+/// has the same notes when its scores are reused. Ordinary videos have no entry.
+struct StoredFindings {
+    let store: Store
+
+    /// - Parameter content: `FrameView.content` of the video.
+    static func key(ofPicture content: String) -> String { "picture \(content)" }
+
+    /// - Parameter clip: `VideoInputs.clip`.
+    private static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
+        "pair \(content) \(clip) \(metric.counterpart ?? "")"
+    }
+
+    func keep(_ findings: PictureFindings, of content: String) throws {
+        if findings != PictureFindings() { try keep(findings, under: Self.key(ofPicture: content)) }
+    }
+
+    func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws {
+        if findings != PairFindings() {
+            try keep(findings, under: Self.key(ofPair: content, clip: clip, metric))
+        }
+    }
+
+    func picture(_ content: String) throws -> PictureFindings? { try read(Self.key(ofPicture: content)) }
+
+    func pair(_ content: String, clip: String, _ metric: MetricInfo) throws -> PairFindings? {
+        try read(Self.key(ofPair: content, clip: clip, metric))
+    }
+
+    private func keep(_ findings: some Encodable, under key: String) throws {
+        try store.keep([], extractors: [], traits: [key: [.other(try CanonicalJSON.text(findings))]])
+    }
+
+    private func read<Findings: Decodable>(_ key: String) throws -> Findings? {
+        try store.traits(content: key).first.map { try CanonicalJSON.value(Findings.self, $0.description) }
+    }
+}

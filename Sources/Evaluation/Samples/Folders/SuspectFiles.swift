@@ -1,0 +1,297 @@
+import Files
+import Foundation
+import Media
+
+/// Finds files among the scored videos that are probably not generated samples, and the patterns that would exclude them.
+///
+/// Nothing is excluded here: names can mislead, so the user decides.
+struct SuspectFiles {
+    private struct Video {
+        var path: String
+        /// The folder that holds all videos of its model.
+        var root: String
+        /// The parts of its path below `root`, the last one without extension.
+        var parts: [String]
+
+        var name: String { parts[parts.count - 1] }
+        var shown: String { String(path.dropFirst(root.isEmpty ? 0 : root.count + 1)) }
+    }
+
+    /// Videos of one kind, by their places in `videos`.
+    private struct Finding {
+        var members: [Int] = []
+        /// Patterns that may match the members and nothing else.
+        var patterns: [String] = []
+    }
+
+    private var videos: [Video] = []
+    private var models: [Range<Int>] = []
+
+    /// - Parameter paths: the videos of each model.
+    init(_ paths: [[String]]) {
+        for own in paths where own.count > 1 {
+            let root = Self.commonFolder(of: own)
+            models.append(videos.count..<videos.count + own.count)
+            videos += own.map { path in
+                let below = path.dropFirst(root.isEmpty ? 0 : root.count + 1)
+                let parts = String(below).withoutEnding.split(separator: "/").map(String.init)
+                return Video(path: path, root: root, parts: parts.isEmpty ? [path] : parts)
+            }
+        }
+    }
+
+    private static func commonFolder(of paths: [String]) -> String {
+        var folder = paths[0].parentFolder
+        for path in paths {
+            while !folder.isEmpty, !path.hasPrefix(folder + "/") {
+                folder = folder == "/" ? "" : folder.parentFolder
+            }
+        }
+        return folder
+    }
+
+    /// At most one note for each kind.
+    var notes: [String] {
+        [
+            note(models.map(groundTruth), "ground truth or inputs, not generated videos"),
+            note(models.map(parts), "parts or temporary copies of other videos"),
+            note(models.map(unfinishedCopies), "unfinished copies of longer videos"),
+        ].compactMap(\.self)
+    }
+
+    private func note(_ findings: [Finding], _ kind: String) -> String? {
+        let members = findings.flatMap(\.members).sorted()
+        guard !members.isEmpty else { return nil }
+        let examples = members.prefix(2).map { models.count > 1 ? videos[$0].path : videos[$0].shown }
+        let options = options(excluding: members, findings.flatMap(\.patterns).uniqued())
+        return "\(members.count) of the \(videos.count) scored videos may be \(kind), such as "
+            + "\(examples.joined(separator: " and ")); to skip them, add \(options)"
+    }
+
+    /// Options that exclude the members and no other video.
+    private func options(excluding members: [Int], _ candidates: [String]) -> String {
+        let paths = videos.map { SelectedPath($0.path, below: $0.root) }
+        let suspects = Set(members)
+        var remaining = suspects
+        var chosen: [String] = []
+        for pattern in candidates.prefix(Self.mostCandidates) where !remaining.isEmpty {
+            let matched = Set(paths.indices.filter { paths[$0].matches(pattern) })
+            guard matched.isSubset(of: suspects), !matched.isDisjoint(with: remaining) else { continue }
+            chosen.append(pattern)
+            remaining.subtract(matched)
+        }
+        chosen += remaining.sorted().map { videos[$0].path }
+        let shown = chosen.prefix(Self.mostPatterns).map { "--exclude '\($0.replacing("'", with: "'\\''"))'" }
+        return shown.joined(separator: " ") + (chosen.count > Self.mostPatterns ? " and so on" : "")
+    }
+
+    private static let mostCandidates = 24
+    private static let mostPatterns = 8
+
+    /// Runs of letters and runs of digits.
+    private static func words(_ text: String) -> [String] {
+        var words: [String] = []
+        var previous: Character = " "
+        for character in text {
+            defer { previous = character }
+            guard character.isLetter || character.isNumber else { continue }
+            if character.isLetter ? previous.isLetter : previous.isNumber {
+                words[words.count - 1].append(character)
+            } else {
+                words.append(String(character))
+            }
+        }
+        return words
+    }
+}
+
+// Ground truth beside predictions: `fox_gt` and `fox_pred`, `fox/gt` and `fox/pred`, `real/fox` and `virtual/fox`.
+extension SuspectFiles {
+    /// Words that hardly mean anything else in a file name.
+    private static let truthWords: Set<String> = ["gt", "gts", "groundtruth", "truth"]
+    /// Words that count only if a generated video has the same name without them.
+    private static let realWords = truthWords.union([
+        "real", "reals", "true", "target", "targets", "tgt", "ref", "refs", "reference", "references", "orig",
+        "ori", "original", "originals", "source", "src", "input", "inputs", "cond", "condition", "driving",
+    ])
+    private static let generatedWords: Set<String> = [
+        "pred", "preds", "predict", "predicted", "prediction", "predictions", "gen", "generated",
+        "generation",
+        "generations", "fake", "fakes", "virtual", "synthetic", "synth", "out", "output", "outputs", "result",
+        "results", "sample", "samples", "sampled", "rec", "recon", "reconstruction", "reconstructed", "ours",
+    ]
+
+    private func groundTruth(in model: Range<Int>) -> Finding {
+        let words = model.map { Self.words(videos[$0].parts.joined(separator: "/").lowercased()) }
+        // A word that all names have, or one inside a prompt, marks nothing.
+        let shared = words.dropFirst().reduce(Self.realWords.intersection(words[0])) { $0.intersection($1) }
+        let markers = model.map { index in
+            videos[index].parts.flatMap { part in
+                let own = Self.words(part)
+                return part.contains(" ") ? Array(own.suffix(1)) : own
+            }.last { Self.realWords.contains($0.lowercased()) && !shared.contains($0.lowercased()) }
+        }
+        let marked = markers.indices.filter { markers[$0] != nil }
+        let others = markers.indices.filter { markers[$0] == nil }
+        guard !marked.isEmpty, !others.isEmpty else { return Finding() }
+        func key(_ words: [String]) -> [String] {
+            words.filter {
+                !Self.realWords.contains($0) && !Self.generatedWords.contains($0) && $0 != "ground"
+            }
+        }
+        let markedKeys = Set(marked.map { key(words[$0]) })
+        let twinKeys = others.compactMap { place in
+            let unseeded = FileName.withoutSeed(videos[model.lowerBound + place].parts.joined(separator: "/"))
+            return [key(words[place]), key(Self.words(unseeded.lowercased()))].first(
+                where: markedKeys.contains)
+        }
+        let twins = Set(twinKeys)
+        let areTwins = 2 * twinKeys.count > others.count
+        let areOthersGenerated = others.allSatisfy { !Self.generatedWords.isDisjoint(with: words[$0]) }
+        let areMany = marked.count > 1 && 10 * marked.count >= model.count
+        var finding = Finding()
+        for place in marked {
+            let video = videos[model.lowerBound + place]
+            guard let marker = markers[place] else { continue }
+            let isFolder = video.parts.dropLast().contains(marker)
+            guard
+                areTwins && twins.contains(key(words[place]))
+                    || areMany && Self.truthWords.contains(marker.lowercased())
+                    || areMany && isFolder && areOthersGenerated
+            else { continue }
+            finding.members.append(model.lowerBound + place)
+            if finding.patterns.count < Self.mostCandidates {
+                finding.patterns = (finding.patterns + Self.patterns(for: marker, in: video)).uniqued()
+            }
+        }
+        return finding
+    }
+
+    /// Patterns for names with a word in the same place, narrow ones first.
+    private static func patterns(for word: String, in video: Video) -> [String] {
+        guard let part = video.parts.last(where: { words($0).contains(word) }),
+            let range = part.range(of: word, options: .backwards)
+        else { return [] }
+        if part == word { return [word] }
+        func separator(_ character: Character?) -> String {
+            character.flatMap { "_-. ".contains($0) ? String($0) : nil } ?? ""
+        }
+        let before = part[..<range.lowerBound]
+        let after = part[range.upperBound...]
+        return [
+            (before.isEmpty ? "" : "*" + separator(before.last)) + word
+                + (after.isEmpty ? "" : separator(after.first) + "*")
+        ]
+    }
+}
+
+// Parts of a video that is there as a whole: `split_clip/fox/fox_000` or `fox_part1` beside `fox`.
+extension SuspectFiles {
+    private static let partWords: Set<String> = [
+        "part", "parts", "partial", "split", "splits", "chunk", "chunks", "seg", "segment", "segments",
+        "scene", "section", "sections", "clip", "tmp", "temp",
+    ]
+
+    private func parts(in model: Range<Int>) -> Finding {
+        let wholes = Dictionary(grouping: model) { videos[$0].name }
+        var finding = Finding()
+        for index in model {
+            let video = videos[index]
+            let folders = video.parts.dropLast()
+            // The whole video has the name of the part's folder, or the beginning of the part's own name.
+            let ends = video.name.indices.dropFirst().filter { "_-. ".contains(video.name[$0]) }.suffix(3)
+            let names = ends.reversed().map { String(video.name[..<$0]) } + folders.suffix(1)
+            for name in names {
+                guard
+                    let whole = wholes[name]?.first(where: {
+                        folders.starts(with: videos[$0].parts.dropLast())
+                    })
+                else { continue }
+                let rest = Self.words(String(video.name.trimmingPrefix(name)))
+                let between = folders.dropFirst(videos[whole].parts.count - 1)
+                func isPartWord(_ word: String) -> Bool { Self.partWords.contains(word.lowercased()) }
+                guard whole != index, !rest.isEmpty, rest.allSatisfy({ Int($0) != nil || isPartWord($0) })
+                else {
+                    continue
+                }
+                let folder = between.first { $0 != name && Self.words($0).contains(where: isPartWord) }
+                let word = rest.first(where: isPartWord)
+                guard folder != nil || word != nil else { continue }
+                finding.members.append(index)
+                if finding.patterns.count < Self.mostCandidates {
+                    let patterns = folder.map { [$0] } ?? word.map { Self.patterns(for: $0, in: video) } ?? []
+                    finding.patterns = (finding.patterns + patterns).uniqued()
+                }
+                break
+            }
+        }
+        return finding
+    }
+}
+
+// A video that was saved again after each section, as FramePack does: `job_10`, `job_19`, `job_28`.
+extension SuspectFiles {
+    private struct Copy {
+        var index: Int
+        /// The path without its last number.
+        var job: String
+        var number: Int
+        /// The end of its name, such as `_19`.
+        var ending: String
+    }
+
+    /// Such names could also be seeds or samples. So the files have to grow, and the frames of two of them have to agree.
+    private func unfinishedCopies(in model: Range<Int>) -> Finding {
+        let copies = model.compactMap { index -> Copy? in
+            let video = videos[index]
+            let digits = String(video.name.reversed().prefix(while: \.isNumber).reversed())
+            let stem = video.name.dropLast(digits.count)
+            guard stem.count > 1, let number = Int(digits), let last = stem.last else { return nil }
+            let job = (video.parts.dropLast() + [String(stem)]).joined(separator: "/")
+            return Copy(index: index, job: job, number: number, ending: "\(last)\(digits)")
+        }
+        let jobs = copies.twins(by: \.job).map { $0.sorted { $0.number < $1.number } }
+        let growing = jobs.filter(isGrowing)
+        guard let first = growing.first, 2 * growing.count > jobs.count,
+            growing.count > 1 || first[1].number - first[0].number > 1,
+            DuplicateVideos.compared(
+                videos[first[0].index].path, videos[first[1].index].path, "is extended by", Self.isExtended)
+                == true
+        else { return Finding() }
+        let unfinished = growing.flatMap { $0.dropLast() }
+        return Finding(
+            members: unfinished.map(\.index),
+            patterns: unfinished.sorted { $0.number < $1.number }.map { "*" + $0.ending }.uniqued())
+    }
+
+    private func isGrowing(_ copies: [Copy]) -> Bool {
+        var sizes: [Int] = []
+        for copy in copies {
+            let attributes = try? FileManager.default.attributesOfItem(atPath: videos[copy.index].path)
+            guard let size = attributes?[.size] as? Int, size > sizes.last ?? 0 else { return false }
+            sizes.append(size)
+        }
+        return 10 * sizes[sizes.count - 1] > 13 * sizes[0]
+    }
+
+    /// Whether a longer video begins or ends with a shorter one, judged by the shorter one's last frame.
+    private static func isExtended(_ shorter: String, by longer: String) throws -> Bool {
+        let short = try VideoReader(path: shorter)
+        let long = try VideoReader(path: longer)
+        var shortEnd: RGBImage?
+        var sameMoment: RGBImage?
+        while let frame = try short.next() {
+            shortEnd = frame
+            sameMoment = try long.next()
+        }
+        var longEnd: RGBImage?
+        while let frame = try long.next() { longEnd = frame }
+        guard let shortEnd, let sameMoment, let longEnd else { return false }
+        // In 8-bit values: what compressing a frame twice changes.
+        let compression = 3.0
+        return [sameMoment, longEnd].contains { frame in
+            frame.width == shortEnd.width && frame.height == shortEnd.height
+                && frame.meanAbsoluteDifference(to: shortEnd) <= compression
+        }
+    }
+}

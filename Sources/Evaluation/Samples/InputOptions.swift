@@ -1,0 +1,123 @@
+import Files
+import Foundation
+import Glibc
+import Media
+
+/// What the user says about their own files: which of them to use, and which columns of their tables to read.
+public struct InputOptions: Sendable, Hashable {
+    /// Shell patterns. If there are any, only files that match one of them are used.
+    public var include: [String] = []
+    /// Shell patterns of files that are not used, even if `include` matches them.
+    public var exclude: [String] = []
+    /// The header or the number (from 1) of the column that names the videos or samples; nil to recognise it.
+    public var keyColumn: String?
+    /// The header or the number (from 1) of the column with the prompts; nil to recognise it.
+    public var promptColumn: String?
+
+    public init() {}
+
+    package var selectsFiles: Bool { !include.isEmpty || !exclude.isEmpty }
+
+    /// The command-line options that say the same.
+    package var words: [String] {
+        func option(_ name: String, _ values: [String?]) -> [String] {
+            values.compactMap(\.self).flatMap { $0.hasPrefix("-") ? ["\(name)=\($0)"] : [name, $0] }
+        }
+        return option("--include", include) + option("--exclude", exclude)
+            + option("--key-column", [keyColumn]) + option("--prompt-column", [promptColumn])
+    }
+
+    /// Whether a file is used.
+    ///
+    /// - Parameter root: the folder that the user named. Its own name and those above it only count in patterns with a slash.
+    func selects(_ path: String, below root: String) -> Bool {
+        guard selectsFiles else { return true }
+        let file = SelectedPath(path, below: root)
+        return (include.isEmpty || include.contains(where: file.matches))
+            && !exclude.contains(where: file.matches)
+    }
+
+    /// Removes the samples whose files are not selected.
+    ///
+    /// - Returns: the removed samples.
+    package func select(from samples: inout [Sample], below root: String, _ counts: inout FileCounts)
+        -> [Sample]
+    {
+        guard selectsFiles else { return [] }
+        var selected: [Sample] = []
+        var excluded: [Sample] = []
+        for sample in samples {
+            let path = sample.file ?? sample.reference ?? sample.id
+            if selects(path, below: root) {
+                selected.append(sample)
+            } else {
+                excluded.append(sample)
+                // An array of several videos is still a used file.
+                counts.dismiss(path, as: MediaPath(path).video == nil ? .excluded : nil)
+            }
+        }
+        samples = selected
+        return excluded
+    }
+
+    /// The error for patterns that leave nothing.
+    package func nothingSelected(in place: String, of excluded: [Sample]) -> SuiteError {
+        var patterns = self
+        patterns.keyColumn = nil
+        patterns.promptColumn = nil
+        let example = excluded.first?.file ?? place
+        return .definition(
+            file: place,
+            reason: "\(patterns.words.joined(separator: " ")) leaves none of the "
+                + "\(CountText.text(excluded.count, "file")), such as \(example); change the patterns")
+    }
+
+    /// Notes about patterns that match no file, which are probably misspelt.
+    ///
+    /// - Parameter samples: all of them, selected or not.
+    package func unusedPatterns(among samples: [Sample]) -> [String] {
+        let files =
+            selectsFiles ? samples.map { SelectedPath($0.file ?? $0.reference ?? $0.id, below: "/") } : []
+        return [("--include", include), ("--exclude", exclude)].flatMap { option, patterns in
+            patterns.filter { pattern in !files.contains { $0.matches(pattern) } }
+                .map { "the pattern “\($0)” of \(option) matches no file" }
+        }
+    }
+}
+
+/// A path as the patterns of `--include` and `--exclude` see it.
+///
+/// A pattern matches a file's name with or without its extension, a folder's name, or consecutive parts of the path. `*` stays
+/// within one name, and `**` also matches slashes.
+struct SelectedPath: Sendable {
+    private let parts: [String]
+    /// The first of `parts` that lies below the folder that the user named.
+    private let start: Int
+
+    init(_ path: String, below root: String) {
+        parts = Self.parts(of: path)
+        let common = zip(parts, Self.parts(of: root.isEmpty ? "." : root)).prefix { $0 == $1 }.count
+        start = max(0, min(common, parts.count - 1))
+    }
+
+    /// The first part of an absolute path is empty, so that a pattern that begins with a slash matches there alone.
+    private static func parts(of path: String) -> [String] {
+        [""] + path.standardizedPath.split(separator: "/").map(String.init)
+    }
+
+    func matches(_ written: String) -> Bool {
+        let isRelative = written.hasPrefix("./") || written.hasPrefix("../")
+        var pattern = isRelative ? written.standardizedPath : written
+        while pattern.count > 1, pattern.hasSuffix("/") { pattern.removeLast() }
+        let flags = pattern.contains("**") ? 0 : FNM_PATHNAME
+        // Generators write characters such as `[` into names, so a name also stands for itself.
+        func fits(_ text: String) -> Bool { text == pattern || fnmatch(pattern, text, flags) == 0 }
+        let hasSlash = pattern.contains("/")
+        return parts.indices.dropFirst(start).contains { last in
+            (hasSlash ? 0...last : last...last).contains { first in
+                let text = parts[first...last].joined(separator: "/")
+                return fits(text) || last == parts.count - 1 && fits(text.withoutEnding)
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+import Files
+
+/// A table by columns, which are recognised by their headers and by what they hold.
+struct ColumnTable {
+    struct Column {
+        /// As it is written; the column's number where the table has no header.
+        var header: String
+        /// By row; nil for an empty cell, a list or a record.
+        var cells: [String?]
+        var hasHeader = true
+
+        /// The header as `ManifestColumns` spells it.
+        var name: String { ManifestColumns.normalized(header) }
+        private var words: [String] { name.split { !$0.isLetter && !$0.isNumber }.map(String.init) }
+
+        func isNamed(withOneOf known: Set<String>) -> Bool { !known.isDisjoint(with: words) }
+
+        /// Whether more than half of the filled cells are of some kind. The first thousand stand for all.
+        func mostly(_ isOfKind: (String) -> Bool) -> Bool {
+            let filled = Array(cells.lazy.compactMap(\.self).prefix(1000))
+            return 2 * filled.count(where: isOfKind) > filled.count
+        }
+
+        var holdsImages: Bool { mostly { FileKind(path: $0) == .image } }
+        var holdsVideos: Bool { mostly { FileKind(path: $0) == .video } }
+        var holdsFiles: Bool { mostly { FileKind(path: $0).isMedia } }
+        var holdsNumbers: Bool { mostly { Double($0) != nil } }
+        var holdsSentences: Bool { mostly(ColumnTable.isSentence) }
+    }
+
+    let file: String
+    private(set) var columns: [Column] = []
+    /// The line of each row in the file.
+    private(set) var lines: [Int]
+
+    /// - Parameter header: the first row of a CSV file, which may turn out to be data.
+    init(_ records: [ManifestRecord], header: [String]?, file: String) {
+        self.file = file
+        lines = records.map(\.line)
+        var places: [String: Int] = [:]
+        columns = (header ?? []).map { Column(header: $0, cells: records.map { _ in nil }) }
+        for (row, record) in records.enumerated() {
+            for (position, field) in record.fields.enumerated() {
+                let place = header == nil ? places[field.column] ?? columns.count : position
+                if place == columns.count {
+                    places[field.column] = place
+                    columns.append(Column(header: field.name, cells: records.map { _ in nil }))
+                }
+                switch field.value {
+                case .text(let text), .literal(let text): columns[place].cells[row] = text
+                default: break
+                }
+            }
+        }
+    }
+
+    /// Reads the header as the first row if it looks like the other rows.
+    mutating func takeHeaderAsRowIfItIsOne() {
+        let isHeader = columns.contains { column in
+            ManifestColumns.known.contains(column.name)
+                || column.isNamed(withOneOf: Self.promptWords) && column.header.count { $0 == " " } < 3
+                || column.isNamed(withOneOf: Self.textWords) && !Self.isSentence(column.header)
+        }
+        let looksLikeData = columns.contains { column in
+            FileKind(path: column.header).isMedia || column.holdsSentences && Self.isSentence(column.header)
+        }
+        // Of two columns, the first row is a header only if a single word stands above sentences.
+        let hasTitle = columns.contains {
+            $0.holdsSentences && !$0.header.contains(" ") && !$0.header.isEmpty
+        }
+        let isRow = looksLikeData || columns.count == 2 && !hasTitle
+        guard isRow, !isHeader else { return }
+        lines.insert(max(1, (lines.first ?? 2) - 1), at: 0)
+        columns = columns.enumerated().map { place, column in
+            Column(
+                header: "\(place + 1)", cells: [column.header.isEmpty ? nil : column.header] + column.cells,
+                hasHeader: false)
+        }
+    }
+
+    /// At least three words, or some characters of a script without spaces.
+    private static func isSentence(_ text: String) -> Bool {
+        guard !FileKind(path: text).isMedia else { return false }
+        return text.split(separator: " ").count { $0.contains(where: \.isLetter) } >= 3
+            || text.unicodeScalars.count { (0x2E80..<0xD800).contains($0.value) } >= 5
+    }
+
+    /// The place of the column that the user names, by its header or its number.
+    ///
+    /// - Throws: `SuiteError` with the columns that there are.
+    func place(of written: String, option: String) throws -> Int {
+        if let place = columns.firstIndex(where: { $0.name == ManifestColumns.normalized(written) }) {
+            return place
+        }
+        if let number = Int(written), number >= 1, number <= columns.count { return number - 1 }
+        throw SuiteError.definition(
+            file: file,
+            reason: "\(option): there is no column “\(written)”; the columns are "
+                + SuiteError.list(columns.map(\.header)))
+    }
+
+    private static let promptWords: Set<String> = ["prompt", "prompts", "caption", "captions"]
+    private static let textWords: Set<String> = ["sentence", "text", "description", "instruction"]
+    /// Headers of texts that are not what the video shows.
+    private static let otherTextWords: Set<String> = [
+        "negative", "neg", "n", "note", "notes", "comment", "comments", "remark", "remarks", "license",
+        "licence", "error", "reason", "source", "author", "category", "class", "label", "model", "system",
+    ]
+
+    /// The places of the columns with prompts, in order of precedence; empty if there is none.
+    ///
+    /// - Parameter key: the place of a column that is known to hold names.
+    /// - Throws: `SuiteError` if several columns are equally likely, or the user names one that is not there.
+    func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
+        if let written = options.promptColumn { return [try place(of: written, option: "--prompt-column")] }
+        let usual = ManifestColumns.prompt.compactMap { name in columns.firstIndex { $0.name == name } }
+            .filter { $0 != key }
+        let texts = columns.indices.filter { place in
+            let column = columns[place]
+            return place != key && column.cells.contains { $0 != nil } && !column.holdsNumbers
+                && !column.holdsFiles && !column.isNamed(withOneOf: Self.otherTextWords)
+        }
+        if usual.contains(where: texts.contains) { return usual.filter(texts.contains) }
+        // Of two columns without a header, the second has the prompts unless it names files.
+        if columns.count == 2, !columns[0].hasHeader, let last = texts.last,
+            !texts.dropLast().contains(where: { columns[$0].holdsSentences && !columns[last].holdsSentences })
+        {
+            return [last]
+        }
+        let tiers = [
+            texts.filter { columns[$0].isNamed(withOneOf: Self.promptWords) },
+            texts.filter { columns[$0].isNamed(withOneOf: Self.textWords) },
+            texts.filter { columns[$0].holdsSentences },
+        ]
+        guard var found = tiers.first(where: { !$0.isEmpty }) else { return usual }
+        if found.count > 1, found.contains(where: { columns[$0].holdsSentences }) {
+            found = found.filter { columns[$0].holdsSentences }
+        }
+        guard found.count == 1 else {
+            throw SuiteError.definition(
+                file: file,
+                reason: "the columns \(SuiteError.list(found.map { columns[$0].header })) may each hold the "
+                    + "prompts; choose one with --prompt-column")
+        }
+        return found
+    }
+}

@@ -1,0 +1,139 @@
+/// Chooses the reading of a file of prompts whose keys are the names of the videos.
+struct PromptAssignment {
+    let reading: PromptReading
+    let matching: SampleMatching
+    /// By video.
+    private let prompts: [String?]
+
+    private var count: Int { prompts.count { $0 != nil } }
+    /// Whether most videos have a row, or most rows a video.
+    private var isBroad: Bool { 2 * count > min(prompts.count, reading.entries.count) }
+    private var isByPosition: Bool { matching.rule == .order }
+
+    /// Equal names are better evidence than equal numbers within names.
+    private var strength: [Int] {
+        let isExact = [.name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(matching.rule)
+        return [isBroad ? 1 : 0, isExact ? 1 : 0, count]
+    }
+
+    /// Whether its column holds names, and not values that equal some of them by chance.
+    private var isConvincing: Bool {
+        switch reading.kind {
+        case .videos, .ids, .images, .likelyIDs: true
+        case .unknown, .index: isBroad
+        case .setting: count == prompts.count && reading.conflict == nil && matching.rule != .shift
+        case .none: !isByPosition
+        }
+    }
+
+    private init(_ reading: PromptReading, _ match: Match) throws(SampleMatching.Failure) {
+        self.reading = reading
+        matching = try match(reading.entries.map { .init($0.name, prompt: $0.name == nil ? $0.prompt : nil) })
+        prompts = matching.partners.map { $0.count == 1 ? reading.entries[$0[0]].prompt : nil }
+    }
+
+    typealias Match = ([SampleMatching.Name]) throws(SampleMatching.Failure) -> SampleMatching
+
+    /// - Parameters:
+    ///   - readings: the most likely first.
+    ///   - isByOrder: whether the user asked to match by position.
+    ///   - match: matches names with the videos.
+    /// - Throws: `SuiteError` if no reading fits, or several fit and disagree.
+    static func best(
+        of readings: [PromptReading], file: String, isByOrder: Bool, match: Match
+    ) throws -> PromptAssignment {
+        // With `--match order` every column would fit, so the headers decide.
+        let tried =
+            isByOrder
+            ? readings.filter { $0.kind <= .likelyIDs || $0.kind == .none }.prefix(1) : readings[...]
+        var found: [PromptAssignment] = []
+        var failures: [(reading: PromptReading, failure: SampleMatching.Failure)] = []
+        for reading in tried {
+            do throws(SampleMatching.Failure) {
+                found.append(try PromptAssignment(reading, match))
+            } catch {
+                failures.append((reading, error))
+            }
+            if let last = found.last, last.reading.kind == .videos, last.count == last.prompts.count { break }
+        }
+        let convincing = found.filter(\.isConvincing)
+        let byPosition = found.first { $0.reading.kind == .none && $0.isByPosition }
+        let usable = convincing.filter { $0.reading.conflict == nil }
+        if let top = usable.map(\.strength).max(by: { $0.lexicographicallyPrecedes($1) }),
+            top[0] == 1 || !convincing.contains(where: \.isBroad)
+        {
+            return try choose(among: usable.filter { $0.strength == top }, byPosition, file: file)
+        }
+        if let conflict = convincing.lazy.compactMap(\.reading.conflict).first { throw conflict }
+        // Rows are not read by position if a column seems to name the videos: they may be in any order.
+        for (reading, failure) in failures {
+            let namesVideos = [.videos, .ids, .likelyIDs].contains(reading.kind)
+            if case .nothing = failure, !namesVideos { continue }
+            guard reading.kind != .setting, reading.kind != .none, reading.conflict == nil || namesVideos
+            else {
+                continue
+            }
+            throw reading.conflict ?? error(failure, of: reading, among: readings, file: file)
+        }
+        guard let byPosition else {
+            guard
+                let (reading, failure) = failures.first(where: { $0.reading.kind == .images })
+                    ?? failures.last
+            else { throw SuiteError.empty(file: file, expected: "at least one prompt") }
+            throw error(failure, of: reading, among: readings, file: file)
+        }
+        if let partial = found.first(where: { $0.reading.kind == .unknown && $0.disagrees(with: byPosition) }
+        ),
+            partial.reading.conflict == nil
+        {
+            throw unclear([partial, byPosition], file: file)
+        }
+        return byPosition
+    }
+
+    private func disagrees(with other: PromptAssignment) -> Bool {
+        zip(prompts, other.prompts).contains { $0 != nil && $1 != nil && $0 != $1 }
+    }
+
+    /// - Parameter equals: readings that fit equally well, the most likely first.
+    private static func choose(
+        among equals: [PromptAssignment], _ byPosition: PromptAssignment?, file: String
+    ) throws -> PromptAssignment {
+        let best = equals[0]
+        var rivals = equals.dropFirst().filter { other in
+            // The usual headers have a documented order of precedence.
+            [.likelyIDs, .unknown].contains(other.reading.kind) && best.reading.kind != .videos
+                || other.reading.kind == best.reading.kind && best.reading.kind > .unknown
+        }
+        // Seeds 2, 0, 1 beside videos 0, 1, 2 may be their names or not. Larger numbers are no coincidence.
+        let areSmall = best.reading.entries.allSatisfy {
+            Int($0.name ?? "").map { $0 <= best.count } ?? false
+        }
+        if best.reading.kind == .setting, areSmall, let byPosition { rivals.append(byPosition) }
+        if let rival = rivals.first(where: best.disagrees) { throw unclear([best, rival], file: file) }
+        return best
+    }
+
+    private static func unclear(_ assignments: [PromptAssignment], file: String) -> SuiteError {
+        let columns = assignments.compactMap(\.reading.column)
+        let reason =
+            columns.count > 1
+            ? "the columns \(SuiteError.list(columns)) both match the videos' names, but give them different "
+                + "prompts; choose one with --key-column"
+            : "the column \(SuiteError.list(columns)) may hold the videos' names, or the rows may be in the "
+                + "order of the videos; add --key-column with its name, or --match order"
+        return .definition(file: file, reason: reason)
+    }
+
+    private static func error(
+        _ failure: SampleMatching.Failure, of reading: PromptReading, among readings: [PromptReading],
+        file: String
+    ) -> SuiteError {
+        let columns = readings.compactMap(\.column)
+        guard let column = reading.column, columns.count > 1 else {
+            return .unmatched(failure.text(file, .prompts))
+        }
+        return .unmatched(
+            failure.text("\(file), column “\(column)”", .prompts) + ". --key-column chooses another column")
+    }
+}

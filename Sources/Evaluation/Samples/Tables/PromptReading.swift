@@ -1,0 +1,112 @@
+import Files
+
+/// One way to read a file of prompts: with one of its columns as the key, or without a key.
+struct PromptReading {
+    /// What the header and the cells of the key column suggest, from the strongest hint to the weakest.
+    enum Kind: Comparable {
+        case videos, ids, images
+        /// An unusual header that suggests names, such as `videoid` or `clip`.
+        case likelyIDs
+        case unknown
+        /// A column without a header, as pandas writes its index.
+        case index
+        /// A setting or measurement, such as `seed`, whose numbers may equal the videos' by chance.
+        case setting
+        /// No key: the prompts are in the names of the videos, or in their order.
+        case none
+    }
+
+    var kind: Kind
+    /// The header of the key column.
+    var column: String?
+    /// The header of the column with the prompts, where it is none of the usual ones.
+    var promptColumn: String?
+    private(set) var entries: [PromptTable.Entry] = []
+    /// The first name with two different prompts.
+    private(set) var conflict: SuiteError?
+    /// Prompts by names as bytes: both Unicode forms of an accent may be there.
+    private var prompts: [[UInt8]: String] = [:]
+
+    init(_ kind: Kind, column: String? = nil) {
+        self.kind = kind
+        self.column = column
+    }
+
+    init(lines: [String]) {
+        kind = .none
+        entries = lines.map { (nil, $0) }
+    }
+
+    init(names: [String], prompts: [String]) {
+        kind = .videos
+        entries = Array(zip(names, prompts))
+    }
+
+    /// Adds a name that may be there already, with whatever prompt.
+    mutating func append(_ name: String, _ prompt: String) { entries.append((name, prompt)) }
+
+    mutating func add(_ name: String, _ prompt: String, file: String, line: Int) {
+        guard let other = prompts[Array(name.utf8)] else {
+            prompts[Array(name.utf8)] = prompt
+            return entries.append((name, prompt))
+        }
+        if other != prompt, conflict == nil {
+            conflict = .syntax(
+                file: file, line: line, reason: "“\(name.prefix(60))” already has a different prompt")
+        }
+    }
+
+    private static let idWords: Set<String> = [
+        "id", "ids", "uid", "uuid", "idx", "index", "key", "name", "file", "filename", "path", "video",
+        "videoid",
+        "vid", "clip", "clipid", "sample",
+    ]
+    private static let settingWords: Set<String> = [
+        "seed", "seeds", "steps", "step", "fps", "duration", "length", "frames", "width", "height", "cfg",
+        "guidance", "scale", "shift", "strength", "score", "rating", "count", "negative", "motion", "epoch",
+    ]
+
+    /// The readings of a table with each other column as the key, the most likely first, and the one without a key.
+    ///
+    /// - Parameters:
+    ///   - promptColumns: places of the columns with prompts; the first filled one counts in each row.
+    ///   - key: the place of the key column, if the user names it.
+    static func all(of table: ColumnTable, promptColumns: [Int], key: Int?) -> [PromptReading] {
+        let prompts = table.lines.indices.map { row in
+            promptColumns.lazy.compactMap { table.columns[$0].cells[row] }.first
+        }
+        func reading(_ column: ColumnTable.Column, _ kind: Kind) -> PromptReading {
+            var reading = PromptReading(kind, column: column.header)
+            for row in prompts.indices {
+                guard let name = column.cells[row], let prompt = prompts[row] else { continue }
+                reading.add(name, prompt, file: table.file, line: table.lines[row])
+            }
+            return reading
+        }
+        if let key { return [reading(table.columns[key], .videos)] }
+        let usual = ManifestColumns.video + ManifestColumns.id + ManifestColumns.image
+        let columns = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
+            .sorted {
+                usual.firstIndex(of: $0.name) ?? usual.count < usual.firstIndex(of: $1.name) ?? usual.count
+            }
+        var keyed = columns.map { reading($0, kind(of: $0, isAlone: columns.count == 1)) }
+        // Some rows may have a `file` and others an `id`.
+        let named = columns.filter { usual.contains($0.name) }
+        if named.count > 1, var mixed = named.first, mixed.cells.contains(nil) {
+            mixed.cells = mixed.cells.indices.map { row in named.lazy.compactMap { $0.cells[row] }.first }
+            keyed.insert(reading(mixed, .videos), at: 0)
+        }
+        return keyed.filter { !$0.entries.isEmpty }.sorted { $0.kind < $1.kind }
+            + [PromptReading(lines: prompts.compactMap(\.self))]
+    }
+
+    private static func kind(of column: ColumnTable.Column, isAlone: Bool) -> Kind {
+        if column.holdsImages || ManifestColumns.image.contains(column.name) { return .images }
+        if ManifestColumns.video.contains(column.name) { return .videos }
+        if ManifestColumns.id.contains(column.name) || !column.hasHeader && isAlone { return .ids }
+        if column.holdsVideos { return .likelyIDs }
+        if column.header.isEmpty || column.name.hasPrefix("unnamed:") { return .index }
+        if column.isNamed(withOneOf: settingWords) { return .setting }
+        return column.isNamed(withOneOf: idWords) ? .likelyIDs : .unknown
+    }
+}

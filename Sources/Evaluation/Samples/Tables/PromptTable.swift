@@ -1,0 +1,123 @@
+import Files
+import Foundation
+
+/// Prompts by the name of the video or image they belong to.
+package struct PromptTable: Sendable {
+    typealias Entry = (name: String?, prompt: String)
+
+    package let file: String
+    /// The ways to read it, the most likely first. A table has one for each column that may hold the names.
+    private(set) var readings = [PromptReading(.ids)]
+
+    /// Reads a mapping of names to prompts: `.txt` with both in each line, a table or list of records with a name and a prompt
+    /// column, a JSON or YAML mapping, or a folder with a text for each name.
+    ///
+    /// Throws: `SuiteError` naming file and line.
+    package init(file: String, options: InputOptions = InputOptions()) throws {
+        self.file = file
+        let text = file.fileEnding == "txt" ? try ManifestText.read(file) : nil
+        if PathKind(at: file) == .folder {
+            let tree = try FileTree(root: file)
+            for path in tree.files where Caption.isText(path) {
+                if let prompt = try Caption.prompt(in: tree.absolute(path)) {
+                    readings[0].append(path.withoutEnding, prompt)
+                }
+            }
+        } else if let text, PublishedLists.lines(text, file: file) == nil {
+            try readLines(text)
+        } else {
+            try readDocument(try ManifestDocument(file: file), options)
+        }
+        guard !readings[0].entries.isEmpty else {
+            throw SuiteError.empty(file: file, expected: "at least one prompt")
+        }
+        if readings.count == 1, let conflict = readings[0].conflict { throw conflict }
+    }
+
+    package subscript(name: String) -> String? { readings[0].entries.first { $0.name == name }?.prompt }
+
+    private mutating func readLines(_ text: String) throws {
+        for (index, line) in ManifestText.lines(text).enumerated() where !line.allSatisfy(\.isWhitespace) {
+            if line.hasPrefix("# ") { continue }
+            guard let separator = Self.separator(in: line) else {
+                throw SuiteError.syntax(
+                    file: file, line: index + 1,
+                    reason: "expected a name, a tab or “: ”, and a prompt, found “\(line.prefix(60))”")
+            }
+            let rest = line[separator.upperBound...].trimmed
+            var (name, prompt) = (Self.plain(line[..<separator.lowerBound]), Self.plain(rest))
+            guard prompt != rest || !prompt.contains("\t") else {
+                throw SuiteError.syntax(
+                    file: file, line: index + 1,
+                    reason: "expected a name and a prompt, found a third column; delete it, or name the "
+                        + "columns in a .tsv file")
+            }
+            if FileKind(path: prompt).isMedia, !FileKind(path: name).isMedia { swap(&name, &prompt) }
+            readings[0].add(name, prompt, file: file, line: index + 1)
+        }
+    }
+
+    /// What stands between name and prompt: a tab, a bar, a comma or semicolon right behind the name of a file, or a colon.
+    private static func separator(in line: String) -> Range<String.Index>? {
+        let mark =
+            line.firstIndex(of: "\t") ?? line.firstIndex(of: "|")
+            ?? line.indices.first { ",;".contains(line[$0]) && FileKind(path: plain(line[..<$0])).isMedia }
+        return mark.map { $0..<line.index(after: $0) } ?? line.range(of: ": ")
+    }
+
+    /// A text without white space and quotes around it.
+    static func plain(_ text: some StringProtocol) -> String {
+        let text = text.trimmingCharacters(in: .whitespaces)
+        guard text.count > 1, let first = text.first, first == text.last, "\"'".contains(first) else {
+            return text
+        }
+        return String(text.dropFirst().dropLast()).replacing("\(first)\(first)", with: String(first))
+    }
+
+    private mutating func readDocument(_ document: ManifestDocument, _ options: InputOptions) throws {
+        var document = document
+        // `{"prompts": ["a cat", …]}` is a list with a name.
+        if case .record(let record) = document.root, record.fields.count == 1,
+            let field = record.fields.first,
+            (FolderScan.promptNames + ["data", "items", "samples"]).contains(field.name.lowercased()),
+            case .list = field.value
+        {
+            document.root = field.value
+        }
+        switch document.root {
+        case .record(let record)
+        where try PublishedLists.columns(record) == nil && record.sampleList == nil:
+            for field in record.fields where field.value != .null {
+                switch field.value {
+                case .text(let prompt): readings[0].add(field.name, prompt, file: file, line: field.line)
+                case .record(let entry):
+                    guard let prompt = try entry.text(ManifestColumns.prompt) else { continue }
+                    readings[0].add(field.name, prompt.text, file: file, line: field.line)
+                default: throw record.wrong(field, expected: "a prompt")
+                }
+            }
+        case .list(let values) where values.allSatisfy { if case .text = $0 { true } else { false } }:
+            readings = [
+                PromptReading(
+                    lines: values.compactMap { if case .text(let prompt) = $0 { prompt } else { nil } })
+            ]
+        default: try readColumns(of: document, options)
+        }
+    }
+
+    private mutating func readColumns(of document: ManifestDocument, _ options: InputOptions) throws {
+        let records = try document.records()
+        var table = ColumnTable(records, header: document.header, file: file)
+        if document.header != nil { table.takeHeaderAsRowIfItIsOne() }
+        let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
+        let prompts = try table.promptColumns(options, key: key)
+        readings = PromptReading.all(of: table, promptColumns: prompts, key: key)
+        guard let column = prompts.first.map({ table.columns[$0] }), !readings[0].entries.isEmpty else {
+            guard let first = records.first else { return }
+            throw first.lacks(
+                "a name (id, name, video or file) and a prompt; --prompt-column names another column")
+        }
+        guard column.hasHeader, !ManifestColumns.prompt.contains(column.name) else { return }
+        for index in readings.indices { readings[index].promptColumn = column.name }
+    }
+}

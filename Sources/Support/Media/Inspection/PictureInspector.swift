@@ -1,0 +1,194 @@
+/// What a video shows besides, or instead of, a generated picture. Windows are in the pixels of the file.
+package struct PictureFindings: Sendable, Hashable, Codable {
+    package enum Blank: String, Sendable, Codable { case black, colour }
+
+    /// At least half of the frames have one constant colour.
+    package var blank: Blank?
+    /// The picture between black bars.
+    package var insideBars: FrameCrop.Window?
+    /// The generated video, if frames consist of several panels that start from the same image.
+    package var panel: FrameCrop.Window?
+    /// True if frames are repeated throughout, as after a conversion to a higher frame rate.
+    package var repeatsFrames: Bool?
+
+    package init() {}
+}
+
+/// Looks for `PictureFindings` in the frames of one video. It keeps a few numbers per frame.
+package struct PictureInspector {
+    private var size: FrameCrop.Window?
+    private var previous: FrameSummary?
+    private var frames = 0
+    /// Uniform frames that equal the one before, and how many of them are black.
+    private var blankFrames = 0
+    private var blackFrames = 0
+    /// Of each frame from the one before.
+    private var changes: [Double] = []
+    private var margins: [FrameSummary.Border: [FrameSummary.Margin]] = [:]
+    private var panels: Panels?
+
+    package init() {}
+
+    package mutating func add(_ frame: RGBImage) {
+        let whole = FrameCrop.Window(x: 0, y: 0, width: frame.width, height: frame.height)
+        if size == nil {
+            size = whole
+            panels = Panels(firstFrame: frame)
+        }
+        guard size == whole else { return }
+        let summary = FrameSummary(frame)
+        if let previous {
+            let change = summary.grid.difference(to: previous.grid)
+            changes.append(change)
+            if summary.isUniform, change < 0.5 {
+                blankFrames += 1
+                if summary.meanColour.max() <= Double(FrameSummary.black) { blackFrames += 1 }
+            }
+        }
+        for (border, margin) in summary.margins { margins[border, default: []].append(margin) }
+        panels?.add(frame)
+        previous = summary
+        frames += 1
+    }
+
+    /// - Parameter crop: the part of the file's frames that was inspected; nil for all.
+    package func findings(crop: FrameCrop.Window? = nil) -> PictureFindings {
+        func inFile(_ window: FrameCrop.Window) -> FrameCrop.Window {
+            var moved = window
+            moved.x += crop?.x ?? 0
+            moved.y += crop?.y ?? 0
+            return moved
+        }
+        var findings = PictureFindings()
+        // The first blank frame differs from the one before it, so it was not counted.
+        if blankFrames > 0, 2 * (blankFrames + 1) >= frames {
+            findings.blank = 2 * blackFrames >= blankFrames ? .black : .colour
+            return findings
+        }
+        findings.panel = panels?.video.map(inFile)
+        findings.insideBars = findings.panel == nil ? insideBars.map(inFile) : nil
+        findings.repeatsFrames = repeatsFrames ? true : nil
+        return findings
+    }
+
+    /// Bars count if they take an eighth of the width or height. Thinner borders are common in real footage.
+    private var insideBars: FrameCrop.Window? {
+        guard let size else { return nil }
+        let left = bar(at: .left)
+        let right = bar(at: .right)
+        let top = bar(at: .top)
+        let bottom = bar(at: .bottom)
+        func areBars(_ one: FrameSummary.Margin, _ other: FrameSummary.Margin, of side: Int) -> Bool {
+            let lines = one.lines + other.lines
+            return 8 * lines >= side && lines < side
+                && [one, other].contains { $0.isSharp && 16 * $0.lines >= side }
+        }
+        var window = size
+        if areBars(left, right, of: size.width) {
+            window.x = left.lines
+            window.width -= left.lines + right.lines
+        }
+        if areBars(top, bottom, of: size.height) {
+            window.y = top.lines
+            window.height -= top.lines + bottom.lines
+        }
+        return window == size ? nil : window
+    }
+
+    /// The margin that nearly all frames have. One that moves is the background of an object.
+    private func bar(at border: FrameSummary.Border) -> FrameSummary.Margin {
+        guard let all = margins[border] else { return FrameSummary.Margin() }
+        let median = all.map(\.lines).sorted()[all.count / 2]
+        let alike = all.filter { abs($0.lines - median) <= 1 }
+        guard 10 * alike.count >= 9 * all.count else { return FrameSummary.Margin() }
+        return FrameSummary.Margin(lines: median, isSharp: 2 * alike.count(where: \.isSharp) >= all.count)
+    }
+
+    /// Whether motion stops and resumes every few frames. A single pause does not count.
+    private var repeatsFrames: Bool {
+        guard changes.count >= 6 else { return false }
+        let typical = changes.sorted()[changes.count * 9 / 10]
+        let isRepeat = changes.map { $0 < 0.1 * typical }
+        let jumps = changes.indices.dropFirst().count { isRepeat[$0 - 1] && changes[$0] > 0.4 * typical }
+        return typical > 1 && 10 * isRepeat.count(where: \.self) >= 3 * changes.count
+            && jumps >= max(3, changes.count / 6)
+    }
+}
+
+/// Two to four panels in a row or a column, such as an input image or the ground truth next to the generated video.
+///
+/// The first and the last panel show the same picture in the first frame and differ later. A periodic texture does not.
+private struct Panels {
+    private let first: FrameCrop.Window
+    private let last: FrameCrop.Window
+    private let firstAtStart: PixelGrid
+    private let lastAtStart: PixelGrid
+    private let differenceAtStart: Double
+    private var largestDifference = 0.0
+    private var motionOfFirst = 0.0
+    private var motionOfLast = 0.0
+
+    /// The widest gap between panels that is tried, in pixels.
+    private static let widestGap = 16
+
+    /// nil unless the frame shows a picture twice.
+    init?(firstFrame frame: RGBImage) {
+        // Two halves of four panels are alike too, so the largest number is tried first.
+        for count in [4, 3, 2] {
+            let found = [true, false].flatMap { Self.candidates(in: frame, count: count, isRow: $0) }
+            guard let best = found.min(by: { $0.differenceAtStart < $1.differenceAtStart }) else { continue }
+            self = best
+            return
+        }
+        return nil
+    }
+
+    /// - Parameter displaced: a window that overlaps the first panel. It tells how much unrelated parts differ.
+    private init?(
+        _ frame: RGBImage, first: FrameCrop.Window, last: FrameCrop.Window, displaced: FrameCrop.Window
+    ) {
+        self.first = first
+        self.last = last
+        firstAtStart = PixelGrid(frame, in: first)
+        lastAtStart = PixelGrid(frame, in: last)
+        differenceAtStart = firstAtStart.difference(to: lastAtStart)
+        let unrelated = firstAtStart.difference(to: PixelGrid(frame, in: displaced))
+        guard unrelated > 8, differenceAtStart < 0.25 * unrelated else { return nil }
+    }
+
+    /// Layouts with a gap between the panels, and with or without a border of the same width around them.
+    private static func candidates(in frame: RGBImage, count: Int, isRow: Bool) -> [Panels] {
+        let length = isRow ? frame.width : frame.height
+        let breadth = isRow ? frame.height : frame.width
+        return (0...widestGap).flatMap { gap in
+            [0, gap].uniqued().compactMap { border -> Panels? in
+                let room = length - (count - 1) * gap - 2 * border
+                let side = room / count
+                let across = breadth - 2 * border
+                guard room % count == 0, min(side, across) >= 16 else { return nil }
+                func window(at start: Int) -> FrameCrop.Window {
+                    isRow
+                        ? FrameCrop.Window(x: start, y: border, width: side, height: across)
+                        : FrameCrop.Window(x: border, y: start, width: across, height: side)
+                }
+                return Panels(
+                    frame, first: window(at: border), last: window(at: length - border - side),
+                    displaced: window(at: border + side / 3))
+            }
+        }
+    }
+
+    mutating func add(_ frame: RGBImage) {
+        let one = PixelGrid(frame, in: first)
+        let other = PixelGrid(frame, in: last)
+        largestDifference = max(largestDifference, one.difference(to: other))
+        motionOfFirst = max(motionOfFirst, one.difference(to: firstAtStart))
+        motionOfLast = max(motionOfLast, other.difference(to: lastAtStart))
+    }
+
+    /// The last panel, unless that is a still image; nil if the panels have stayed alike.
+    var video: FrameCrop.Window? {
+        guard largestDifference > 2 * differenceAtStart + 3 else { return nil }
+        return motionOfLast < 0.25 * motionOfFirst ? first : last
+    }
+}

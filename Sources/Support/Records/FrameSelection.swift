@@ -1,0 +1,190 @@
+/// Which frames of a video and of its reference video are scored, and which part of them. nil stands for the default.
+package struct FrameSelection: Sendable, Hashable, Codable {
+    /// How frames of a video are paired with those of its reference video.
+    package enum Alignment: String, Sendable, Codable { case time, index }
+
+    /// How a reference video of another aspect ratio is brought to the video's size.
+    package enum Fit: String, Sendable, Codable { case crop, stretch }
+
+    /// Replaces the frame rate that the video states or is assumed to have.
+    package var rate: Double?
+    package var crop: FrameCrop?
+    package var alignment: Alignment?
+    /// The frame of the reference video that the video's first frame shows.
+    package var offset: Int?
+    /// How many frames at the start of the video the model was given. Paired metrics skip them.
+    package var conditioningFrames: Int?
+    /// The same at the end of the video.
+    package var lastConditioningFrames: Int?
+    package var referenceRate: Double?
+    package var referenceCrop: FrameCrop?
+    /// Frames of the reference video per frame of the video.
+    package var referenceStride: Double?
+    package var referenceFit: Fit?
+
+    package init() {}
+
+    package var isDefault: Bool { self == FrameSelection() }
+
+    /// What the scores of a metric can depend on. Custom metrics open the file themselves, so nothing applies to them.
+    package func restricted(to metric: MetricInfo, reading inputs: [MetricInput]) -> FrameSelection {
+        guard metric.program == nil else { return FrameSelection() }
+        if inputs.contains(.realClip) { return self }
+        var result = FrameSelection()
+        result.rate = rate
+        result.crop = crop
+        if inputs.contains(.referenceSet) {
+            result.referenceRate = referenceRate
+            result.referenceCrop = referenceCrop
+            result.referenceStride = referenceStride
+        }
+        return result
+    }
+
+    /// The options that give this selection, such as `--fps 32 --crop right`. Keys of scores contain this text.
+    package var text: String {
+        let values: KeyValuePairs<FrameOptions.Option, String?> = [
+            .fps: rate.map(Self.text), .crop: crop?.description, .align: alignment?.rawValue,
+            .referenceOffset: offset.map(String.init),
+            .conditioningFrames: conditioningFrames.map(String.init),
+            .lastConditioningFrames: lastConditioningFrames.map(String.init),
+            .referenceFPS: referenceRate.map(Self.text), .referenceCrop: referenceCrop?.description,
+            .referenceStride: referenceStride.map(Self.text), .referenceFit: referenceFit?.rawValue,
+        ]
+        return values.compactMap { option, value in value.map { "\(option.flag) \($0)" } }
+            .joined(separator: " ")
+    }
+
+    private static func text(_ number: Double) -> String {
+        number == number.rounded() ? "\(Int(number))" : "\(number)"
+    }
+
+    /// Reads a frame rate such as `16`, `29.97` or `30000/1001`; nil for anything else.
+    package static func rate(from text: String) -> Double? {
+        let parts = text.split(separator: "/", omittingEmptySubsequences: false).map { Double($0) }
+        guard parts.count <= 2, let first = parts[0], let last = parts[parts.count - 1] else { return nil }
+        let rate = parts.count == 2 ? first / last : first
+        return (0.001...100_000).contains(rate) ? rate : nil
+    }
+
+    /// Whether two rates differ by more than rounding; 29.97 and 30 do not.
+    package static func areDifferent(_ rate: Double, _ other: Double) -> Bool {
+        max(rate, other) > 1.01 * min(rate, other)
+    }
+}
+
+/// A part of every frame of a video.
+package enum FrameCrop: Sendable, Hashable, Codable {
+    package enum Half: String, Sendable, Codable { case left, right, top, bottom }
+
+    /// A rectangle in pixels, from the top left corner.
+    package struct Window: Sendable, Hashable, Codable, CustomStringConvertible {
+        package var x: Int
+        package var y: Int
+        package var width: Int
+        package var height: Int
+
+        package init(x: Int, y: Int, width: Int, height: Int) {
+            self.x = x
+            self.y = y
+            self.width = width
+            self.height = height
+        }
+
+        package var description: String { "\(width)x\(height)+\(x)+\(y)" }
+    }
+
+    case half(Half)
+    case window(Window)
+
+    /// Reads `left`, `right`, `top`, `bottom` or `WIDTHxHEIGHT+X+Y`.
+    package init?(_ text: String) {
+        if let half = Half(rawValue: text) {
+            self = .half(half)
+            return
+        }
+        guard let match = text.wholeMatch(of: #/([0-9]{1,6})[x×]([0-9]{1,6})\+([0-9]{1,6})\+([0-9]{1,6})/#),
+            let width = Int(match.1), let height = Int(match.2), let x = Int(match.3), let y = Int(match.4),
+            width > 0, height > 0
+        else { return nil }
+        self = .window(Window(x: x, y: y, width: width, height: height))
+    }
+
+    /// The rectangle in a frame of this size; nil if it does not fit.
+    package func window(width: Int, height: Int) -> Window? {
+        let window =
+            switch self {
+            case .window(let window): window
+            case .half(.left): Window(x: 0, y: 0, width: width / 2, height: height)
+            case .half(.right): Window(x: width - width / 2, y: 0, width: width / 2, height: height)
+            case .half(.top): Window(x: 0, y: 0, width: width, height: height / 2)
+            case .half(.bottom): Window(x: 0, y: height - height / 2, width: width, height: height / 2)
+            }
+        let fits = window.x + window.width <= width && window.y + window.height <= height
+        return fits && window.width > 0 && window.height > 0 ? window : nil
+    }
+}
+
+extension FrameCrop: CustomStringConvertible {
+    package var description: String {
+        switch self {
+        case .half(let half): half.rawValue
+        case .window(let window): window.description
+        }
+    }
+}
+
+/// A `FrameSelection` for one pair of files: the frame of the reference video that each frame of the video is compared with.
+///
+/// Frames of the reference are counted within the clip that the suite's protocol takes from it.
+package struct FramePairing: Sendable, Hashable {
+    package let selection: FrameSelection
+    /// Frames of the reference video per frame of the video.
+    package let step: Double
+
+    /// - Parameter step: the ratio of the frame rates if the clips are aligned by time. A stride in `selection` overrides it.
+    package init(_ selection: FrameSelection = FrameSelection(), step: Double = 1) {
+        self.selection = selection
+        self.step = selection.referenceStride ?? step
+    }
+
+    package var offset: Int { selection.offset ?? 0 }
+
+    /// The nearest frame of the reference; nil if the frame is not compared. If the video has the higher rate, only its
+    /// nearest frame to each reference frame is compared.
+    package func referenceFrame(for frame: Int) -> Int? {
+        let nearest = (Double(frame) * step).rounded()
+        guard step >= 1 || Int((nearest / step).rounded()) == frame else { return nil }
+        let number = offset + Int(nearest)
+        return number >= 0 ? number : nil
+    }
+
+    /// How many frames the reference needs for a video of this length.
+    package func neededFrames(forVideoOf frames: Int) -> Int {
+        ((0..<frames).reversed().lazy.compactMap(referenceFrame).first ?? 0) + 1
+    }
+
+    /// How many frames at the start of the video are not scored. By default, those up to the reference's first frame.
+    package var skippedFrames: Int {
+        selection.conditioningFrames ?? (offset > 0 ? 0 : Int((Double(-offset) / step).rounded()) + 1)
+    }
+
+    /// The pairs without the conditioning frames, as positions among all pairs of a video of this length.
+    package func scoredPairs(inVideoOf frames: Int) -> Range<Int> {
+        let paired = (0..<frames).filter { referenceFrame(for: $0) != nil }
+        let start = paired.count { $0 < skippedFrames }
+        let end = paired.count { $0 < frames - (selection.lastConditioningFrames ?? 0) }
+        return start..<max(start, end)
+    }
+
+    /// Identifies the pixels that are compared, in keys of features and scores. It is empty for the default, so that
+    /// stored results keep their keys. Conditioning frames are not part of it: all pairs are measured.
+    package var id: String {
+        let parts = [
+            offset == 0 ? nil : "offset \(offset)", step == 1 ? nil : "step \(step)",
+            selection.referenceCrop.map { "crop \($0)" },
+            selection.referenceFit.map { "fit \($0.rawValue)" },
+        ]
+        return parts.compactMap(\.self).map { " " + $0 }.joined()
+    }
+}

@@ -1,0 +1,37 @@
+import ArgumentParser
+import Benchmarks
+import I2VBenchKit
+
+/// How the user's own files are read; the same for `score`, `run`, `ablate`, `grid` and `sweep`.
+struct InputArguments: ParsableArguments {
+    @Option(
+        help: .value(
+            "pattern",
+            "Use only files whose name, folder or path matches a shell pattern, such as '*_pred'; can be repeated. "
+                + "Reference videos are not filtered."))
+    var include: [String] = []
+
+    @Option(
+        help: .value(
+            "pattern", "Skip files whose name, folder or path matches, such as '*_gt'; can be repeated."))
+    var exclude: [String] = []
+
+    @Option(
+        help: .value(
+            "column",
+            "Header or number (from 1) of the column that names the videos in a table of prompts or a manifest "
+                + "(default: recognised by its contents)."))
+    var keyColumn: String?
+
+    @Option(help: .value("column", "Header or number of the column with the prompts (default: recognised)."))
+    var promptColumn: String?
+
+    var options: InputOptions {
+        var options = InputOptions()
+        options.include = include
+        options.exclude = exclude
+        options.keyColumn = keyColumn
+        options.promptColumn = promptColumn
+        return options
+    }
+}

@@ -1,0 +1,50 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `Tests/Cases` has the expected values of these options. Here they meet earlier results, and plans.
+@Suite("Frame options and file selection", .slow)
+struct FrameOptionTests {
+    private let project: Project
+
+    init() throws {
+        project = try Project()
+        for (index, name) in ["a", "b", "c"].enumerated() {
+            try project.put("mine/\(name).npy", index, frames: 8)
+            try project.put("real/\(name).npy", 10 + index, frames: 20)
+        }
+    }
+
+    @Test(arguments: [
+        ["--conditioning-frames", "3"], ["--last-conditioning-frames", "2"], ["--reference-offset", "1"],
+        ["--reference-stride", "2"], ["--fps", "8", "--reference-fps", "16"],
+        ["--crop", "left", "--reference-crop", "right"],
+    ])
+    func anOptionIsPartOfTheKey(_ option: [String]) throws {
+        let score = ["score", "mine", "--reference", "real"]
+        let plain = try project.evaluate(score, "psnr").values("psnr")
+        let changed = try project.evaluate(score + option, "psnr").values("psnr")
+        #expect(plain.count == 3)
+        #expect(changed != plain)
+        #expect(try changed == project.afresh(score + option, "psnr").values("psnr"))
+        #expect(try project.evaluate(score, "psnr").values("psnr") == plain)
+    }
+
+    @Test func aPlanSelectsFilesAndFrames() throws {
+        try project.write(
+            """
+            suites: [{suite: real, exclude: [c]}]
+            systems: [consisti2v]
+            ablations: [full, FrameInit]
+            weights: demo
+            options: {steps: 1}
+            metrics: [flicker]
+            crop: left
+            """, to: "plan.yaml")
+        try project.run(["sweep", "plan.yaml", "--out", "out"])
+        let report = try project.text("out/real/report.md")
+        #expect(report.contains("1 excluded file (c.npy)"))
+        #expect(report.contains("N = 2 videos per variant"))
+        #expect(report.contains("frames were selected with --crop left"))
+    }
+}
