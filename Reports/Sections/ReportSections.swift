@@ -29,7 +29,7 @@ struct ReportSections {
     /// The result, the details, then folded sections.
     var document: Document {
         let (ablation, intervals) = (ablation, intervals)
-        let overview = summary + totals + subject + checkpoints + people + samples
+        let overview = checkpoints + summary + totals + subject + people + samples
         let results = grid + publishedTables
         let problems = notComputed + failures + Self.folded(differences)
         let means =

@@ -30,6 +30,20 @@ struct FrameOptionTests {
         #expect(try project.evaluate(score, "psnr").values("psnr") == plain)
     }
 
+    @Test func aNewCheckpointIsTheOnlyOneDecoded() throws {
+        let options = ["--reference", "real", "--metrics", "psnr,flicker", "--verbose"]
+        var models: [String] = []
+        for step in 1...3 {
+            models.append("step_\(step)")
+            for (index, name) in ["a", "b", "c"].enumerated() {
+                try project.put("step_\(step)/\(name).npy", 100 * step + index, frames: 20)
+            }
+            #expect(try project.run(["score"] + models + options).errors.contains(" 3 decoded"))
+        }
+        let folders = try FileManager.default.contentsOfDirectory(atPath: project.path("runs"))
+        #expect(folders.sorted() == ["step_1", "step_1-step_2", "step_1-step_2-step_3"])
+    }
+
     @Test func aPlanSelectsFilesAndFrames() throws {
         try project.write(
             """

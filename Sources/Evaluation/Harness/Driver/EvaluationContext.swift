@@ -41,6 +41,7 @@ package struct EvaluationContext: Sendable {
         var resolver = PlanResolver(
             suites: suites, locator: locator, programs: programs, store: mayWrite ? storePath : nil)
         resolver.networks = networks
+        resolver.folder = store == nil ? folder : nil
         return resolver
     }
 

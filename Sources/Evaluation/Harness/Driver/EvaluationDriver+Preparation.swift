@@ -53,7 +53,8 @@ extension EvaluationDriver {
     private func takeFeatures(for plan: ResolvedPlan, of request: Request, into store: Store) throws {
         let others = try storesAround(for: plan, of: request, store)
         guard !others.isEmpty else { return }
-        let contents = plan.contents + plan.referenceContents
+        let findings = plan.cachedContents
+        let contents = findings.keys.sorted()
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
         var own = try store.features(of: contents, by: extractors)
@@ -68,9 +69,8 @@ extension EvaluationDriver {
                 let wanted = theirs.subtracting(own).map(\.content).uniqued().sorted()
                 for start in stride(from: 0, to: wanted.count, by: 256) {
                     let some = wanted[start...].prefix(256)
-                    // A video with features is not decoded again, so what was found in it comes along.
                     try store.takeFeatures(
-                        of: Set(some + some.map(StoredFindings.key(ofPicture:))),
+                        of: Set(some + some.compactMap { findings[$0] }),
                         madeBy: Compute.current.kernels, from: other)
                 }
                 own = try store.features(of: contents, by: extractors)

@@ -10,7 +10,7 @@ struct StoredFindings {
     static func key(ofPicture content: String) -> String { "picture \(content)" }
 
     /// - Parameter clip: `VideoInputs.clip`.
-    private static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
+    static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
         "pair \(content) \(clip) \(metric.counterpart ?? "")"
     }
 

@@ -19,6 +19,8 @@ public struct PlanResolver: Sendable {
     var networks: FeatureExtractors?
     /// Takes the place of a missing dataset in a dry run.
     var outline: DatasetOutline?
+    /// The results folder that `store` belongs to.
+    var folder: ResultFolder?
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.
@@ -191,6 +193,8 @@ public struct PlanResolver: Sendable {
     /// nil where nothing may be written.
     func guardedDecoder() throws -> GuardedDecoder? {
         guard let store else { return nil }
+        // A folder with a store but without its list of inputs would count as somebody else's.
+        _ = try folder?.make()
         try RunnerError.makeFolder(store.parentFolder)
         return try GuardedDecoder(Store(path: store))
     }

@@ -195,6 +195,26 @@ struct RealClips: Sendable {
         return clip
     }
 
+    /// The number of the frame at which a clip without a section starts.
+    private func firstFrame(of sample: Sample, in file: String?) throws -> Int {
+        let startsLater = section(of: sample, in: file) == nil && suite.definition.conditioningFrame != .first
+        return startsLater ? try suite.start(inClipOf: sample) : 0
+    }
+
+    /// What the features of a video and its real clip are cached under.
+    ///
+    /// - Parameter digest: `FrameView.content` of the video.
+    func pairContent(of sample: Sample, at place: VideoPlace, hash digest: String, _ pairing: FramePairing)
+        throws -> String
+    {
+        let file = file(at: place)
+        let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
+        let framing = section(of: sample, in: file).flatMap { self.framing?.taking($0) }
+        let start = try firstFrame(of: sample, in: file)
+        let selection = framing.map { " \($0.id)" } ?? (start == 0 ? "" : " from \(start)")
+        return SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(selection)\(pairing.id)".utf8)
+    }
+
     /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
     /// - Parameter digest: `FrameView.content` of the video.
@@ -206,13 +226,10 @@ struct RealClips: Sendable {
     {
         let file = file(at: place)
         do {
-            let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
             let clip = section(of: sample, in: file)
             let framing = clip.flatMap { self.framing?.taking($0) }
-            let startsLater = clip == nil && suite.definition.conditioningFrame != .first
-            let start = startsLater ? try suite.start(inClipOf: sample) : 0
-            let selection = framing.map { " \($0.id)" } ?? (start == 0 ? "" : " from \(start)")
-            let pair = SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(selection)\(pairing.id)".utf8)
+            let start = try firstFrame(of: sample, in: file)
+            let pair = try pairContent(of: sample, at: place, hash: digest, pairing)
             // The video is then read alone, which tells whether the fault was its own.
             try decoder.check(file ?? sample.id, content: pair)
             return RealClip(pair: pair, name: file ?? sample.id, fitting, pairing, framing: framing) {

@@ -21,7 +21,7 @@ struct StoredScores {
     }
 
     private let own: Source
-    /// Asked only for custom metrics. The others are computed again from features, with this machine's kernels.
+    /// Asked for scores only of custom metrics. The others are computed again from features, with this machine's kernels.
     private let related: [Source]
     /// What each metric's identity may have been in earlier formats, by its id.
     private let identities: [String: [String]]
@@ -32,14 +32,17 @@ struct StoredScores {
     /// - Parameter relatedStores: paths; those that cannot be opened are passed over.
     init(_ store: Store, _ plan: RunPlan, relatedStores: [String] = []) throws {
         own = try Source(store)
-        let hasCustomMetric = plan.metrics.contains { $0.program != nil }
-        related =
-            hasCustomMetric
-            ? relatedStores.compactMap { try? Source(Store(path: $0, access: .readOnly)) } : []
+        related = relatedStores.compactMap { try? Source(Store(path: $0, access: .readOnly)) }
         identities = Dictionary(
             uniqueKeysWithValues: plan.metrics.map {
                 ($0.id, [$0.identity ?? ""] + plan.formerIdentities(of: $0))
             })
+    }
+
+    /// The size, length and traits of a video that was read before. With them, a video whose features are cached is not decoded.
+    func file(sha256: String) throws -> VideoFile? {
+        try own.store.file(sha256: sha256)
+            ?? related.lazy.compactMap { try? $0.store.file(sha256: sha256) }.first
     }
 
     func find(_ metric: MetricInfo, of video: ScoredFile) throws -> Match? {

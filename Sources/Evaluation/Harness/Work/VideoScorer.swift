@@ -170,7 +170,7 @@ struct VideoScorer {
             }
             return recorded
         }
-        var file = try store.file(sha256: content)
+        var file = try run.storedScores.file(sha256: content)
         // An earlier run may have read the same bytes at another suite's rate.
         if !MediaPath(path).canStateFrameRate { file?.framesPerSecond = reader.framesPerSecond }
         return file
