@@ -14,9 +14,10 @@ extension RegressionGate {
             return
                 "Failed: significantly worse in \(names(.failed)), and not shown to be within the margin of \(margin)."
         case .undecided:
-            let advice = samplesNeeded.map { " About \($0) samples are needed." } ?? ""
-            return
-                "Undecided: not shown to be no worse than the margin of \(margin) in \(names(.undecided)).\(advice)"
+            let advice =
+                samplesNeeded.map { "About \($0) samples are needed." }
+                ?? "More samples alone will not decide it."
+            return "Undecided in \(names(.undecided)), with a margin of \(margin). \(advice)"
         }
     }
 

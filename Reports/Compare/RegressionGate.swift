@@ -68,7 +68,10 @@ package struct RegressionGate: Sendable {
     }
 
     /// About how many samples would decide all undecided checks; nil if more samples would not help.
-    package var samplesNeeded: Int? { outcome == .undecided ? checks.compactMap(\.samplesNeeded).max() : nil }
+    package var samplesNeeded: Int? {
+        let open = checks.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
+        return outcome == .undecided && !open.contains(nil) ? open.compactMap(\.self).max() : nil
+    }
 }
 
 extension RegressionGate.Check {

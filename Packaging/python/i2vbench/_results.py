@@ -74,8 +74,9 @@ class Scores(Mapping[str, Value]):
     def __getitem__(self, metric: str) -> Value:
         if metric in self._values:
             return self._values[metric]
+        wanted = {"flicker": "temporal_flickering", "is": "inception_score"}.get(str(metric).lower(), metric)
         for name, value in self._values.items():
-            if f"{name}@".lower().startswith((f"{metric}@".lower(), f"{metric}_".lower())):
+            if f"{name}@".lower().startswith((f"{wanted}@".lower(), f"{wanted}_".lower())):
                 return value
         raise KeyError(f"{metric}; there are {', '.join(self._values)}")
 

@@ -25,7 +25,7 @@ struct SweepCommand: ExampleCommand {
             exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
             categories, reference, annotations, metrics, ablations and options. A system can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
-            relative to the plan. The options under FRAMES are keys too, such as crop and conditioning_frames.
+            relative to the plan. Options that select frames and files are keys too, such as crop and exclude.
 
             Running the same plan again resumes it. Several processes on one machine share the work. To use \
             several machines, run one --shard on each and join them with `i2vbench merge`.
