@@ -40,7 +40,7 @@ import Testing
 
     @Test(arguments: ["é", "ł", "τ", "Ж", "₀", "…"])
     func charactersBeyondASCIIHaveGlyphs(_ text: String) {
-        #expect((1...16).contains(LabelFont.width(of: text)))
+        #expect((1...LabelFont.lineHeight).contains(LabelFont.width(of: text)))
         #expect(drawn(text) != drawn("e"))
     }
 

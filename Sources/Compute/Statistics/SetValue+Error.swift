@@ -55,7 +55,7 @@ extension SetValue {
     /// Confidence interval of the value that test sets of this size have on average; nil without a standard error.
     ///
     /// The standard error of a distance grows with the distance, so a value that is too small by chance also claims too
-    /// small an error. The end away from zero is therefore moved as on a logarithmic scale, to second order: its
+    /// small an error. The upper end is therefore moved as on a logarithmic scale, to second order: its
     /// distance h from the value θ becomes h·(1 + min(1, h/|θ|)/2).
     package func interval(_ bootstrap: ClusterBootstrap = ClusterBootstrap()) -> Interval? {
         guard let standardError, standardError.isFinite else { return nil }
@@ -81,9 +81,12 @@ extension SetValue {
         func stretched(_ half: Double) -> Double { half * (1 + min(1, half / abs(value)) / 2) }
         let below = reach.below * standardError
         let above = reach.above * standardError
+        // An unbiased distance is negative only by noise, which is then at least as large as the value.
+        guard value >= 0 else {
+            return Interval(lower: value - below, upper: max(value + above, -value), level: level)
+        }
         return Interval(
-            lower: value - (value < 0 ? stretched(below) : below),
-            upper: value + (value > 0 ? stretched(above) : above), level: level)
+            lower: value - below, upper: value + (value > 0 ? stretched(above) : above), level: level)
     }
 
     /// The value without the estimates of versions before calibration; a newer value is returned as it is.
