@@ -244,8 +244,14 @@ extension RowCarrier {
         guard source.folder == nil, part.matches.count == targets.count,
             source.run.units.count(where: { $0.file != nil }) == targets.count
         else { return nil }
-        // A distance to a reference is the same in any order; Inception Score splits its videos as they come.
-        let isOrdered = !part.metric.neededInputs.contains(.referenceSet) && resolved != nil
+        // Inception Score splits its videos as they come. The error of a distance depends on their order, and on the names
+        // that pair them with reference videos. Runs of earlier formats showed such rows regardless.
+        let isOrdered = resolved != nil
+        if isOrdered, part.metric.neededInputs.contains(.referenceSet),
+            part.matches.contains(where: { $0.theirs.sample != targets[$0.target].unit.sample })
+        {
+            return nil
+        }
         let members = part.matches.filter { $0.score?.status == .finished }.map { targets[$0.target].unit }
         let theirs = source.run.plan.systems.indices.map { source.contents(of: $0, in: part.metric.id) }
         let systems = plan.systems.indices.compactMap { system -> Int? in
