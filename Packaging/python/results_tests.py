@@ -130,7 +130,7 @@ class SweepTests(unittest.TestCase):
         self.assertEqual(list(self.results), ["small", "boats"])
         self.assertTrue(self.results.is_complete)
         small = self.results["small"]
-        self.assertEqual(list(small.systems), ["ConsistI2V", "ConsistI2V w/o S.Cond."])
+        self.assertEqual(list(small.systems), ["ConsistI2V", "ConsistI2V w/o S.Cond.", "real clips"])
         for name, scores in small.systems.items():
             values = [score.value for score in small.video_scores() if score.system == name]
             self.assertAlmostEqual(statistics.mean(values), scores[FLICKER].value)
@@ -148,12 +148,12 @@ class SweepTests(unittest.TestCase):
     def test_loading_takes_the_latest_run_of_a_suite(self) -> None:
         shutil.copytree("runs/plan", "narrowed")
         i2vbench.sweep("plan.yaml", out="narrowed", suite=["small", "boats"], limit=1, progress=False)
-        self.assertEqual(i2vbench.load("narrowed", suite="small").videos, 2)
+        self.assertEqual(i2vbench.load("narrowed", suite="small").videos, 3)
 
     @unittest.skipIf(pandas is None, "pandas cannot be imported: not installed")
     def test_data_frame_has_the_suites(self) -> None:
         frame = self.results.per_video()
-        self.assertEqual(frame.groupby("suite").size().to_dict(), {"small": 4, "boats": 2})
+        self.assertEqual(frame.groupby("suite").size().to_dict(), {"small": 6, "boats": 3})
         self.assertEqual(set(frame["seed"]), {0})
 
     def test_ablate(self) -> None:

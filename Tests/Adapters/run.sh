@@ -79,7 +79,7 @@ printf 'program: vlm_judge\nname: Motion\nserver: http://127.0.0.1:%s/v1\nquesti
 "$program" demo render --count 4 --category balls --out rated >/dev/null
 "$program" score rated --metrics rated.yaml --quiet | tee table
 kill $! && wait $! 2>/dev/null || true
-grep --quiet 'motion@external .* 3.50  *4$' table
+grep --quiet 'motion@external .* 3.50 .* 4$' table
 
 # The model's port comes when it is loaded; without the model there is none.
 coproc server { exec python3 "$here/vlm_server.py" 2>server.log; }
