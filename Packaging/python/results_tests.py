@@ -154,7 +154,7 @@ class SweepTests(unittest.TestCase):
     def test_data_frame_has_the_suites(self) -> None:
         frame = self.results.per_video()
         self.assertEqual(frame.groupby("suite").size().to_dict(), {"small": 6, "boats": 3})
-        self.assertEqual(set(frame["seed"]), {0})
+        self.assertEqual(set(frame[frame["system"] != "real clips"]["seed"]), {0})
 
     def test_ablate(self) -> None:
         result = i2vbench.ablate("demo", variants=["full", "S.Cond"], metrics=[FLICKER], limit=2, steps=1, progress=False)

@@ -59,7 +59,7 @@ const libav_functions *libav_load(void) {
 }
 
 const int32_t *libav_display_matrix(const AVStream *stream) {
-#if LIBAVFORMAT_VERSION_MAJOR < 61
+#if LIBAVFORMAT_VERSION_INT < AV_VERSION_INT(60, 15, 100)
 #if LIBAVFORMAT_VERSION_MAJOR < 59
     int size = 0;
 #else

@@ -79,8 +79,8 @@
     F(avformat, avio_open2) \
     F(swscale, sws_getCoefficients)
 
-/* Side data of streams moved to their parameters in FFmpeg 7. */
-#if LIBAVFORMAT_VERSION_MAJOR < 61
+/* Side data of streams moved to their parameters in FFmpeg 6.1, which warns about the old function. */
+#if LIBAVFORMAT_VERSION_INT < AV_VERSION_INT(60, 15, 100)
 #define LIBAV_OLD_FUNCTIONS(F) F(avformat, av_stream_get_side_data)
 #else
 #define LIBAV_OLD_FUNCTIONS(F)
