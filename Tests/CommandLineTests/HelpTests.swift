@@ -129,8 +129,7 @@ import Testing
         let commands = ["sbatch": "echo 7", "squeue": "exit 0", "scontrol": "exit 1"]
         for (name, script) in commands {
             try workspace.write("#!/bin/sh\n\(script)\n", to: name)
-            try FileManager.default.setAttributes(
-                [.posixPermissions: 0o755], ofItemAtPath: workspace.path(name))
+            try makeExecutable(workspace.path(name))
         }
         let environment = ["PATH": "\(workspace.folder):/usr/bin:/bin", "HF_HUB_OFFLINE": "1"]
         let submission = try examples(["slurm", "submit"]).prefix(2).map {

@@ -74,7 +74,7 @@ struct SlurmTests {
         let program = fixture.path("scontrol")
         try "#!/bin/sh\necho 'MaxArraySize            = 1001'\n".write(
             toFile: program, atomically: true, encoding: .utf8)
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: program)
+        try makeExecutable(program)
         let folder = (program as NSString).deletingLastPathComponent
         let result = try Tool.run(
             ["slurm", "submit", fixture.plan, "--array", "2000", "--out", fixture.path("out")],
@@ -91,8 +91,7 @@ struct SlurmTests {
         for (name, script) in [("scontrol", "exit 1"), ("sbatch", "echo 7"), ("squeue", "exit 1")] {
             try "#!/bin/sh\n\(script)\n".write(
                 toFile: fixture.path(name), atomically: true, encoding: .utf8)
-            try FileManager.default.setAttributes(
-                [.posixPermissions: 0o755], ofItemAtPath: fixture.path(name))
+            try makeExecutable(fixture.path(name))
         }
         let folder = (fixture.plan as NSString).deletingLastPathComponent
         func slurm(_ arguments: [String]) throws -> ChildProcess {

@@ -34,7 +34,7 @@ import Testing
 
     private func write(_ script: String, to name: String) throws {
         try workspace.write("#!/bin/sh\n" + script + "\n", to: name)
-        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: workspace.path(name))
+        try makeExecutable(workspace.path(name))
     }
 
     private func arguments(_ out: String, _ more: [String] = []) -> [String] {
