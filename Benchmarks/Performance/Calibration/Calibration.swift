@@ -9,7 +9,7 @@ struct Calibration: ParsableCommand {
         abstract: "Measure the coverage of confidence intervals and the false-positive rate of tests.")
 
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case means, distributions, studies
+        case means, distributions, studies, stopping
     }
 
     @Option(help: "Tables to compute.")
@@ -43,6 +43,7 @@ struct Calibration: ParsableCommand {
         try Compute.$current.withValue(Compute(threads: 1)) {
             if part.contains(.means) { MeanSimulation(simulation: simulation, real: real).run() }
             if part.contains(.distributions) { try DistributionSimulation(simulation: simulation).run() }
+            if part.contains(.stopping) { StoppingSimulation(simulation: simulation, real: real).run() }
             if part.contains(.studies) { StudySimulation(simulation: simulation).run() }
         }
     }
