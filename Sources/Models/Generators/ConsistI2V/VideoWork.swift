@@ -112,17 +112,16 @@ struct VideoWork {
     private func firstLatents(_ image: RGBImage, random: inout TorchNormalSource) throws
         -> (first: Tensor, layout: Tensor?)
     {
-        let autoencoder = try model.autoencoder()
         var first: Tensor?
         if !settings.layout.replacesFirstFrame {
             let prepared = FirstFramePreparation(height: settings.height, width: settings.width)(image)
-            first = try autoencoder.latents(of: prepared, random: &random)
+            first = try model.latents(of: prepared, random: &random)
         }
         guard let frames = settings.layout.frames(for: image, format: settings.format) else {
             guard let first else { preconditionFailure("a still layout has a first frame of its own") }
             return (first, nil)
         }
-        let layout = try autoencoder.latents(of: frames, random: &random)
+        let layout = try model.latents(of: frames, random: &random)
         return (first ?? layout.frames(0..<1), layout)
     }
 }

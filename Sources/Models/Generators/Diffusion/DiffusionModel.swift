@@ -1,6 +1,7 @@
 import Checkpoints
 import Files
 import Foundation
+import Hashing
 import Networks
 import Records
 import Synchronization
@@ -49,9 +50,10 @@ public enum DiffusionComponent: String, Sendable, CaseIterable {
 
 /// The networks of a latent diffusion model with their weights.
 ///
-/// Networks are loaded when first needed and shared by all generators that use them. Embeddings of prompts are kept. On
-/// the CPU, a large model releases its text encoder after each use, because loading it takes no time compared with a
-/// video. On a GPU it would take longer than the video, so the text encoder stays loaded.
+/// Networks are loaded when first needed and shared by all generators that use them. Embeddings of prompts and
+/// posteriors of first frames are cached. On the CPU, a large model releases its text encoder after each use, because
+/// loading it takes no time compared with a video. On a GPU it would take longer than the video, so the text
+/// encoder stays loaded.
 public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package typealias Configuration = DiffusionConfiguration<UNet.Config>
     package typealias Component = DiffusionComponent
@@ -65,7 +67,8 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     private let textEncoderPart: LazyPart<StableDiffusionTextEncoder>
     private let unetPart: LazyPart<UNet>
     private let tokenizer: Tokenizer
-    private let embeddings = PromptCache(capacity: 64)
+    package let embeddings = EncodingCache()
+    package let posteriors = EncodingCache()
     private let freeDeviceMemory = Mutex<[Device: Int]>([:])
 
     /// - Parameters:
@@ -141,31 +144,22 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
         }
     }
 
+    /// Latents of images `[F, H, W, 3]`, as the VAE draws them. Only the draw depends on the seed.
+    package func latents(of images: Tensor, random: inout some NormalSource) throws -> Tensor {
+        let autoencoder = try autoencoder()
+        let digest = images.withElements { SHA256.hex(of: UnsafeRawBufferPointer($0)) }
+        let moments = try posteriors.value(for: "\(images.shape) \(digest)") {
+            try autoencoder.encodeMoments(images)
+        }
+        return try autoencoder.latents(moments: moments, random: &random)
+    }
+
     /// The configuration and the source of random numbers, for the identity of a generator.
     var summary: [String: String] {
         guard let text = try? CanonicalJSON.text(configuration) else {
             preconditionFailure("a model configuration always has a JSON form")
         }
         return ["model": text, "random": "torch-cpu-mt19937"]
-    }
-}
-
-private final class PromptCache: @unchecked Sendable {
-    private let lock = NSLock()
-    private let capacity: Int
-    private var values: [String: Tensor] = [:]
-    private var order: [String] = []
-
-    init(capacity: Int) { self.capacity = capacity }
-
-    func value(for prompt: String, make: () throws -> Tensor) rethrows -> Tensor {
-        if let known = lock.withLock({ values[prompt] }) { return known }
-        let made = try make()
-        lock.withLock {
-            if values.updateValue(made, forKey: prompt) == nil { order.append(prompt) }
-            if order.count > capacity { values[order.removeFirst()] = nil }
-        }
-        return made
     }
 }
 

@@ -40,7 +40,10 @@ extension StableDiffusionAutoencoder {
     /// means, so the first frame of a video varies with the seed.
     /// Shapes: images `[F, H, W, 3]` in [-1, 1], result `[1, F, h, w, C]`.
     public func latents(of images: Tensor, random: inout some NormalSource) throws -> Tensor {
-        let moments = try encodeMoments(images)
+        try latents(moments: encodeMoments(images), random: &random)
+    }
+
+    func latents(moments: Tensor, random: inout some NormalSource) throws -> Tensor {
         let noise = try random.imageNormals(moments.shape.dropLast() + [moments.width / 2])
         let latent = try (sample(moments: moments, noise: noise) * Float(config.scalingFactor))
             .checked(after: "encoding the first frame")
