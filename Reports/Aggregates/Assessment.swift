@@ -2,6 +2,14 @@ import Statistics
 
 /// A paired difference with its interval, test and verdict. Marks, headlines, tables and `compare` all read this.
 package struct Assessment: Sendable, Codable, Equatable {
+    /// Where the interval and the p value come from.
+    package enum Test: String, Sendable, Codable {
+        case permutation, jackknife
+        case drawnPermutation = "drawn_permutation"
+        /// For runs that stop early. Its interval is corrected for multiple comparisons, too.
+        case confidenceSequence = "confidence_sequence"
+    }
+
     /// Means over the pairs, unscaled; for distribution metrics, the values of the sets.
     package private(set) var mean: Double
     package private(set) var baselineMean: Double
@@ -13,10 +21,10 @@ package struct Assessment: Sendable, Codable, Equatable {
     package private(set) var count = 0
     /// Number of samples behind the pairs; nil for distribution metrics.
     package private(set) var samples: Int?
-    package private(set) var method = Comparison.Method.permutation
+    package private(set) var method = Test.permutation
     /// Two-sided; nil if no test holds for these data.
     package private(set) var pValue: Double?
-    /// After Holm's correction.
+    /// After Holm's correction; for a confidence sequence, Bonferroni's.
     package private(set) var adjustedPValue: Double?
     /// Number of tests that the correction is over.
     package private(set) var tests = 1
@@ -69,19 +77,16 @@ package struct Assessment: Sendable, Codable, Equatable {
         if notTested == nil, let adjustedPValue {
             test = adjustedPValue < Comparison.level ? .significant : .notSignificant
         }
-        let goal: Verdict.Goal =
-            switch direction {
-            case .higher: .higher
-            case .lower: .lower
-            case .neither: .neither
-            }
         return Verdict(
-            difference: difference, interval: interval, test: test, goal: goal, margin: .absolute(margin),
+            difference: difference, interval: interval, test: test, goal: direction.goal,
+            margin: .absolute(margin),
             baseline: baselineMean)
     }
 
     /// Corrects the tests of one question as a family, and gives each its verdict.
     static func corrected(_ family: [Assessment]) -> [Assessment] {
+        // A sequential test has to know its level in advance.
+        guard !family.contains(where: { $0.method == .confidenceSequence }) else { return family }
         var adjusted = Holm.adjusted(family.compactMap(\.pValue))[...]
         let tests = max(1, adjusted.count)
         let needed = Shortfall.fewestSamples(tests: tests)
@@ -108,13 +113,25 @@ extension Assessment {
         var margin: EquivalenceMargin
         var test = PairedPermutationTest()
         var bootstrap: ClusterBootstrap
+        /// The width of the metric's range; nil if it has an open end.
+        var range: Double?
+        /// Set for a run with a stopping rule. Its number of samples depends on the scores, which the other tests do not allow.
+        var sequence: Sequence?
 
         init(_ metric: MetricInfo, _ margins: Margins?, _ bootstrap: ClusterBootstrap) {
             direction = metric.direction
             isRate = metric.isRate == true
             margin = (margins ?? Margins()).margin(of: metric)
             self.bootstrap = bootstrap
+            if let lower = metric.range?.lower, let upper = metric.range?.upper { range = upper - lower }
         }
+    }
+
+    struct Sequence {
+        /// Samples, in the order in which they were taken.
+        var order: [String]
+        /// The size of the family.
+        var comparisons: Int
     }
 
     /// Measures a difference. It has a verdict once its family is ``corrected(_:)``.
@@ -122,6 +139,7 @@ extension Assessment {
     /// - Returns: nil if nothing can be paired.
     init?(_ source: MeanSource, against baseline: MeanSource, _ method: Method) {
         if let set = source.set, let other = baseline.set {
+            guard method.sequence == nil else { return nil }
             self.init(set, against: other, samples: min(source.samples, baseline.samples), method)
         } else {
             self.init(PairedScores(source.scores, baseline.scores).clusters, method)
@@ -130,6 +148,39 @@ extension Assessment {
 
     /// From the scores of single videos. The seeds of a sample stay together.
     init?(_ clusters: [PairedScores.Cluster], _ method: Method) {
+        if let sequence = method.sequence {
+            self.init(clusters, in: sequence, method)
+        } else {
+            self.init(fixed: clusters, method)
+        }
+    }
+
+    /// The state at the first test that gives a verdict. Every sample has the same weight.
+    private init?(_ clusters: [PairedScores.Cluster], in sequence: Sequence, _ method: Method) {
+        let bySample = Dictionary(clusters.map { ($0.sample, $0) }) { first, _ in first }
+        let ordered = sequence.order.map { bySample[$0] }
+        var test = SequentialTest(range: method.range)
+        test.goal = method.direction.goal
+        test.margin = method.margin
+        test.isRate = method.isRate
+        test.comparisons = sequence.comparisons
+        guard let outcome = test.outcome(of: ordered.map { $0?.means }) else { return nil }
+        mean = outcome.mean
+        baselineMean = outcome.baselineMean
+        difference = outcome.mean - outcome.baselineMean
+        direction = method.direction
+        interval = outcome.interval
+        count = ordered.prefix(outcome.position).reduce(0) { $0 + ($1?.pairs.count ?? 0) }
+        samples = outcome.pairs
+        self.method = .confidenceSequence
+        pValue = outcome.pValue
+        adjustedPValue = outcome.pValue.map { min(1, $0 * Double(sequence.comparisons)) }
+        tests = sequence.comparisons
+        margin = method.margin.width(baseline: outcome.baselineMean)
+        verdict = outcome.verdict
+    }
+
+    private init?(fixed clusters: [PairedScores.Cluster], _ method: Method) {
         let pairs = clusters.flatMap(\.pairs)
         guard !pairs.isEmpty else { return nil }
         let differences = clusters.map(\.differences)
@@ -168,6 +219,16 @@ extension Assessment {
         interval = jackknife.interval(level: method.bootstrap.level)
         count = jackknife.blocks
         pValue = jackknife.pValue
+    }
+}
+
+extension Direction {
+    fileprivate var goal: Verdict.Goal {
+        switch self {
+        case .higher: .higher
+        case .lower: .lower
+        case .neither: .neither
+        }
     }
 }
 

@@ -5,9 +5,9 @@ import Statistics
 /// Scores of single videos are compared by permutation, distribution metrics by a jackknife of the difference. Ranked
 /// systems are compared on the samples that their means are about, others on those that both have. Every metric is a
 /// question of its own: p values are corrected over the pairs of systems in one metric. In an ablation, the planned
-/// contrasts are corrected separately from all other pairs.
+/// contrasts are corrected separately from all other pairs. A run with a stopping rule has sequential tests instead.
 public struct Comparisons: Sendable {
-    /// Sorted by pair of systems, then by metric.
+    /// Sorted by pair of systems, then by metric. Empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
     /// Every row with each comparable row above it, real videos left out.
     private(set) var pairs: [Pair] = []
@@ -41,10 +41,7 @@ public struct Comparisons: Sendable {
         _ bootstrap: ClusterBootstrap, _ test: PairedPermutationTest = PairedPermutationTest()
     ) {
         let rows = content.systems.filter { $0.isReal != true }
-        pairs = rows.enumerated().flatMap { index, row in
-            rows[..<index].filter { Mismatch.all($0, row).isEmpty }
-                .map { Pair(system: row.id, baseline: $0.id) }
-        }
+        pairs = Pair.all(in: rows)
         designs = AblationDesign.all(in: rows)
         for metric in metrics {
             var method = Assessment.Method(metric, content.margins, bootstrap)
@@ -53,7 +50,9 @@ public struct Comparisons: Sendable {
             func isRanked(_ pair: Pair) -> Bool {
                 ranked.contains(pair.system) && ranked.contains(pair.baseline)
             }
-            for family in families(of: pairs.filter(isRanked)) {
+            let rule = content.stopping
+            for family in families(of: rule == nil ? pairs.filter(isRanked) : pairs, rule) {
+                method.sequence = rule.map { Assessment.Sequence(order: $0.order, comparisons: family.count) }
                 assess(family, in: metric.id, method) {
                     MeanSource(
                         $0, metric.id, content, scores: aggregates.compared($0, metric.id, category: category)
@@ -62,13 +61,14 @@ public struct Comparisons: Sendable {
             }
             guard category == nil else { continue }
             // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
-            assess(pairs.filter { !isRanked($0) }, in: metric.id, method) {
+            assess(pairs.filter { rule == nil && !isRanked($0) }, in: metric.id, method) {
                 MeanSource($0, metric.id, content, scores: aggregates.all($0, metric.id))
             }
             for step in designs.flatMap(\.steps) where isRanked(Pair(step)) {
                 guard let found = assessments[metric.id]?[Pair(step)] else { continue }
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
+            guard rule == nil else { continue }
             effects += designs.flatMap {
                 FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
@@ -80,9 +80,13 @@ public struct Comparisons: Sendable {
 
     /// Divides pairs into the planned contrasts of each ablation, and the rest. The baseline of a contrast is the variant
     /// that has the component, whatever the order of the rows.
-    private func families(of pairs: [Pair]) -> [[Pair]] {
+    ///
+    /// - Parameter rule: if it has comparisons, they are the one planned family.
+    private func families(of pairs: [Pair], _ rule: StoppingRule?) -> [[Pair]] {
         let available = Set(pairs + pairs.map(\.reversed))
-        let planned = designs.flatMap(\.families).map { $0.map(Pair.init).filter(available.contains) }
+        let awaited = rule?.pairs.map(Pair.init) ?? []
+        let contrasts = designs.flatMap(\.families).map { $0.map(Pair.init).filter(available.contains) }
+        let planned = awaited.isEmpty ? contrasts : [awaited]
         let taken = Set(planned.joined())
         return planned + [pairs.filter { !taken.contains($0) && !taken.contains($0.reversed) }]
     }
@@ -102,7 +106,7 @@ public struct Comparisons: Sendable {
     public func comparison(_ system: String, with baseline: String, in metric: String) -> Comparison? {
         let pair = Pair(system: system, baseline: baseline)
         guard pairs.contains(pair) else { return nil }
-        return assessment(of: system, against: baseline, in: metric).map { Comparison(metric, pair, $0) }
+        return assessment(of: system, against: baseline, in: metric).flatMap { Comparison(metric, pair, $0) }
     }
 
     /// One system minus another, whichever comes first in the tables; nil if they have no videos in common.
@@ -136,6 +140,15 @@ public struct Comparisons: Sendable {
 
 extension Comparisons.Pair {
     init(_ step: AblationDesign.Step) { self.init(system: step.without, baseline: step.with) }
+
+    /// Every row with each comparable row above it.
+    static func all(in rows: [System]) -> [Self] {
+        rows.enumerated().flatMap { index, row in
+            rows[..<index].filter { Mismatch.all($0, row).isEmpty }.map {
+                Self(system: row.id, baseline: $0.id)
+            }
+        }
+    }
 }
 
 /// The difference between two systems in one metric, on the same samples and seeds.
@@ -182,13 +195,15 @@ public struct Comparison: Sendable, Codable, Equatable {
 
     public var isSignificant: Bool { isDecidable && adjustedPValue < Self.level }
 
-    fileprivate init(_ metric: String, _ pair: Comparisons.Pair, _ assessment: Assessment) {
+    /// nil for a sequential test.
+    fileprivate init?(_ metric: String, _ pair: Comparisons.Pair, _ assessment: Assessment) {
+        guard let method = Method(rawValue: assessment.method.rawValue) else { return nil }
         self.metric = metric
         system = pair.system
         baseline = pair.baseline
         difference = assessment.difference
         count = assessment.count
-        method = assessment.method
+        self.method = method
         pValue = assessment.pValue ?? 1
         adjustedPValue = assessment.adjustedPValue ?? 1
         isDecidable = assessment.isTested
@@ -204,10 +219,18 @@ public struct Comparison: Sendable, Codable, Equatable {
 struct PairedScores {
     /// Of one source sample: the system's value and the baseline's, for each pair.
     struct Cluster {
+        var sample = ""
         var category: String
         var pairs: [(value: Double, baseline: Double)]
 
         var differences: [Double] { pairs.map { $0.value - $0.baseline } }
+
+        var means: SequentialTest.Pair {
+            let count = Double(pairs.count)
+            return SequentialTest.Pair(
+                value: pairs.reduce(0) { $0 + $1.value } / count,
+                baseline: pairs.reduce(0) { $0 + $1.baseline } / count)
+        }
     }
 
     /// By sample, in the order of their names.
@@ -228,7 +251,9 @@ struct PairedScores {
             let found =
                 own.isEmpty ? candidates.filter { video.seed == nil || $0.video.seed == nil } : own
             guard !found.isEmpty else { continue }
-            if video.sample != last { clusters.append(Cluster(category: video.category, pairs: [])) }
+            if video.sample != last {
+                clusters.append(Cluster(sample: video.sample, category: video.category, pairs: []))
+            }
             clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.value ?? 0) }
             last = video.sample
         }

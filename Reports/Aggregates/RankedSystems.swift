@@ -34,7 +34,8 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let counted = alike.filter { id in
             scored[id] != nil || !content.setValues.contains { $0.system == id }
         }
-        let short = Shortage.all(Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) }))
+        let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
+        let short = content.stopping == nil ? Shortage.all(samples) : [:]
         let ranked = alike.filter { short[$0] == nil }
         let example = content.systems.first { $0.id == ranked.first }
         self.ranked = ranked
@@ -175,6 +176,11 @@ public struct CommonSamples: Sendable {
         for (metric, scores) in Dictionary(grouping: scores, by: \.metric) {
             let samples = Dictionary(grouping: scores, by: \.video.system)
                 .mapValues { Set($0.map(\.video.sample)) }
+            guard content.stopping == nil else {
+                // Models that stop early lack nothing, and each keeps its own samples.
+                found[metric] = common(samples.keys, [:])
+                continue
+            }
             var all = common(samples.keys, Shortage.all(samples))
             let own = all.systems.compactMap { samples[$0] }
             all.names = own.dropFirst().reduce(own.first ?? []) { $0.intersection($1) }

@@ -92,6 +92,8 @@ package struct Leaders: Sendable {
         _ metric: MetricInfo, in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
         _ comparisons: Comparisons
     ) {
+        // Means over different numbers of samples are not ranked.
+        guard content.stopping == nil else { return }
         guard metric.direction != .neither, let common = aggregates.common[metric.id] else { return }
         let groups = common.systems.compactMap {
             aggregates.group(system: $0, metric: metric.id, category: category)

@@ -87,7 +87,7 @@ extension RegressionGate.Check {
                 ?? "the models have no values for the same videos"
             return
         }
-        let missing = Self.missingVideos(in: metric, of: pair, comparison)
+        let missing = Self.missingVideos(in: metric, of: pair, comparison, samples: assessment.samples ?? 0)
         if assessment.lead < 0, !assessment.isNoWorseThanMargin {
             outcome = .failed
         } else if missing > 0 {
@@ -104,8 +104,10 @@ extension RegressionGate.Check {
 
     /// The videos that the pairs leave out, although they could be the model's worst: those that it lacks, and those that failed
     /// on one side. Seeds that it was not run with do not count.
+    ///
+    /// - Parameter samples: how many the test has used.
     private static func missingVideos(
-        in metric: MetricInfo, of pair: RunComparison.Pair, _ comparison: RunComparison
+        in metric: MetricInfo, of pair: RunComparison.Pair, _ comparison: RunComparison, samples: Int
     ) -> Int {
         struct Video: Hashable {
             var sample: String
@@ -133,7 +135,15 @@ extension RegressionGate.Check {
             .subtracting(videos(of: model, in: comparison.run, .scored))
         let failedOnOneSide = videos(of: model, in: comparison.run, .failed)
             .symmetricDifference(videos(of: baseline, in: comparison.baselineRun, .failed))
-        return lacking.union(failedOnOneSide).count
+        let missing = lacking.union(failedOnOneSide)
+        guard let rule = comparison.run.content.stopping ?? comparison.baselineRun.content.stopping else {
+            return missing.count
+        }
+        // Samples after the end of the test were never needed. Each gap before it has moved that end by a sample.
+        let gaps = Set(missing.map(\.sample))
+        let end = rule.order.indices.filter { !gaps.contains(rule.order[$0]) }.prefix(samples).last ?? -1
+        let needed = Set(rule.order.prefix(rule.sampleCounts.first { $0 > end } ?? 0))
+        return missing.count { needed.contains($0.sample) }
     }
 }
 

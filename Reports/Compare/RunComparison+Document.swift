@@ -14,6 +14,12 @@ extension RunComparison {
     }
 
     private var explanation: Span {
+        guard run.content.stopping == nil, baselineRun.content.stopping == nil else {
+            return .text(
+                "Videos of the same sample and seed are paired. Difference: first minus second. A run has stopped early, "
+                    + "so samples are taken in its order, up to the first test that gives a verdict, and categories are "
+                    + "not tested. \(legend.joined(separator: " "))")
+        }
         let test = PairedPermutationTest()
         return .text(
             "Videos of the same sample and seed are paired. Difference: first minus second, with its "

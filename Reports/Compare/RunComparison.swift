@@ -107,9 +107,13 @@ package struct RunComparison: Sendable {
         notices = Self.notices(one, other)
         let missing = Set(gaps.map(\.metric))
         let metrics = one.metrics.filter { !missing.contains($0.id) }
-        findings = Self.corrected(works.flatMap { work in metrics.flatMap(work.findings) }, isOneRun)
+        let sequence = (one.stopping ?? other.stopping).map {
+            Assessment.Sequence(order: $0.order, comparisons: works.count)
+        }
+        findings = Self.corrected(
+            works.flatMap { work in metrics.flatMap { work.findings($0, sequence) } }, isOneRun)
         totals =
-            VBenchTotals.dimensions.contains { missing.contains($0.metric) }
+            sequence != nil || VBenchTotals.dimensions.contains { missing.contains($0.metric) }
             ? []
             : works.flatMap {
                 VBenchTotals.differences($0.system, run.aggregates, to: $0.baseline, baseline.aggregates)
@@ -267,7 +271,9 @@ private struct PairedWork {
     var pair: RunComparison.Pair { .init(system: system.title, baseline: baseline.title) }
 
     /// Over all videos, then by category; none without a pair.
-    func findings(_ metric: MetricInfo) -> [PairedFinding] {
+    ///
+    /// - Parameter sequence: set if a run has stopped early. Categories are then not tested.
+    func findings(_ metric: MetricInfo, _ sequence: Assessment.Sequence?) -> [PairedFinding] {
         // What a run's report compares, or all scores where the systems come from two runs.
         func source(_ run: Report, _ system: System) -> MeanSource {
             let scores =
@@ -283,7 +289,8 @@ private struct PairedWork {
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
-        let method = Assessment.Method(metric, margins, run.bootstrap)
+        var method = Assessment.Method(metric, margins, run.bootstrap)
+        method.sequence = sequence
         let one = source(run, system)
         let other = source(baselineRun, baseline)
         let clusters = PairedScores(one.scores, other.scores).clusters
@@ -293,6 +300,7 @@ private struct PairedWork {
                 with: method.margin)
             : Assessment(one, against: other, method)
         guard let overall else { return [] }
+        guard sequence == nil else { return [finding(overall, nil, clusters)] }
         let categories = Dictionary(grouping: clusters, by: \.category)
         return [finding(overall, nil, clusters)]
             + run.content.suite.categories.compactMap { category in

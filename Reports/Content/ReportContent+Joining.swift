@@ -111,8 +111,12 @@ extension ReportContent {
                 return files
             }
         }.uniqued()
+        // One run that stopped early makes all tests sequential. What it waited for concerns that run alone.
+        stopping = contents.lazy.compactMap(\.stopping).first
+        stopping?.pairs = []
         published = PublishedResults.bundled.selecting(
             contents.flatMap { $0.published?.tables.map(\.id) ?? [] })
+        if stopping != nil { published = nil }
         provenance.weights = contents.flatMap(\.provenance.weights).uniqued()
         provenance.deviations = contents.flatMap(\.provenance.deviations).uniqued()
         provenance.codeVersion = contents.map(\.provenance.codeVersion).uniqued().joined(separator: "; ")

@@ -43,6 +43,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var people: People?
     /// The largest differences that count as equivalent; nil for the standard margin.
     package var margins: Margins?
+    /// nil unless the run stops when its comparisons are decided.
+    package var stopping: StoppingRule?
 
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
@@ -53,6 +55,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
 
     // Here and in other stored types, JSON keeps the first name of systems: variants.
     private enum CodingKeys: String, CodingKey {
+        case stopping
         case title, suite, systems = "variants", metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,

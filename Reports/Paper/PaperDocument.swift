@@ -3,12 +3,15 @@ import Statistics
 /// Tables in the layout of a paper, filled from one or several runs.
 package struct PaperDocument: Sendable {
     private let runs: [Report]
+    /// Runs with a stopping rule. Published numbers are of whole test sets, so these are named but not shown.
+    private let stopped: [Report]
     private let results = PublishedResults.bundled
     private let withPublished: Bool
 
     /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' suites.
     package init(_ runs: [Report], withPublished: Bool = true) {
-        self.runs = runs
+        self.runs = runs.filter { $0.content.stopping == nil }
+        stopped = runs.filter { $0.content.stopping != nil }
         self.withPublished = withPublished
     }
 
@@ -17,7 +20,7 @@ package struct PaperDocument: Sendable {
         let hasAblation = runs.contains { Set($0.content.systems.compactMap(\.toggles)).count > 1 }
         let notes = hasAblation ? runs.compactMap(\.content.suite.ablationNote).uniqued() : []
         let blocks: [Block] =
-            [.heading(1, "Tables in the layout of published papers"), .list(runs.map(description))]
+            [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
             + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these runs."])] : [])
         return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
     }
@@ -33,7 +36,7 @@ package struct PaperDocument: Sendable {
             runs.flatMap(\.content.notes) + (isAblation ? runs.compactMap(\.content.suite.ablationNote) : [])
         return Document(
             [.heading(1, "Table \(number)")] + tables.map { .table($0.block) }
-                + [.list(runs.map(description) + notes.uniqued().map { [.text($0)] })])
+                + [.list(descriptions + notes.uniqued().map { [.text($0)] })])
     }
 
     /// In the order of the papers.
@@ -51,6 +54,17 @@ package struct PaperDocument: Sendable {
                     withPublished: withPublished)
             }
             .filter { !$0.rows.isEmpty }.map(\.block)
+    }
+
+    private var descriptions: [[Span]] {
+        runs.map(description)
+            + stopped.map {
+                [
+                    .strong($0.name),
+                    " is left out, because published results are of whole test sets. Repeat its command without ",
+                    .code("--until-decided"), ".",
+                ]
+            }
     }
 
     private func description(_ run: Report) -> [Span] {

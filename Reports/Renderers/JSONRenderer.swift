@@ -13,6 +13,8 @@ package struct JSONRenderer: Sendable {
         /// Raised when a field is removed or changes its meaning.
         package var formatVersion = 1
         package var content: ReportContent
+        /// Omitted unless the run has a stopping rule.
+        package var earlyStopping: EarlyStopping?
         package var aggregates: [Aggregate]
         package var comparisons: [Comparison]
         package var meanCurves: [MeanCurve]
@@ -41,7 +43,8 @@ package struct JSONRenderer: Sendable {
         var short = report.content
         (short.scores, short.curves) = ([], [])
         return Record(
-            content: short, aggregates: report.aggregates.all, comparisons: report.comparisons.all,
+            content: short, earlyStopping: EarlyStopping(report), aggregates: report.aggregates.all,
+            comparisons: report.comparisons.all,
             meanCurves: report.curves, correlations: report.correlations, seedScatter: report.seedScatter,
             bootstrap: Bootstrap(
                 resamples: report.bootstrap.resamples, level: report.bootstrap.level,

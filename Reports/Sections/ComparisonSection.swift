@@ -40,7 +40,7 @@ extension ReportSections {
     }
 
     /// The planned contrasts, and the pairs that no ablation covers.
-    private var shownPairs: [Comparisons.Pair] {
+    var shownPairs: [Comparisons.Pair] {
         let planned = comparisons.designs.flatMap(\.steps).map(Comparisons.Pair.init)
         let others = comparisons.pairs.filter { pair in
             !comparisons.designs.contains { $0.covers([pair.system, pair.baseline]) }
@@ -51,6 +51,9 @@ extension ReportSections {
 
     private func methods(of assessments: [Assessment]) -> String {
         let methods = Set(assessments.map(\.method))
+        guard !methods.contains(.confidenceSequence) else {
+            return "betting confidence sequences, each up to the test that decided it"
+        }
         let drawn = PairedPermutationTest()
         let patterns =
             methods.contains(.drawnPermutation)

@@ -90,15 +90,19 @@ extension Headline {
         guard let test = comparisons.effect([component], of: design, in: metric.id)?.reversed else {
             return nil
         }
-        let change = "\(text(test.baselineMean, of: metric)) → \(text(test.mean, of: metric))"
-        return Result(metric: metric, tests: [test], changes: [change], planned: 1)
+        return Result(metric: metric, tests: [test], changes: [change(test, in: metric)], planned: 1)
     }
 
     private func contrasts(_ steps: [AblationDesign.Step], _ metric: MetricInfo) -> Result {
         let found = comparisons.contrasts.filter { $0.metric == metric.id && steps.contains($0.step) }
         return Result(
             metric: metric, tests: found.map(\.assessment),
-            changes: found.map { "\(value(metric, $0.step.with)) → \(value(metric, $0.step.without))" },
+            changes: found.map { contrast in
+                // A sequential test may have ended before the samples of the means did.
+                contrast.assessment.method == .confidenceSequence
+                    ? change(contrast.assessment, in: metric)
+                    : "\(value(metric, contrast.step.with)) → \(value(metric, contrast.step.without))"
+            },
             planned: steps.count)
     }
 

@@ -3,7 +3,8 @@ import Statistics
 extension ReportSections {
     /// The result in a few paragraphs: what each component of an ablation does, or which model is best.
     var headline: [Block] {
-        ([checkpointConclusion].compactMap(\.self) + Headline(self).paragraphs).map(Block.paragraph)
+        ([stoppingConclusion, checkpointConclusion].compactMap(\.self) + Headline(self).paragraphs).map(
+            Block.paragraph)
     }
 }
 
@@ -36,6 +37,9 @@ struct Headline {
 
     var paragraphs: [[Span]] {
         guard !metrics.isEmpty else { return keyValues }
+        guard sections.content.stopping == nil else {
+            return (comparisons.contrasts.isEmpty ? [] : ablationParagraphs) + pairParagraphs
+        }
         guard !comparisons.contrasts.isEmpty else { return [modelParagraph] }
         // Contrasts say nothing about other models, nor about variants that lack several components at once.
         let isOneAblation = comparisons.designs.contains { $0.covers(systems.map(\.id)) }
@@ -136,6 +140,11 @@ extension Headline {
 
     func text(_ value: Double?, of metric: MetricInfo) -> String {
         NumberFormat.cell(value, of: metric)
+    }
+
+    /// `88.0 → 64.6`, from the baseline's mean to the model's.
+    func change(_ assessment: Assessment, in metric: MetricInfo) -> String {
+        "\(text(assessment.baselineMean, of: metric)) → \(text(assessment.mean, of: metric))"
     }
 
     /// `within ±1 %`

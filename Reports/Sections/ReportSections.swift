@@ -29,6 +29,7 @@ struct ReportSections {
     /// The result, the details, then folded sections.
     var document: Document {
         let (ablation, intervals) = (ablation, intervals)
+        let opening = opening + stopping
         let overview = checkpoints + summary + totals + subject + people + samples
         let results = grid + publishedTables
         let problems = notComputed + failures + Self.folded(differences)
@@ -94,7 +95,8 @@ extension ReportSections {
         }
         let scored = Set(
             content.scores.filter { $0.video.system == system.id && $0.value != nil }.map(\.video))
-        return system.generator == nil && system.weights == nil && !scored.isEmpty
+        let isImported = system.generator == nil && system.weights == nil
+        return (isImported || content.stopping != nil) && !scored.isEmpty
             ? scored.count : content.suite.videos(of: system)
     }
 

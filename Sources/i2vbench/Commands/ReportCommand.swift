@@ -58,6 +58,7 @@ struct ReportCommand: ExampleCommand {
                 + " or all."))
     var formats = "all"
 
+    @OptionGroup var margin: MarginOption
     @OptionGroup var single: TableOptions
 
     func validate() throws {
@@ -73,7 +74,9 @@ struct ReportCommand: ExampleCommand {
         let formats = try chosenFormats()
         let runs = try runs.map { run in
             let found = try run.open(store: store)
-            return (report: try found.report(), home: found.home)
+            var report = try found.report()
+            if let margins = margin.margins { try report.judge(with: margins) }
+            return (report: report, home: found.home)
         }
         if single.table != nil { return print(try table(of: runs), terminator: "") }
         let own = runs.count == 1 && !paper ? runs[0].home : nil

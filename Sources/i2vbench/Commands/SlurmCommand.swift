@@ -119,6 +119,7 @@ extension SlurmCommand {
         /// Reports what would be skipped or fail. Nodes of a cluster seldom have internet access, so missing weights have to be
         /// downloaded before.
         private func check(_ sweep: SweepEvaluation) throws {
+            try sweep.plan.run.checkSharding()
             let previews = try sweep.driver().preview()
             for warning in previews.flatMap({ PlanText($0).problems }).uniqued() {
                 messages.note("warning: \(warning)")

@@ -21,8 +21,8 @@ struct SweepCommand: ExampleCommand {
               options: { steps: 25 }    # generator options, as on the command line
               with_published: true      # add published results
 
-            Further keys: name, margin, generator_weights, protocol, negative_prompt, crf, lossless, device, precision, \
-            exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
+            Further keys: name, margin, until_decided, generator_weights, protocol, negative_prompt, crf, lossless, device, \
+            precision, exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
             categories, reference, annotations, metrics, ablations and options. A system can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
             relative to the plan. Options that select frames and files are keys too, such as crop and exclude.

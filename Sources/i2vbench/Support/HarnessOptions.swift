@@ -172,6 +172,7 @@ struct HarnessOptions: ParsableArguments {
     @Option(help: .value("seconds", "Time limit per video for custom models and metrics, in seconds."))
     var timeLimit = ExternalGenerator.defaultTimeLimit
 
+    @OptionGroup var verdicts: VerdictOptions
     @OptionGroup var work: WorkOptions
 
     /// For `reproduce`, whose comparison would say nothing of features that were copied.
@@ -195,6 +196,8 @@ struct HarnessOptions: ParsableArguments {
         configuration.input = input.options
         configuration.weights = weights
         configuration.limit = limit
+        configuration.reportSettings.margins = verdicts.margin.margins
+        configuration.untilDecided = verdicts.decidingMetrics
         configuration.fitting.matchesSize = references.matchSize
         configuration.fitting.matchesLength = references.matchLength
         configuration.frames = references.frames.options

@@ -3,6 +3,7 @@ import Checkpoints
 import Downloads
 import Foundation
 import I2VBenchKit
+import Statistics
 
 struct PlanText {
     let plan: RunPlan
@@ -62,6 +63,7 @@ struct PlanText {
             Fact("download", [preview.flatMap { $0.downloads.isEmpty ? nil : $0.downloads.summary }]),
             Fact("licences", isNamed ? [] : preview?.downloads.licences ?? []),
             Fact("videos", ["\(estimate.videos)\(Self.open(estimate.missingVideos))\(shared ?? "")"]),
+            Fact("stops", [stopping]),
             Fact("scores", ["\(estimate.scores)\(Self.open(estimate.missingScores))"]),
             Fact("time", [time]),
             Fact("memory", ["about \(ByteText.text(estimate.memory))"]),
@@ -71,8 +73,17 @@ struct PlanText {
         return Self.table(facts + problems.map { Fact("warning", [$0]) })
     }
 
+    private var stopping: String? {
+        plan.stopping.map {
+            "when \(CountText.text($0.pairs.count, "comparison is", "comparisons are")) decided in "
+                + "\($0.metrics.joined(separator: ", ")); videos, scores, time and disk are upper limits"
+        }
+    }
+
     /// What would be skipped or fail.
-    var problems: [String] { (preview?.warnings ?? []) + plan.warnings }
+    var problems: [String] {
+        (preview?.warnings ?? []) + plan.warnings + [plan.stoppingNote].compactMap(\.self)
+    }
 
     private static func open(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
 
@@ -114,21 +125,28 @@ struct PlanText {
                 "note: the demo generator was trained only on the toy scenes of `i2vbench demo "
                     + "render`, so it gives poor videos for photographs")
         }
+        if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
+            lines.append(
+                "note: with \(CountText.text(rule.order.count, "sample")), --until-decided finds only large differences; "
+                    + "it is meant for test sets of more than \(SequentialTest.samplesForEstimatedBound)")
+        }
         // A sweep announces all its suites before it starts the first.
         let suite = plan.reportFolder.map { "\($0): " } ?? ""
         let making = estimate.generationSeconds ?? 0
+        let about = plan.stopping == nil ? "about" : "at most about"
         if making > Self.longWork {
             lines.append(
-                "\(suite)generating \(CountText.text(estimate.missingVideos, "video")) takes about "
+                "\(suite)generating \(CountText.text(estimate.missingVideos, "video")) takes \(about) "
                     + "\(ProgressReporter.duration(making)) on this machine"
-                    + (making > 86_400
+                    + (making > 86_400 && plan.stopping == nil
                         ? "; `i2vbench sweep --shard` and `i2vbench slurm` can split the work across machines"
                         : ""))
         }
         let scoring = estimate.scoringSeconds ?? 0
         if scoring > Self.longWork {
             let share = slowest.map { "; slowest: \($0)" } ?? ""
-            lines.append("\(suite)scoring takes about \(ProgressReporter.duration(scoring))\(spread)\(share)")
+            lines.append(
+                "\(suite)scoring takes \(about) \(ProgressReporter.duration(scoring))\(spread)\(share)")
         }
         return lines
     }

@@ -73,7 +73,7 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("seconds", "Time limit of custom generators and metrics for one video."))
     var timeLimit: Double?
 
-    @OptionGroup var margin: MarginOption
+    @OptionGroup var verdicts: VerdictOptions
     @OptionGroup var input: InputArguments
 
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
@@ -103,7 +103,8 @@ struct OverrideOptions: ParsableArguments {
         overrides.matchesLength = references.matchLength
         overrides.frames = references.frames.options
         overrides.timeLimit = timeLimit
-        overrides.margin = margin.text
+        overrides.margin = verdicts.margin.text
+        overrides.untilDecided = verdicts.decidingMetrics
         return overrides
     }
 }

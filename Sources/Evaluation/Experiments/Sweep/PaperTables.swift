@@ -17,7 +17,10 @@ struct PaperTables {
     /// nil where no suite names a table.
     init?(_ runs: [Run]) {
         documents = Self.numbers.compactMap { number in
-            let reports = runs.filter { $0.table == number }.map(\.report)
+            // A run that stops early must not replace the table of an earlier, complete one.
+            let reports = runs.filter { $0.table == number }.map(\.report).filter {
+                $0.content.stopping == nil
+            }
             guard !reports.isEmpty else { return nil }
             return (number, PaperDocument(reports).document(ofTable: number))
         }

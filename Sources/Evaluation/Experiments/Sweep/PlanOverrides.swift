@@ -39,6 +39,8 @@ public struct PlanOverrides: Sendable {
     public var timeLimit: Double?
     /// The equivalence margin, as in a plan: `2%` or `1%,psnr=0.5`.
     public var margin: String?
+    /// Metrics; each model stops once its comparisons in them are decided.
+    public var untilDecided: [String] = []
 
     public init() {}
 
@@ -74,6 +76,7 @@ public struct PlanOverrides: Sendable {
         words += frames.words
         add("--time-limit", [timeLimit.map { "\($0)" }])
         add("--margin", [margin])
+        add("--until-decided", [list(untilDecided)])
         add("--device", [device])
         return words
     }
@@ -87,6 +90,7 @@ public struct PlanOverrides: Sendable {
         fields.set("weights", weights.map(Self.weights))
         fields.set("generator_weights", generatorWeights.map(Self.weights))
         fields.set("margin", margin)
+        fields.set("until_decided", list: untilDecided)
         fields.set("device", device)
         fields.set("match", match?.rawValue)
         fields.set("match_size", matchesSize ? "true" : nil)

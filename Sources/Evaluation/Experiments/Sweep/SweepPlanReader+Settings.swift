@@ -20,6 +20,7 @@ extension SweepPlanReader {
         run.study = study(fields, generators)
         run.seeds = seeds(fields)
         run.metrics = metrics(fields)
+        run.untilDecided = fields.texts("until_decided")?.map { program($0.value) ?? $0.value } ?? []
         run.weights = weights(fields, "weights")
         run.generatorWeights = weights(fields, "generator_weights")
         run.negativePrompt = fields.text("negative_prompt")?.value

@@ -12,6 +12,7 @@ struct SweepPlanReader {
         "name", "suites", "systems", "seeds", "ablations", "metrics", "weights", "generator_weights",
         "options", "protocol", "negative_prompt", "crf", "lossless", "device", "precision", "exact",
         "with_published", "workers", "time_limit", "match", "match_size", "match_length", "margin",
+        "until_decided",
     ]
 
     let file: String

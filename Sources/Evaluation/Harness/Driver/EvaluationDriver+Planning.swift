@@ -88,7 +88,8 @@ extension EvaluationDriver {
     /// Says what the command would do. Nothing is computed, downloaded or written, and neither weights nor public datasets have
     /// to be there. The device may be another machine's.
     package func preview() throws -> [PlanPreview] {
-        try withStoreForReading { store in
+        if part != .whole { try requests[0].configuration.checkSharding() }
+        return try withStoreForReading { store in
             var earlier = PlannedVideos()
             return try requests.map { try preview($0, store, after: &earlier) }
         }

@@ -61,6 +61,7 @@ package struct EvaluationDriver: Sendable {
         if case .worker(let plan, let shard) = context.role {
             return try work(on: shard, of: requests[plan], observer, interruption)
         }
+        if part != .whole { try requests[0].configuration.checkSharding() }
         if context.retriesCrashed { try Store.forgetCrashes(at: context.storePath) }
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked()) {
@@ -68,6 +69,7 @@ package struct EvaluationDriver: Sendable {
             for index in plans.indices where !context.recomputes {
                 plans[index].relatedStores = context.folder.relatedStores
             }
+            for plan in plans { try plan.plan.checkStoppingWeights() }
             let store = try openStore(for: plans.map(\.plan), observer)
             defer { try? store.close() }
             let results: Results
@@ -162,8 +164,9 @@ package struct EvaluationDriver: Sendable {
             let plan = try request.resolve(request.configuration, context.resolver(mayWrite: true))
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
-            let runner = try runner(
-                for: plan, in: store, part: .shard(part.divided(into: shard)), observer, interruption)
+            // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
+            let own: RunPart = plan.plan.stopping == nil ? .shard(part.divided(into: shard)) : .whole
+            let runner = try runner(for: plan, in: store, part: own, observer, interruption)
             runner.recordsEnd = false
             return Results(outcomes: [try runner.run()])
         }

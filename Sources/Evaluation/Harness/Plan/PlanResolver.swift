@@ -92,6 +92,7 @@ public struct PlanResolver: Sendable {
         PlannedInputs(resolved).describeOwnInputs(in: &plan)
         plan.waiveWeights(unusedBy: members, asked: configuration.metrics ?? [])
         resolved.plan = plan
+        try chosen.stopping?.complete(&resolved)
         return resolved
     }
 
@@ -209,6 +210,7 @@ extension PlanResolver {
         var places: [Place]
         /// What was decided about input images.
         var notes: [String] = []
+        var stopping: StoppingPlanner?
 
         var samples: [Sample] { places.map(\.sample) }
     }
@@ -228,6 +230,12 @@ extension PlanResolver {
             chosen.metrics = try metrics(usual, timeLimit: configuration.timeLimit)
         }
         if isGenerating || readsImages { chosen.notes += Self.transparency(of: chosen.samples) }
+        guard !configuration.untilDecided.isEmpty else { return chosen }
+        let stopping = try StoppingPlanner(configuration.untilDecided, among: chosen.metrics) {
+            try metrics([$0], timeLimit: configuration.timeLimit)
+        }
+        chosen.metrics = stopping.metrics
+        chosen.stopping = stopping
         return chosen
     }
 

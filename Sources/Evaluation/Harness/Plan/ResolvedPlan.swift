@@ -59,6 +59,13 @@ public struct PlannedSystem: Sendable {
     /// The frame rate of its videos, where it is known before they are made.
     var framesPerSecond: Double? { format?.framesPerSecond }
 
+    /// Size, length and frame rate of its videos, where they are known before they are made.
+    var videoForm: SuiteProtocol? {
+        guard let size, let framesPerSecond else { return nil }
+        return SuiteProtocol(
+            frames: size.frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
+    }
+
     /// Looks at the size of a sample's first frame, where a generator cannot use all.
     func check(_ input: InputImage, of sample: Sample) throws {
         guard let firstFrameCheck, let pixels = input.pixels else { return }
@@ -109,6 +116,23 @@ extension System {
     /// What an imported system's identity calls the protocol that its videos were brought to.
     static let protocolSetting = "protocol"
     static let nameSetting = "system"
+
+    /// Under which names its videos may be compared. Generated ones meet a named protocol if they have its form.
+    func comparisonProtocols(_ form: SuiteProtocol?) -> [String]? {
+        switch kind {
+        case .reference: return nil
+        case .imported:
+            let named = generator?.settings[Self.protocolSetting] ?? Self.nativeProtocol
+            return named == Self.nativeProtocol ? nil : [named]
+        case .generated:
+            guard let form else { return nil }
+            let met = ComparisonProtocol.all.filter { rule in
+                (rule.width, rule.height, rule.frames) == (form.width, form.height, form.frames)
+                    && rule.framesPerSecond == form.framesPerSecond
+            }.map(\.id)
+            return met.isEmpty ? nil : [Self.nativeProtocol] + met
+        }
+    }
 
     static func imported(_ system: ImportedSystem) -> System {
         .imported(

@@ -49,6 +49,8 @@ public struct RunConfiguration: Sendable {
     public var frames = FrameOptions()
     /// Metric ids, or prefixes of several ids (`isim` for `isim_…`); nil for the suite's metrics.
     public var metrics: [String]?
+    /// Some of these metrics. Each model stops once its comparisons in them are decided; empty to use all samples.
+    public var untilDecided: [String] = []
     public var seeds: [UInt64] = [0]
     /// `official`, `demo`, `synthetic[:SALT]` or a path; nil for the suite's.
     public var weights: String?

@@ -4,6 +4,7 @@ import Foundation
 import Generators
 import Hashing
 import Metrics
+import Reports
 import Store
 @_exported import Records
 
@@ -71,6 +72,10 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package var reportFolder: String?
     /// How the report is made; nil for the defaults. Not part of the plan's hash.
     package var reportSettings: ReportSettings?
+    /// nil unless the run stops when its comparisons are decided. It then uses only some of `selection`.
+    package var stopping: StoppingRule?
+    /// Ids of the distribution metrics that are left out because of that.
+    var omittedSetMetrics: [String]?
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
@@ -94,7 +99,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         case suite, prescribed, selection, systems = "variants", seeds, metrics, weights, encoding,
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
-            ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown
+            ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
+            omittedSetMetrics
     }
 
     public init(
@@ -313,10 +319,11 @@ extension RunPlan {
         var reference: String?
         var inputs: String?
         var frames: PlannedFrames?
+        var stopping: [String]?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs, frames
+                reference, inputs, frames, stopping
         }
     }
 
@@ -329,7 +336,8 @@ extension RunPlan {
                 seeds: seeds, metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights,
                 encoding: encoding, arithmetic: arithmetic,
                 reference: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash }, inputs: ownInputsHash,
-                frames: frames)
+                frames: frames,
+                stopping: stopping.map { $0.metrics + [(reportSettings?.margins ?? Margins()).text] })
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }

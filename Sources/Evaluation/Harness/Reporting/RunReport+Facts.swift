@@ -72,7 +72,9 @@ extension RunReport {
         var row = system
         let place = plan.systems.firstIndex { $0.id == system.id }
         let found = units.filter { $0.system == place }.compactMap { unit in unit.file.map { (unit, $0) } }
-        (row.generator, row.protocols) = (nil, protocols(system, found.first?.1))
+        (row.generator, row.protocols) = (
+            nil, system.comparisonProtocols(found.first.map { SuiteProtocol($1) })
+        )
         let files = found.map { unit, file in
             (name: "\(unit.sample) \(unit.seed) \(file.sha256)", path: store.absolute(file.path))
         }
@@ -96,24 +98,6 @@ extension RunReport {
         (column.components, column.terms, column.describesSets) = (nil, nil, nil)
         column.files = nil
         return column
-    }
-
-    /// Under which names videos may be compared. Made ones meet a named protocol where they have its form.
-    private func protocols(_ system: System, _ file: VideoFile?) -> [String]? {
-        let native = System.nativeProtocol
-        switch system.kind {
-        case .reference: return nil
-        case .imported:
-            let named = system.generator?.settings[System.protocolSetting] ?? native
-            return named == native ? nil : [named]
-        case .generated:
-            guard let file else { return nil }
-            let met = ComparisonProtocol.all.filter { rule in
-                (rule.width, rule.height, rule.frames) == (file.width, file.height, file.frames)
-                    && rule.framesPerSecond == file.framesPerSecond
-            }.map(\.id)
-            return met.isEmpty ? nil : [native] + met
-        }
     }
 }
 

@@ -21,7 +21,9 @@ extension RunReport {
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
         // The report adds the full stop to a note.
-        let warnings = plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+        let warnings =
+            plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
+            + [plan.stoppingNote].compactMap(\.self)
         return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
     }
 
@@ -163,7 +165,7 @@ extension RunReport {
 
 /// Size, length and pace of a video.
 extension SuiteProtocol {
-    fileprivate init(_ file: VideoFile) {
+    init(_ file: VideoFile) {
         self.init(
             frames: file.frames, width: file.width, height: file.height, framesPerSecond: file.framesPerSecond
         )
@@ -201,6 +203,7 @@ extension RunReport {
     ///
     /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
     func published(all: Bool) -> PublishedResults? {
+        guard plan.stopping == nil, all || plan.reportSettings?.omitsPublished != true else { return nil }
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
         let isOnPapersSuite = PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true

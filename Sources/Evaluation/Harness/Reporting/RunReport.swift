@@ -125,6 +125,7 @@ package struct RunReport {
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
+        content.stopping = plan.stopping
         content.referenceHash = plan.reference?.hash
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }
@@ -237,10 +238,7 @@ extension RunReport {
     func seed(of system: Int) -> Int { Int(plan.systems[system].seeds.first ?? 0) }
 
     func key(_ unit: RunUnit) -> ReportContent.VideoKey {
-        let system = plan.systems[unit.system]
-        return ReportContent.VideoKey(
-            sample: unit.sample, category: samplesByID[unit.sample]?.category ?? "",
-            system: system.id, seed: seed(unit))
+        plan.key(of: unit, category: samplesByID[unit.sample]?.category ?? "")
     }
 
     /// The seed or number of a video; nil for one that came finished and alone.

@@ -7,7 +7,7 @@ import Store
 /// doubling saves no more time. Results do not depend on the rounds.
 package struct GenerationRounds {
     /// The videos of one sample and seed, in the order in which they are made.
-    private var remaining: ArraySlice<[RunUnit]>
+    private var remaining: ArraySlice<[RunUnit]> = []
     /// The suite's own clips come first in a round, because the others are compared with them.
     private let referenceSystem: Int?
     /// How many samples and seeds the next round has.
@@ -23,6 +23,13 @@ package struct GenerationRounds {
     ///   - category: of a sample, by its id. Categories take turns, so that early numbers speak of all of them.
     ///   - batch: videos that the generator makes together.
     package init(_ missing: [RunUnit], category: (String) -> String, referenceSystem: Int?, batch: Int) {
+        self.referenceSystem = referenceSystem
+        size = max(1, batch)
+        restart(with: missing, category: category)
+    }
+
+    /// Goes on with other videos, in rounds of the size that was reached.
+    package mutating func restart(with missing: [RunUnit], category: (String) -> String) {
         struct Request: Hashable {
             var sample: String
             var seed: Int
@@ -32,8 +39,6 @@ package struct GenerationRounds {
         let turns = categories.map(\.count).max() ?? 0
         remaining =
             (0..<turns).flatMap { turn in categories.filter { turn < $0.count }.map { $0[turn] } }[...]
-        self.referenceSystem = referenceSystem
-        size = max(1, batch)
     }
 
     package var isFinished: Bool { remaining.isEmpty }
@@ -56,7 +61,7 @@ package struct GenerationRounds {
         if secondsPerSystem >= Self.shortSeconds, secondsPerSystem >= Self.longSeconds || !hasSavedTime {
             isGrowing = false
         }
-        if isGrowing { size *= 2 }
+        if isGrowing { size = min(2 * size, Limits.videos) }
     }
 }
 

@@ -3,6 +3,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Reports
 import Store
 import Tensor
 
@@ -22,6 +23,9 @@ public final class Runner {
     var recordsEnd = true
     /// What the run has taken from earlier commands, once it has ended.
     private(set) var carried = CarriedRows()
+    /// Both are set when the first video is about to be generated.
+    private var rounds: GenerationRounds?
+    private var references: ReferenceVideos?
 
     /// Records the plan in the store.
     ///
@@ -86,15 +90,14 @@ public final class Runner {
 
     /// Videos, their scores, then the values of sets. Returns the reference videos that were read.
     private func complete() throws -> ReferenceVideos {
-        var references: ReferenceVideos?
         if recorded.part != .joined {
             maker.removeAbandonedFiles()
-            if let delegate {
-                try follow(delegate)
-            } else if recorded.resolved.makesVideos {
-                references = try generateAndScore()
-            } else if !recorded.wasFinished {
-                try scorer.scoreMissing()
+            defer { maker.rest() }
+            if let delegate { try follow(delegate) }
+            if let rule = recorded.resolved.plan.stopping, !recorded.wasFinished {
+                try workUntilDecided(by: rule)
+            } else if delegate == nil {
+                try work { _ in true }
             }
         }
         if !recorded.wasFinished || share.done.generated > 0 {
@@ -127,26 +130,36 @@ public final class Runner {
         }
     }
 
-    /// Generates the missing videos round by round, and scores each system's share of a round right away. Returns the reference
-    /// videos if they were read on the way.
-    private func generateAndScore() throws -> ReferenceVideos? {
-        let missing = try maker.missing()
-        guard !missing.isEmpty else {
-            if !recorded.wasFinished { try scorer.scoreMissing() }
-            return nil
+    /// Does the videos of one test after the other, then takes those that were not needed out of the run.
+    private func workUntilDecided(by rule: StoppingRule) throws {
+        var progress = StoppingProgress(rule, of: recorded.resolved.plan)
+        while progress.advance() {
+            try share.interruption.check()
+            if delegate == nil { try work(on: progress.includes) }
+            for message in try progress.test(recorded) where recordsEnd { share.observer.note(message) }
         }
-        defer { maker.rest() }
-        // Reference videos that cannot be used are reported before days of generating, not after.
-        let references = try readReferences()
-        if let warning = references.warning { share.observer.note("warning: \(warning)") }
+        guard recordsEnd else { return }
+        try recorded.store.remove(recorded.units().filter { !progress.includes($0) }, from: recorded.id)
+    }
+
+    /// Generates the missing ones of some videos round by round, and scores each system's share of a round right away.
+    private func work(on isWanted: (RunUnit) -> Bool) throws {
+        let missing = try recorded.resolved.makesVideos ? maker.missing().filter(isWanted) : []
+        guard !missing.isEmpty else {
+            if !recorded.wasFinished { try scorer.scoreMissing(where: isWanted) }
+            return
+        }
+        let references = try referencesBeforeGenerating()
         // Videos that other processes hold are left for the end, so that nobody waits while there is other work.
         var held: [RunUnit] = []
         if !recorded.wasFinished {
             let addresses = Set(missing.map(VideoAddress.init))
-            held = try scorer.scoreMissing(where: { !addresses.contains(VideoAddress($0)) }, waits: false)
+            held = try scorer.scoreMissing(
+                where: { isWanted($0) && !addresses.contains(VideoAddress($0)) }, waits: false)
         }
         recorded.resolved.features.unload()
         var rounds = try rounds(of: missing)
+        defer { self.rounds = rounds }
         var sets = PreliminarySets(recorded, against: references, share)
         while let round = rounds.next() {
             let begin = share.uptime()
@@ -160,18 +173,27 @@ public final class Runner {
             rounds.finish(round, seconds: share.uptime() - begin)
         }
         if !held.isEmpty { _ = try generateAndScore(held, waits: true) }
-        return references
+    }
+
+    /// Reference videos that cannot be used are reported before days of generating, not after.
+    private func referencesBeforeGenerating() throws -> ReferenceVideos {
+        if let references { return references }
+        let read = try readReferences()
+        if let warning = read.warning { share.observer.note("warning: \(warning)") }
+        references = read
+        return read
     }
 
     private func rounds(of missing: [RunUnit]) throws -> GenerationRounds {
-        let systems = recorded.resolved.plan.systems
-        let categories = Dictionary(recorded.resolved.members.map { ($0.id, $0.category) }) { first, _ in
-            first
+        let category = { [inputs = recorded.inputs] in inputs.member($0).category }
+        guard var rounds else {
+            return GenerationRounds(
+                missing, category: category,
+                referenceSystem: recorded.resolved.plan.systems.firstIndex { $0.kind == .reference },
+                batch: try maker.batchSize(of: missing[0].system))
         }
-        return GenerationRounds(
-            missing, category: { categories[$0] ?? "" },
-            referenceSystem: systems.firstIndex { $0.kind == .reference },
-            batch: try maker.batchSize(of: missing[0].system))
+        rounds.restart(with: missing, category: category)
+        return rounds
     }
 
     /// Returns the videos that other processes hold, unless it waits for them.

@@ -1,0 +1,72 @@
+import Statistics
+
+/// What a run with a stopping rule has decided, and how much work that took.
+package struct EarlyStopping: Sendable, Codable, Equatable {
+    package struct Variant: Sendable, Codable, Equatable {
+        package var variant: String
+        package var samples: Int
+        package var videos: Int
+    }
+
+    /// One comparison of the rule in one of its metrics.
+    package struct Decision: Sendable, Equatable {
+        package var metric: String
+        package var pair: StoppingRule.Pair
+        package var assessment: Assessment
+    }
+
+    /// Of the whole test set.
+    package let totalSamples: Int
+    package let totalVideos: Int
+    package let usedVideos: Int
+    /// Without reference videos.
+    package let variants: [Variant]
+    package let decisions: [Decision]
+    /// The number of decisions that lack a verdict.
+    package let undecided: Int
+
+    /// nil for a run without a stopping rule.
+    package init?(_ report: Report) {
+        let content = report.content
+        guard let rule = content.stopping else { return nil }
+        let attempted = Set(
+            content.scores.lazy.filter { [.scored, .failed].contains($0.status) }.map(\.video))
+        let videos = Dictionary(grouping: attempted, by: \.system)
+        let models = content.systems.filter { $0.isReal != true }
+        totalSamples = rule.order.count
+        totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
+        variants = models.map { model in
+            let own = videos[model.id] ?? []
+            return Variant(variant: model.id, samples: Set(own.map(\.sample)).count, videos: own.count)
+        }
+        usedVideos = variants.reduce(0) { $0 + $1.videos }
+        decisions = rule.pairs.flatMap { pair in
+            rule.metrics.compactMap { metric in
+                report.comparisons.assessment(of: pair.variant, against: pair.baseline, in: metric).map {
+                    Decision(metric: metric, pair: pair, assessment: $0)
+                }
+            }
+        }
+        undecided =
+            rule.pairs.count * rule.metrics.count
+            - decisions.count { $0.assessment.verdict != .notEnoughData }
+    }
+}
+
+/// In files, the fields of the pair and of the assessment are listed beside the metric.
+extension EarlyStopping.Decision: Codable {
+    private enum CodingKeys: String, CodingKey { case metric }
+
+    package init(from decoder: any Decoder) throws {
+        metric = try decoder.container(keyedBy: CodingKeys.self).decode(String.self, forKey: .metric)
+        pair = try StoppingRule.Pair(from: decoder)
+        assessment = try Assessment(from: decoder)
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(metric, forKey: .metric)
+        try pair.encode(to: encoder)
+        try assessment.encode(to: encoder)
+    }
+}

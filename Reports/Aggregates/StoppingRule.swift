@@ -1,0 +1,54 @@
+import Statistics
+
+/// How a run decides that it has enough samples. The run and its report both ask this value, so they cannot disagree.
+package struct StoppingRule: Sendable, Hashable, Codable {
+    /// Ids of two models.
+    package struct Pair: Sendable, Hashable, Codable {
+        package var variant: String
+        package var baseline: String
+    }
+
+    /// Ids of the metrics that have to be decided.
+    package var metrics: [String]
+    /// The comparisons that have to be decided: the contrasts of ablations, and all pairs that no ablation covers.
+    package var pairs: [Pair]
+    /// The seed of the order.
+    package var seed: UInt64
+    /// All samples of the test set, in the order in which they are taken.
+    package var order: [String]
+
+    package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
+        let rows = systems.filter { $0.isReal != true }
+        let designs = AblationDesign.all(in: rows)
+        let others = Comparisons.Pair.all(in: rows).filter { pair in
+            !designs.contains { $0.covers([pair.system, pair.baseline]) }
+        }
+        self.metrics = metrics
+        self.seed = seed
+        self.order = order
+        pairs = (designs.flatMap(\.steps).map(Comparisons.Pair.init) + others).map {
+            Pair(variant: $0.system, baseline: $0.baseline)
+        }
+    }
+
+    /// The numbers of samples after which the comparisons are tested.
+    package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
+
+    /// The verdict of a comparison after the first `count` samples.
+    ///
+    /// - Parameters:
+    ///   - scores: the values of one model in the metric.
+    ///   - baseline: those of the other.
+    package func verdict(
+        _ scores: [ReportContent.Score], against baseline: [ReportContent.Score], in metric: MetricInfo,
+        margins: Margins?, after count: Int
+    ) -> Verdict {
+        var method = Assessment.Method(metric, margins, ClusterBootstrap())
+        method.sequence = Assessment.Sequence(order: Array(order.prefix(count)), comparisons: pairs.count)
+        return Assessment(PairedScores(scores, baseline).clusters, method)?.verdict ?? .notEnoughData
+    }
+}
+
+extension Comparisons.Pair {
+    init(_ pair: StoppingRule.Pair) { self.init(system: pair.variant, baseline: pair.baseline) }
+}

@@ -1,0 +1,21 @@
+import Hashing
+
+/// The order in which a run with a stopping rule takes its samples.
+package enum SampleOrder {
+    /// A random order in which every prefix has the categories in the proportions of the whole set. Equal turns would
+    /// favour small categories, and early means would estimate something else than the mean of the set.
+    ///
+    /// It depends on the seed and on the names of samples and categories, not on how they are listed.
+    package static func of(_ samples: [Sample], seed: UInt64) -> [String] {
+        func draw(_ name: String) -> UInt64 { SampleSeed.derive(planSeed: seed, sampleID: name) }
+        let places = Dictionary(grouping: samples, by: \.category).flatMap { category, members in
+            let offset = Double(draw("category order/\(category)") >> 11) * 0x1p-53
+            let shuffled = members.map { (id: $0.id, key: draw("sample order/\($0.id)")) }
+                .sorted { ($0.key, $0.id) < ($1.key, $1.id) }
+            return shuffled.enumerated().map { rank, sample in
+                (id: sample.id, place: (Double(rank) + offset) / Double(members.count))
+            }
+        }
+        return places.sorted { ($0.place, $0.id) < ($1.place, $1.id) }.map(\.id)
+    }
+}

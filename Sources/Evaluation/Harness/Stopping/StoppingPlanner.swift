@@ -1,0 +1,105 @@
+import Metrics
+import Reports
+
+/// Turns `--until-decided` into the stopping rule of a plan, and rejects what the rule cannot do soundly.
+struct StoppingPlanner {
+    private static let option = "--until-decided"
+
+    /// The metrics that the run computes.
+    private(set) var metrics: [any Metric]
+    /// Ids of those that have to be decided.
+    private var deciding: [String] = []
+    /// Ids of the distribution metrics that were asked for.
+    private let omitted: [String]
+
+    /// - Parameters:
+    ///   - names: as the user gave them.
+    ///   - metrics: those that the run would compute without the option.
+    ///   - named: finds the metrics that a name stands for.
+    init(_ names: [String], among metrics: [any Metric], named: (String) throws -> [any Metric]) throws {
+        self.metrics = metrics.filter { !($0 is any SetMetric) }
+        omitted = metrics.filter { $0 is any SetMetric }.map(\.descriptor.id)
+        let ids = self.metrics.map(\.descriptor.id)
+        for name in names {
+            // A custom metric is known by its id, too.
+            let found = ids.contains(name) ? metrics.filter { $0.descriptor.id == name } : try named(name)
+            if found.contains(where: { $0 is any SetMetric }) {
+                throw Self.rejection(
+                    "metrics with a score for each video", found: name,
+                    "The value of a distribution metric such as FVD changes with the number of videos, and there is no "
+                        + "sequential test for it. Choose other metrics, or use the whole test set.")
+            }
+            let computed = found.map(\.descriptor.id).filter(ids.contains)
+            guard !computed.isEmpty else {
+                throw Self.rejection(
+                    "metrics that this run computes", found: name, "Add it to --metrics, or choose another.")
+            }
+            deciding = (deciding + computed).uniqued()
+        }
+    }
+
+    /// Adds the rule to a plan that is otherwise complete.
+    func complete(_ resolved: inout ResolvedPlan) throws {
+        let plan = resolved.plan
+        for metric in plan.metrics where deciding.contains(metric.id) {
+            let lacks = resolved.members.compactMap { plan.lack(of: metric, on: $0) }
+            guard lacks.count == resolved.members.count, let lack = lacks.first else { continue }
+            throw Self.rejection(
+                "a metric that the samples can be scored with", found: metric.id,
+                "It would be skipped: \(lack).")
+        }
+        let systems = zip(plan.systems, resolved.sources).map { system, source in
+            var row = system
+            row.protocols = system.comparisonProtocols(source.videoForm)
+            return row
+        }
+        let seed = plan.seeds.first ?? 0
+        let rule = StoppingRule(
+            metrics: plan.metrics.map(\.id).filter(deciding.contains), systems: systems, seed: seed,
+            order: SampleOrder.of(resolved.members.map(\.sample), seed: seed))
+        guard !rule.pairs.isEmpty else {
+            let models = systems.filter { $0.isReal != true }.map(\.title)
+            throw Self.rejection(
+                "at least two models or variants with the same protocol and kind of weights",
+                found: models.joined(separator: ", "),
+                "Add a model to compare with, or run “\(plan.reportFolder ?? plan.suite.id)” without this option."
+            )
+        }
+        resolved.plan.stopping = rule
+        resolved.plan.omittedSetMetrics = omitted.isEmpty ? nil : omitted
+    }
+
+    static func rejection(_ expected: String, found: String, _ advice: String) -> RunnerError {
+        .option(option, expected: expected, found: found, advice: advice)
+    }
+}
+
+extension RunPlan {
+    /// - Throws: `RunnerError.option` if the stopping rule waits for a metric without weights.
+    func checkStoppingWeights() throws {
+        for metric in metrics where stopping?.metrics.contains(metric.id) == true {
+            guard let gap = metric.unavailable else { continue }
+            throw StoppingPlanner.rejection(
+                "a metric whose weights are available", found: metric.id, "\(gap.reason) \(gap.remedy)")
+        }
+    }
+
+    /// Says which metrics the stopping rule has left out, without a full stop.
+    package var stoppingNote: String? {
+        omittedSetMetrics.map {
+            "\($0.joined(separator: ", ")): not computed with --until-decided, because distribution metrics need the "
+                + "whole test set"
+        }
+    }
+}
+
+extension RunConfiguration {
+    /// - Throws: `RunnerError.option` if the run has a stopping rule.
+    package func checkSharding() throws {
+        guard !untilDecided.isEmpty else { return }
+        throw StoppingPlanner.rejection(
+            "one shared database", found: "shards",
+            "Shards do not see each other's scores, so none can tell when to stop. Several processes or GPUs of one "
+                + "machine can share the work; for shards, use the whole test set.")
+    }
+}

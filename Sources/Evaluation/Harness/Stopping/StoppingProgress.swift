@@ -1,0 +1,96 @@
+import Reports
+import Statistics
+import Store
+
+/// Follows the stopping rule of a run from test to test, and says which videos the next test needs.
+///
+/// A test reads only the samples that are planned for it, whatever else the store has. So every process, and every repetition
+/// of the command, stops at the same point.
+struct StoppingProgress {
+    private struct Question {
+        var metric: MetricInfo
+        /// Positions in the plan.
+        var variant: Int
+        var baseline: Int
+    }
+
+    private let plan: RunPlan
+    private let rule: StoppingRule
+    private let positions: [String: Int]
+    private var open: [Question]
+    private var laterCounts: ArraySlice<Int>
+    /// The number of samples of the coming test.
+    private var count = 0
+    /// By system: the number of samples with which it has stopped.
+    private var ends: [Int: Int] = [:]
+
+    init(_ rule: StoppingRule, of plan: RunPlan) {
+        self.plan = plan
+        self.rule = rule
+        positions = Dictionary(zip(rule.order, 0...)) { first, _ in first }
+        laterCounts = rule.sampleCounts[...]
+        let ids = plan.systems.map(\.id)
+        open = plan.metrics.filter { rule.metrics.contains($0.id) }.flatMap { metric in
+            rule.pairs.compactMap { pair in
+                guard let variant = ids.firstIndex(of: pair.variant),
+                    let baseline = ids.firstIndex(of: pair.baseline)
+                else { return nil }
+                return Question(metric: metric, variant: variant, baseline: baseline)
+            }
+        }
+    }
+
+    /// Moves on to the next test. Returns false if everything is decided or all samples are used.
+    mutating func advance() -> Bool {
+        guard !open.isEmpty, let next = laterCounts.popFirst() else { return false }
+        count = next
+        return true
+    }
+
+    /// Whether a video belongs to the run so far. Systems without comparisons, such as the reference videos, go on as long
+    /// as any other.
+    func includes(_ unit: RunUnit) -> Bool {
+        positions[unit.sample].map { $0 < ends[unit.system] ?? count } ?? false
+    }
+
+    /// Tests the open comparisons. Returns a message for each system that stops.
+    mutating func test(_ run: RecordedRun) throws -> [String] {
+        let stored = try run.store.scores(run: run.id)
+        let units = Dictionary(grouping: try run.units().filter(includes), by: \.system)
+        func scores(of system: Int, in metric: MetricInfo) -> [ReportContent.Score] {
+            (units[system] ?? []).compactMap { unit in
+                let score = stored[unit.video]?.first { $0.metric == metric.id && $0.status == .finished }
+                return score?.value.map {
+                    ReportContent.Score(
+                        video: plan.key(of: unit, category: run.member(unit).category), metric: metric.id,
+                        value: $0)
+                }
+            }
+        }
+        let before = waiting
+        open = open.filter { question in
+            rule.verdict(
+                scores(of: question.variant, in: question.metric),
+                against: scores(of: question.baseline, in: question.metric), in: question.metric,
+                margins: plan.reportSettings?.margins, after: count) == .notEnoughData
+        }
+        let stopped = before.subtracting(waiting).sorted()
+        for system in stopped { ends[system] = count }
+        return stopped.map {
+            "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+        }
+    }
+
+    /// The systems with an open comparison.
+    private var waiting: Set<Int> { Set(open.flatMap { [$0.variant, $0.baseline] }) }
+}
+
+extension RunPlan {
+    /// What reports call a video.
+    func key(of unit: RunUnit, category: String) -> ReportContent.VideoKey {
+        let system = systems[unit.system]
+        return ReportContent.VideoKey(
+            sample: unit.sample, category: category, system: system.id,
+            seed: system.seeds.isEmpty ? nil : UInt64(unit.seed))
+    }
+}

@@ -1,0 +1,21 @@
+internal import GRDB
+
+extension Store {
+    /// Takes the videos that a run has not needed out of it, and the samples that then have none. Videos and scores that were
+    /// computed stay in the store for other runs.
+    package func remove(_ units: [RunUnit], from run: Int64) throws {
+        guard !units.isEmpty else { return }
+        try write { database in
+            let removal = try database.cachedStatement(
+                sql: "DELETE FROM run_video WHERE run = ? AND variant = ? AND video = ?")
+            for unit in units { try removal.execute(arguments: [run, unit.system, unit.video]) }
+            try database.execute(
+                sql: """
+                    DELETE FROM run_score WHERE run = :run AND video NOT IN (SELECT video FROM run_video WHERE run = :run);
+
+                    DELETE FROM run_sample WHERE run = :run AND sample NOT IN (
+                        SELECT sample FROM run_video JOIN video ON video.id = run_video.video WHERE run = :run)
+                    """, arguments: ["run": run])
+        }
+    }
+}

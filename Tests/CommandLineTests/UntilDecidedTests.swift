@@ -1,0 +1,152 @@
+import Foundation
+import Store
+import TestSupport
+import Testing
+
+@Suite("--until-decided", .slow)
+struct UntilDecidedTests {
+    private struct Printed: Decodable {
+        struct Stopping: Decodable, Equatable {
+            struct Variant: Decodable, Equatable { var samples: Int }
+
+            struct Decision: Decodable, Equatable {
+                var verdict: String
+                var samples: Int
+                var difference: Double
+            }
+
+            var totalVideos: Int
+            var usedVideos: Int
+            var undecided: Int
+            var variants: [Variant]
+            var decisions: [Decision]
+        }
+
+        var earlyStopping: Stopping?
+    }
+
+    private static let samples = 100
+    private static let score = ["score", "still", "slight", "heavy", "--metrics", "flicker"]
+    private static let flag = ["--until-decided", "flicker"]
+
+    private let project: Project
+
+    /// Frames alternate between two shades, so flickering is about 1, 0.9 and 0.4.
+    init() throws {
+        project = try Project()
+        for (model, step) in ["still": 0, "slight": 25, "heavy": 150] {
+            for sample in 0..<Self.samples {
+                let shades = [sample, sample + step + sample % 3].map {
+                    [UInt8](repeating: UInt8($0), count: 8 * 8 * 3)
+                }
+                try project.write(
+                    Project.arrayHeader(shape: "2, 8, 8, 3") + shades.joined(), to: "\(model)/v\(sample).npy")
+            }
+        }
+    }
+
+    private func stopping(_ words: [String], status: Int32 = 0) throws -> Printed.Stopping? {
+        let decoder = JSONDecoder()
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        let output = try project.run(words + ["--json"], status: status).output
+        return try decoder.decode(Printed.self, from: Data(output.utf8)).earlyStopping
+    }
+
+    @Test func eachModelStopsWhenItsComparisonsAreDecided() throws {
+        let found = try #require(try stopping(Self.score + Self.flag + ["--out", "out"]))
+        #expect(found.variants.map(\.samples) == [56, 56, 16])
+        #expect(found.decisions.map(\.samples) == [56, 16, 16])
+        #expect(found.decisions.map(\.verdict) == ["worse", "worse", "worse"])
+        #expect(found.usedVideos == 128)
+        let report = try project.text("out/report.md")
+        #expect(
+            report.contains("after 16 to 56 of 100 samples per model, which saved 172 of 300 videos (57 %)"))
+        #expect(!report.contains("Not ranked"))
+        let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
+        #expect(try store.runs().map(\.state) == [.finished])
+        #expect(try store.rows("SELECT 1 FROM current_scores").count == 128)
+    }
+
+    @Test func theFullRunReusesEverythingAndChangesNoStoppingPoint() throws {
+        let first = try stopping(Self.score + Self.flag + ["--out", "a/out", "--threads", "1"])
+        let full = try project.run(Self.score + ["--out", "a/out", "--verbose"])
+        #expect(full.errors.contains("172 decoded"))
+        #expect(try !project.text("a/out/report.md").contains("Early stopping"))
+        #expect(try stopping(Self.score + Self.flag + ["--out", "a/out"]) == first)
+        try project.run(Self.score + ["--out", "b/out"])
+        #expect(try stopping(Self.score + Self.flag + ["--out", "b/out"]) == first)
+        #expect(try stopping(Self.score + Self.flag + ["--out", "c/out", "--device", "cpu,cpu"]) == first)
+    }
+
+    @Test func aWideMarginAndADamagedVideo() throws {
+        let pair = ["score", "still", "slight", "--metrics", "flicker", "--out", "out"] + Self.flag
+        let wide = try stopping(pair + ["--margin", "50%"])
+        #expect(wide?.decisions.map(\.verdict) == ["equivalent"])
+        for sample in stride(from: 0, to: Self.samples, by: 10) {
+            try project.write("damaged", to: "slight/v\(sample).npy")
+        }
+        let damaged = try #require(try stopping(pair, status: 2))
+        #expect(damaged.undecided == 0)
+        #expect(damaged.decisions[0].samples < damaged.variants[0].samples)
+        // The damaged videos could be its worst.
+        try project.run(
+            [
+                "compare", "out", "--system", "slight", "--baseline", "still", "--fail-if-worse", "--margin",
+                "50%",
+            ], status: 4)
+    }
+
+    @Test func theGateUsesTheSequentialTest() throws {
+        try project.run(Self.score + Self.flag + ["--out", "out"])
+        let gate = ["compare", "out", "--fail-if-worse", "--json"]
+        let failed = try project.run(gate + ["--system", "heavy", "--baseline", "still"], status: 3)
+        #expect(failed.output.contains("confidence_sequence"))
+        try project.run(gate + ["--system", "still", "--baseline", "heavy"])
+        try project.run(gate + ["--system", "heavy", "--baseline", "still", "--margin", "200%"])
+    }
+
+    @Test func aSweepLeavesOutDistributionMetricsAndPublishedResults() throws {
+        try project.write(
+            """
+            { suites: [{ suite: demo, limit: 2, table: 3 }], systems: consisti2v, ablations: [full, S.Cond],
+              metrics: [flicker, fvd], options: { steps: 1 }, with_published: true }
+            """, to: "plan.yaml")
+        let result = try project.run(["sweep", "plan.yaml", "--out", "out"] + Self.flag)
+        #expect(result.output.contains("not computed with --until-decided"))
+        let report = try project.text("out/demo/report.md")
+        #expect(report.contains("**Not decided.** 1 comparison is undecided"))
+        #expect(!report.contains("(published)"))
+        #expect(!FileManager.default.fileExists(atPath: project.path("out/table-3.md")))
+        try project.run(["report", "out", "--paper", "--with-published", "--out", "paper"])
+        #expect(try !project.text("paper/report.md").contains("(published)"))
+        for command in [
+            ["sweep", "plan.yaml", "--shard", "1/2"], ["slurm", "submit", "plan.yaml", "--array", "2"],
+        ] {
+            #expect(
+                try project.run(command + Self.flag, status: 64).errors.contains(
+                    "Shards do not see each other"))
+        }
+    }
+
+    @Test(arguments: [
+        ["still", "heavy", "--metrics", "fvd", "--until-decided", "fvd", "no sequential test"],
+        ["still", "heavy", "--metrics", "flicker", "--until-decided", "isim", "Add it to --metrics"],
+        ["still", "heavy", "--metrics", "flicker", "--until-decided", "flickr", "flicker"],
+        ["still", "heavy", "--metrics", "clipsim", "--until-decided", "clipsim", "It would be skipped"],
+        ["still", "--metrics", "flicker", "--until-decided", "flicker", "at least two models"],
+    ])
+    func whatCannotBeDecidedIsRejected(words: [String]) throws {
+        let result = try project.run(
+            ["score"] + words.dropLast() + ["--weights", "demo", "--reference", "still"], status: 64)
+        #expect(result.errors.contains(words[words.count - 1]))
+    }
+
+    @Test func marginsReachScoreAndReport() throws {
+        try project.run([
+            "score", "still", "slight", "--metrics", "flicker", "--margin", "20%", "--out", "out",
+        ])
+        #expect(try project.text("out/report.md").contains("equivalent within ±20 %"))
+        try project.run(["report", "out", "--margin", "flicker=15"])
+        #expect(try project.text("out/report.md").contains("equivalent within ±15 in"))
+    }
+}
