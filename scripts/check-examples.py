@@ -7,11 +7,14 @@ Three kinds of code block take part, marked after the name of their language:
     ```sh tested              is run by bash, and every command in it must succeed
     ```python tested          is run by Python, with the package of this checkout
 
+In all other commands of a page, the options have to exist.
+
 Each page starts in an empty folder, offline and with an empty home folder. Its blocks are taken in order.
 A page whose examples use `--device onnx-cpu` finds ONNX Runtime installed; scripts/onnxruntime.sh fetches it once.
 """
 
 import argparse
+import functools
 import os
 import re
 import subprocess
@@ -24,6 +27,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 FENCE = re.compile(r"^```(?P<info>[^\n]*)\n(?P<code>.*?)^```$", re.MULTILINE | re.DOTALL)
+COMMAND = re.compile(r"(?:^|`)i2vbench ((?:[a-z][a-z-]* ){1,2})([^`|#;&\n]*)", re.MULTILINE)
+OPTION = re.compile(r"(?<![\w=-])--[a-z][a-z0-9-]*")
 SECONDS_PER_BLOCK = 600
 
 
@@ -55,6 +60,22 @@ def examples(page: Path) -> Iterator[Example]:
                 # A misspelt mark would silently turn a test off.
                 expected = "'sh tested', 'python tested' or 'LANGUAGE file=NAME'"
                 raise ExampleError(f"{page}:{line}: expected {expected}, found '{block['info']}'")
+
+
+@functools.cache
+def options(program: Path, command: str) -> set[str]:
+    """The options in the help of a command; a second word may be a subcommand or an argument."""
+    result = subprocess.run([program, *command.split(), "--help-hidden"], capture_output=True, text=True, check=False)
+    return set(OPTION.findall(result.stdout))
+
+
+def check_options(page: Path, program: Path) -> None:
+    text = page.read_text(encoding="utf-8")
+    for command in COMMAND.finditer(text):
+        for option in OPTION.findall(command[2]):
+            if option not in options(program, command[1]):
+                line = text.count("\n", 0, command.end()) + 1
+                raise ExampleError(f"{page}:{line}: `i2vbench {command[1].strip()}` has no option {option}")
 
 
 def environment(program: Path, scratch: Path) -> dict[str, str]:
@@ -104,6 +125,7 @@ def run(example: Example, page: Path, folder: Path, variables: dict[str, str]) -
 
 def check(page: Path, program: Path, verbose: bool) -> int:
     """Runs the examples of one page and returns the number of blocks of commands."""
+    check_options(page, program)
     count = 0
     with tempfile.TemporaryDirectory() as scratch:
         variables = environment(program, Path(scratch))
