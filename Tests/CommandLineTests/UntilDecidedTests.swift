@@ -96,6 +96,16 @@ struct UntilDecidedTests {
             ], status: 4)
     }
 
+    @Test func anyNumberOfAStoppedRunCanBeReproduced() throws {
+        try project.run(
+            [
+                "ablate", "demo", "--limit", "1", "--steps", "1", "--rows", "full,S.Cond", "--metrics",
+                "flicker,psnr", "--out", "out",
+            ]
+                + Self.flag)
+        try project.run(["reproduce", "out:1:summary:ConsistI2V/psnr", "--execute"])
+    }
+
     @Test func theGateUsesTheSequentialTest() throws {
         try project.run(Self.score + Self.flag + ["--out", "out"])
         let gate = ["compare", "out", "--fail-if-worse", "--json"]

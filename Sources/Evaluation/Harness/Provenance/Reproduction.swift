@@ -97,13 +97,17 @@ package struct Reproduction: Sendable {
         }
         // A table is imported whole.
         if name == "import-scores" { return command.words + operands }
+        // Where a run has stopped depends on all its models, and on the metrics that it waited for.
         if let metrics {
-            let names = metrics.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
+            let ids = (metrics + (plan.stopping?.metrics ?? [])).uniqued()
+            let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
             command.set("--metrics", to: names.joined(separator: ","))
         }
         // Features of scored videos would be taken from the run itself.
         if name == "score" { return command.words + ["--recompute"] + operands }
-        if let row, plan.systems.count(where: { $0.kind != .reference }) > 1 { command.set("--row", to: row) }
+        if let row, plan.stopping == nil, plan.systems.count(where: { $0.kind != .reference }) > 1 {
+            command.set("--row", to: row)
+        }
         if let given = command.value(of: "--systems") {
             command.set("--systems", to: files(of: given, in: imports).joined(separator: ","))
         }

@@ -13,6 +13,10 @@ extension RunReport {
         let found = [
             try plan.files.map { counts in
                 var counts = counts
+                if plan.stopping != nil, areFinished, units.count < plan.videoCount {
+                    counts.note(
+                        "the run stopped early and needed only \(units.count { !$0.isAbsent }) of them")
+                }
                 guard areFinished else {
                     let made = Set(units.filter { $0.status != .failed }.map(\.sample))
                     counts.fail(samples.map(\.id).filter { !made.contains($0) }, as: .unmade)
