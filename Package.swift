@@ -170,7 +170,7 @@ let package = Package(
             "Reports", path: "Reports", ["Records", "Statistics", "Files"],
             resources: [
                 .copy("Published/published-results.json"), .copy("Gallery/gallery.js"),
-                .copy("Gallery/page.css"), .copy("Gallery/explain.js"),
+                .copy("Gallery/page.css"), .copy("Gallery/explain.js"), .copy("Gallery/timeline.js"),
             ]),
         module("Studies", ["Records", "Reports", "Statistics", "Store"]),
         module(
@@ -214,7 +214,7 @@ let package = Package(
             ], path: "Benchmarks/Performance",
             exclude: [
                 "compare_builds.py", "compare_engines.py", "compare_estimates.py", "compare_score.py",
-                "compare_torch.py", "requirements.txt", "requirements-engines.txt",
+                "compare_torch.py", "detect_events.py", "requirements.txt", "requirements-engines.txt",
                 "requirements-libraries.txt", "torch_reference",
             ],
             swiftSettings: settings),

@@ -13,6 +13,15 @@ public struct Report: Sendable {
     /// nil for a single system.
     package let ranking: Ranking?
     package let totals: [VBenchTotals]
+    /// nil for a report without videos.
+    package let events: EventSummary?
+    package let drifts: [Drift]
+    let frameMeasures: [FrameMeasure]
+    let worstCases: WorstCases
+    /// The videos and frames to look at first.
+    package var worstVideos: [WorstCase] { worstCases.cases }
+    /// Their pictures, as paths below the report's folder.
+    package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
     let seedScatter: [SeedScatter]
     let correlations: [MetricCorrelation]
     /// Ids of the systems whose videos are behind the correlations.
@@ -40,6 +49,10 @@ public struct Report: Sendable {
         // A system that is alone stands against no other: its means are over all that it has.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
+        events = EventSummary(content)
+        frameMeasures = FrameMeasure.all(in: content)
+        drifts = DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)
+        worstCases = WorstCases(content, measures: frameMeasures)
         totals = VBenchTotals.all(in: content, aggregates)
         seedScatter = SeedScatter.all(in: content, aggregates)
         pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
@@ -109,6 +122,11 @@ public struct Report: Sendable {
         if formats.contains(.csv) {
             try write(CSVRenderer().render(content), CSVRenderer().fileName)
             try write(TablesCSV().aggregates(self), "aggregates.csv")
+            if let text = events?.csv {
+                try write(text, EventSummary.fileName)
+            } else {
+                Self.removeEvents(in: folder)
+            }
             let workbook = Workbook(self)
             try Self.write(workbook.bytes, to: folder.appendingPathComponent(workbook.fileName))
         }
@@ -156,6 +174,14 @@ public struct Report: Sendable {
         }
     }
 
+    /// Removes the events of an earlier report, but not a user's file of that name.
+    private static func removeEvents(in folder: URL) {
+        let file = folder.appendingPathComponent(EventSummary.fileName)
+        guard (try? String(contentsOf: file, encoding: .utf8))?.hasPrefix("variant,sample,seed,kind,") == true
+        else { return }
+        try? FileManager.default.removeItem(at: file)
+    }
+
     /// Numbered files of an earlier report would stand among this one's.
     package static func removeFiles(in folder: URL, _ isOurs: (String) -> Bool) {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
@@ -186,7 +212,7 @@ public enum ReportFormat: String, Sendable, CaseIterable {
     case markdown
     /// `report.json`
     case json
-    /// `scores.csv` and `aggregates.csv` for programs, `scores.xlsx` for spreadsheets
+    /// `scores.csv`, `aggregates.csv` and `events.csv` for programs, `scores.xlsx` for spreadsheets
     case csv
     /// `tables/*.csv` and `tables/*.md`, every table as it is printed
     case tables
@@ -198,6 +224,8 @@ public enum ReportFormat: String, Sendable, CaseIterable {
     case vbench
     /// `statistics/*.npz`, means and covariances behind the metrics of sets
     case npz
+    /// `frames.csv`, the per-frame values of all metrics
+    case frames
 
     /// Written after every run.
     public static let standard: Set<ReportFormat> = [.markdown, .json, .csv, .html, .latex]

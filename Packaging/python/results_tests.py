@@ -49,6 +49,24 @@ class ScoredTests(unittest.TestCase):
         command("demo", "render", "--count", "6", "--category", "balls", "--category", "fish", "--out", "videos")
         cls.result = i2vbench.score("videos", metrics=[FLICKER], out="out", threads=1, progress=False)
 
+    def test_per_frame_values_give_the_score_of_their_video(self) -> None:
+        score = self.result.video_scores()[0]
+        rows = [row for row in self.result.frame_values() if (row.sample, row.metric) == (score.sample, FLICKER)]
+        self.assertEqual([row.frame for row in rows], list(range(1, len(rows) + 1)))
+        self.assertAlmostEqual(1 - statistics.mean(row.value for row in rows) / 255, score.value)
+
+    def test_events_have_their_kind_and_frames(self) -> None:
+        Path("black").mkdir()
+        header = "{'descr': '|u1', 'fortran_order': False, 'shape': (4, 16, 16, 3), }".ljust(117) + "\n"
+        Path("black/=a.npy").write_bytes(b"\x93NUMPY\x01\x00\x76\x00" + header.encode() + bytes(4 * 16 * 16 * 3))
+        result = i2vbench.score("black", metrics=[FLICKER], out="black-out", threads=1, progress=False)
+        found = [(event.sample, event.kind, event.frame, event.last_frame) for event in result.events()]
+        self.assertEqual(found, [("=a", "blank", 0, 3)])
+        self.assertEqual({row.sample for row in result.frame_values()}, {"=a"})
+        if pandas:
+            self.assertEqual(list(result.per_event()["kind"]), ["blank"])
+            self.assertEqual(set(result.per_frame()["metric"]), {FLICKER, "motion"})
+
     def test_printed_value_is_that_of_the_command_line(self) -> None:
         row = next(line for line in command("show", "out").splitlines() if line.startswith(FLICKER))
         value = self.result[FLICKER]

@@ -16,6 +16,7 @@ struct ChartSet {
     /// By metric id.
     private(set) var bars: [String: Chart] = [:]
     private(set) var curves: [Chart] = []
+    private(set) var drifts: [Chart] = []
     /// By metric id.
     private(set) var extrapolations: [String: Chart] = [:]
     /// Motion against consistency.
@@ -28,7 +29,7 @@ struct ChartSet {
     /// In the order of the report.
     var all: [Chart] {
         [overview].compactMap(\.self) + checkpoints + grids + metrics.compactMap { extrapolations[$0.id] }
-            + curves
+            + drifts + curves
             + metrics.compactMap { bars[$0.id] }
     }
 
@@ -48,6 +49,21 @@ struct ChartSet {
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         curves = report.curves.grouped(by: \.id).map { lines($0) }
         checkpoints = metrics.compactMap { overSteps($0) }
+        let measures = report.frameMeasures.filter { measure in
+            metrics.contains { $0.id == measure.metric.id }
+        }
+        drifts = measures.compactMap { overTime($0) }
+        // Motion is beside every other measure.
+        if drifts.isEmpty { drifts = [overTime(.motion)].compactMap(\.self) }
+    }
+
+    private mutating func overTime(_ measure: FrameMeasure) -> Chart? {
+        guard report.drifts.contains(where: { $0.metric == measure.metric.id }) else { return nil }
+        let label = Self.label([measure.metric.weights] + report.content.systems.map(\.weights))
+        let chart = DriftChart(measure, report, label: label)
+        return Chart(
+            path: names.path("drift-" + measure.id), svg: chart.svg, description: chart.description,
+            caption: "")
     }
 
     private mutating func overSteps(_ metric: MetricInfo) -> Chart? {

@@ -17,8 +17,10 @@ struct SVGCanvas {
     }
 
     /// The ticks of an axis with lines across the plot, below the axis's title.
-    mutating func verticalAxis(_ scale: Scale, _ title: String, left: Double, right: Double, top: Double) {
-        text(title, x: 20, y: top - 16, style: "label")
+    mutating func verticalAxis(
+        _ scale: Scale, _ title: String, left: Double, right: Double, top: Double, titleAt x: Double = 20
+    ) {
+        text(title, x: x, y: top - 16, style: "label")
         for tick in scale.ticks {
             let y = scale.position(tick)
             line((left, y), (right, y), style: "grid")
@@ -60,6 +62,13 @@ struct SVGCanvas {
             (index == 0 ? "M" : "L") + Self.number(point.x) + " " + Self.number(point.y)
         }
         elements.append("<path class=\"\(style)\" d=\"\(steps.joined(separator: " "))\"/>")
+    }
+
+    /// A translucent area.
+    mutating func band(_ outline: [(x: Double, y: Double)], style: String) {
+        let points = outline.map { "\(Self.number($0.x)),\(Self.number($0.y))" }
+        elements.append(
+            "<polygon class=\"\(style)\" opacity=\"0.14\" points=\"\(points.joined(separator: " "))\"/>")
     }
 
     /// A small closed shape around a point; series with different shapes can be told apart without colour.

@@ -99,6 +99,7 @@ extension ReportContent {
         setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.system, $0.metric) == nil }
         costs = contents.flatMap(\.costs).uniqued(by: \.system)
         curves = contents.flatMap(\.curves).uniqued { Place(video: $0.video, metric: $0.id) }
+        timelines = Self.joinedTimelines(of: contents)
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
         margins = contents.lazy.compactMap(\.margins).first

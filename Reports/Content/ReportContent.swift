@@ -24,6 +24,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var referenceHash: String?
     /// Per-frame values, such as the similarity of each frame to the input image.
     public var curves: [Curve]
+    /// Events and per-frame values of the videos. `report.json` has only what follows from them.
+    package var timelines: [Timeline] = []
     /// Generation costs, at most one per system.
     public var costs: [Cost]
     /// Scoring time by stage, over all videos.

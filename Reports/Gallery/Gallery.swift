@@ -67,6 +67,8 @@ extension Gallery {
                 .map { Provenance.warning([system.weights, $0.weights]) }
         }
         let isMixed = Set(kinds).count > 1
+        let timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
+        let measures = metrics.map { metric in report.frameMeasures.first { $0.metric.id == metric.id } }
         func entry(_ clip: Clip, of item: Item) -> JSONObject? {
             guard let place = systems.firstIndex(where: { $0.id == clip.system }) else { return nil }
             let video = ReportContent.VideoKey(
@@ -79,6 +81,8 @@ extension Gallery {
                 "marks": metrics.map {
                     isMixed ? Provenance.warning([systems[place].weights, $0.weights])?.mark ?? "" : ""
                 },
+                "loss": report.worstCases.losses[video].map { ($0.deviations * 1000).rounded() / 1000 },
+                "timeline": timelines[video].map { GalleryTimeline($0, measures: measures) },
             ]
         }
         let places = Dictionary(zip(categories, 0...)) { first, _ in first }
@@ -89,18 +93,21 @@ extension Gallery {
                 "clips": item.clips.compactMap { entry($0, of: item) },
             ]
         }
-        let columns = metrics.map { metric -> JSONObject in
+        let columns = zip(metrics, measures).map { metric, measure -> JSONObject in
             let isHigherBetter = metric.direction == .neither ? nil : metric.direction == .higher
             return [
                 "title": metric.title, "higher": isHigherBetter, "decimals": metric.decimals,
-                "scale": metric.scale,
+                "scale": metric.scale, "line": measure?.metric.title,
             ]
         }
         // Only these systems compare with each other, so that a mean may hold their values.
         let ranked = Set(report.ranked)
         let runs = content.runs.map(ShellText.quoted).joined(separator: " ")
         let record: JSONObject = [
-            "systems": systems.map { ["title": $0.title] },
+            "systems": systems.map { system -> JSONObject in
+                let baseline = systems.firstIndex { $0.id == report.worstCases.baselines[system.id] }
+                return ["title": system.title, "baseline": baseline]
+            },
             "comparable": systems.indices.filter { ranked.contains(systems[$0].id) }, "metrics": columns,
             "categories": categories, "items": [String](),
             "bundle": runs.isEmpty ? nil : "i2vbench report \(runs) --bundle --out report-to-send",

@@ -10,7 +10,7 @@
   lost.textContent = "Some videos were not found." +
     (data.bundle ? " To copy the report together with its videos, run: " + data.bundle : "");
   count.after(lost);
-  const state = { category: "", metric: "", system: data.comparable.length > 1 ? "" : "0", order: "", seed: "", text: "", plays: true };
+  const state = { category: "", metric: "", system: data.comparable.length > 1 ? "" : "0", order: "", event: "", seed: "", text: "", plays: true };
 
   function element(name, text, className) {
     const made = document.createElement(name);
@@ -39,13 +39,30 @@
 
   const hasCategories = data.categories.length > 1;
 
+  const known = (value) => value !== null && value !== undefined;
+  const hasBaselines = data.systems.some((system) => known(system.baseline));
+  const eventsOf = (clip) => (clip.timeline && clip.timeline.events) || [];
+  const allClips = data.items.flatMap((item) => item.clips);
+
+  function eventChoices() {
+    const counts = new Map();
+    for (const clip of allClips) {
+      for (const kind of new Set(eventsOf(clip).map((event) => event.kind))) counts.set(kind, (counts.get(kind) || 0) + 1);
+    }
+    const affected = allClips.filter((clip) => eventsOf(clip).length).length;
+    const kinds = [...counts].sort().map(([kind, videos]) => [kind, `${kind.replace("_", " ")} (${videos})`]);
+    return [["", "all videos"], ["any", `any event (${affected})`], ...kinds];
+  }
+
   function buildControls() {
     if (hasCategories) choice("Category", "category", [["", "all categories"], ...data.categories.map((name, place) => [String(place), name])]);
     choice("Sort by", "metric", [["", "suite order"], ...data.metrics.map((metric, place) => [String(place), metric.title])]);
     // A mean over systems holds only those that compare with each other.
     const mean = data.comparable.length === data.systems.length ? "mean of all models" : "mean of the ranked models";
     choice("of", "system", [...(data.comparable.length > 1 ? [["", mean]] : []), ...data.systems.map((system, place) => [String(place), system.title])]);
-    choice("Order", "order", [["", "best first"], ["worst", "worst first"], ["up", "lowest first"], ["down", "highest first"]]);
+    const differences = hasBaselines ? [["loss", "difference: largest loss first"], ["gain", "difference: largest gain first"]] : [];
+    choice("Order", "order", [["", "best first"], ["worst", "worst first"], ["up", "lowest first"], ["down", "highest first"], ...differences]);
+    if (allClips.some((clip) => clip.timeline && clip.timeline.events)) choice("Events", "event", eventChoices());
     if (seeds.length > 1) choice("Seed", "seed", [["", "all"], ...seeds.map((seed) => [seed, seed])]);
     const label = element("label", "Find");
     const input = element("input");
@@ -59,7 +76,10 @@
     play.addEventListener("click", () => {
       state.plays = !state.plays;
       play.textContent = state.plays ? "Pause all" : "Play all";
-      for (const video of list.querySelectorAll("video")) state.plays ? start(video) : video.pause();
+      for (const video of list.querySelectorAll("video")) {
+        delete video.dataset.held;
+        state.plays ? start(video) : video.pause();
+      }
     });
     controls.append(label, play);
     controls.hidden = false;
@@ -72,7 +92,36 @@
     return item.clips.filter((clip) => state.seed === "" || clip.seed === undefined || clip.seed === null || clip.seed === state.seed);
   }
 
+  const sortsByDifference = () => state.order === "loss" || state.order === "gain";
+
+  // A video's value minus that of the baseline's video of the same sample and seed.
+  function difference(item, clip, place) {
+    const others = item.clips.filter((other) => other.system === data.systems[clip.system].baseline);
+    const other = others.find((other) => other.seed === clip.seed) || others.find((other) => !known(other.seed) || !known(clip.seed));
+    return other && known(other.values[place]) && known(clip.values[place]) ? clip.values[place] - other.values[place] : null;
+  }
+
+  // The largest loss or gain among a sample's videos. Without a chosen metric, each video counts with the one in which it does worst.
+  function lossOf(item) {
+    const place = Number(state.metric);
+    const losses = clipsOf(item)
+      .filter((clip) => state.system === "" || clip.system === Number(state.system))
+      .map((clip) => {
+        if (state.metric === "") return clip.loss;
+        const change = difference(item, clip, place);
+        return known(change) && data.metrics[place].higher !== false ? -change : change;
+      })
+      .filter(known);
+    if (!losses.length) return null;
+    return state.order === "loss" ? Math.max(...losses) : Math.min(...losses);
+  }
+
+  function hasEvent(item) {
+    return clipsOf(item).some((clip) => eventsOf(clip).some((event) => state.event === "any" || event.kind === state.event));
+  }
+
   function valueOf(item) {
+    if (sortsByDifference()) return lossOf(item);
     const place = Number(state.metric);
     const values = clipsOf(item)
       .filter((clip) => state.system === "" ? data.comparable.includes(clip.system) : clip.system === Number(state.system))
@@ -82,8 +131,8 @@
   }
 
   function falls() {
-    if (state.order === "up") return false;
-    if (state.order === "down") return true;
+    if (state.order === "up" || state.order === "gain") return false;
+    if (state.order === "down" || state.order === "loss") return true;
     const higher = data.metrics[Number(state.metric)].higher !== false;
     return state.order === "worst" ? !higher : higher;
   }
@@ -91,8 +140,9 @@
   function chosen() {
     const items = data.items.filter((item) =>
       (state.category === "" || item.category === Number(state.category)) &&
+      (state.event === "" || hasEvent(item)) &&
       (state.text === "" || (item.sample + " " + (item.prompt || "")).toLowerCase().includes(state.text)));
-    if (state.metric === "") return items;
+    if (state.metric === "" && !sortsByDifference()) return items;
     const sign = falls() ? -1 : 1;
     const keyed = items.map((item, place) => ({ item, place, value: valueOf(item) }));
     keyed.sort((a, b) => {
@@ -107,13 +157,21 @@
   // A few scores under each video, all of them on demand.
   const shownScores = 3;
 
-  function scores(clip) {
+  function scores(item, clip) {
     const places = data.metrics.map((_, place) => place);
     const sorted = state.metric === "" ? [] : [Number(state.metric)];
     const first = [...new Set([...sorted, ...places])].slice(0, shownScores);
     const rest = places.filter((place) => !first.includes(place));
     const box = element("div");
-    box.append(table(clip, first));
+    const facts = table(clip, first);
+    const change = sorted.length ? difference(item, clip, sorted[0]) : null;
+    if (known(change)) {
+      const metric = data.metrics[sorted[0]];
+      const baseline = data.systems[data.systems[clip.system].baseline].title;
+      const text = (change > 0 ? "+" : "") + (change * metric.scale).toFixed(metric.decimals);
+      facts.children[1].after(element("dt", "against " + baseline), element("dd", text, "difference"));
+    }
+    box.append(facts);
     if (rest.length) {
       const more = element("details");
       more.append(element("summary", rest.length + " more"), table(clip, rest));
@@ -127,10 +185,9 @@
     for (const place of places) {
       const metric = data.metrics[place];
       const value = clip.values[place];
-      const known = value !== null && value !== undefined;
       const marked = state.metric === String(place) ? "sorted" : "";
       const name = element("dt", metric.title, marked);
-      facts.append(name, element("dd", known ? (value * metric.scale).toFixed(metric.decimals) + clip.marks[place] : "–", marked));
+      facts.append(name, element("dd", known(value) ? (value * metric.scale).toFixed(metric.decimals) + clip.marks[place] : "–", marked));
     }
     return facts;
   }
@@ -176,7 +233,13 @@
         video.replaceWith(note);
       });
       video.src = clip.path;
-      box.append(video, scores(clip));
+      box.append(video);
+      if (clip.timeline) {
+        const line = state.metric === "" ? null : clip.timeline.lines[Number(state.metric)];
+        const title = line ? data.metrics[Number(state.metric)].line : "Motion";
+        box.append(makeTimeline(clip.timeline, line || clip.timeline.motion, title, video));
+      }
+      box.append(scores(item, clip));
       row.append(box);
     }
     node.append(row);
@@ -187,7 +250,7 @@
       const node = entry.target;
       if (entry.isIntersecting && !node.firstChild) fill(node, node.item);
       for (const video of node.querySelectorAll("video")) {
-        entry.isIntersecting && state.plays ? start(video) : video.pause();
+        entry.isIntersecting && state.plays && !video.dataset.held ? start(video) : video.pause();
       }
     }
   }, { rootMargin: "300px" });

@@ -49,7 +49,7 @@ package struct HTMLRenderer: DocumentRenderer {
             hasAddresses ? "<script>\n\(Bundle.module.text("explain.js"))</script>\n" : "",
             gallery.map {
                 "<script type=\"application/json\" id=\"gallery-data\">\($0)</script>\n<script>\n"
-                    + "\(Bundle.module.text("gallery.js"))</script>\n"
+                    + "\(Bundle.module.text("timeline.js"))\(Bundle.module.text("gallery.js"))</script>\n"
             } ?? "",
         ]
         return Self.page(
@@ -59,13 +59,23 @@ package struct HTMLRenderer: DocumentRenderer {
 
     private static let galleryTitle = "Videos side by side"
 
-    /// The videos follow the summary table and its chart; in other documents, the first table.
+    /// The videos follow the summary table and its chart; in other documents, the first table. They can fill thousands of
+    /// screens, so the worst cases and the drift of long videos come before them.
     private static func galleryPlace(in blocks: [Block]) -> Int {
+        let leading = [ReportSections.worstCasesTitle, ReportSections.driftTitle].map { Block.heading(2, $0) }
+        if let last = blocks.lastIndex(where: leading.contains) {
+            return blocks[(last + 1)...].firstIndex { sectionTitle($0) != nil } ?? blocks.count
+        }
         let start = blocks.firstIndex(of: .heading(2, ReportSections.summaryTitle)) ?? 0
-        guard let table = blocks[start...].firstIndex(where: { if case .table = $0 { true } else { false } })
+        guard var end = blocks[start...].firstIndex(where: { if case .table = $0 { true } else { false } })
         else { return blocks.count }
-        if table + 1 < blocks.count, case .figure = blocks[table + 1] { return table + 2 }
-        return table + 1
+        end += 1
+        if end < blocks.count, case .table(let table) = blocks[end], table.names == ReportSections.eventsTable
+        {
+            end += 1
+        }
+        if end < blocks.count, case .figure = blocks[end] { end += 1 }
+        return end
     }
 
     private static func sectionTitle(_ block: Block) -> String? {
@@ -153,7 +163,9 @@ package struct HTMLRenderer: DocumentRenderer {
         let type = path.hasSuffix(".svg") ? "image/svg+xml" : "image/png"
         let source =
             picture(path).map { "data:\(type);base64,\($0.base64EncodedString())" } ?? HTMLText.address(path)
-        return "<figure><img loading=\"lazy\" src=\"\(source)\" alt=\"\(HTMLText.escaped(alternative))\">"
+        let style = path.hasPrefix("assets/worst-") ? " class=\"strip\"" : ""
+        return
+            "<figure\(style)><img loading=\"lazy\" src=\"\(source)\" alt=\"\(HTMLText.escaped(alternative))\">"
             + (caption.isEmpty ? "" : "<figcaption>\(inline(caption))</figcaption>") + "</figure>"
     }
 

@@ -18,6 +18,11 @@ package struct JSONRenderer: Sendable {
         package var meanCurves: [MeanCurve]
         package var correlations: [MetricCorrelation]
         package var seedScatter: [SeedScatter]
+        /// Omitted for a report without videos.
+        package var events: EventSummary?
+        /// Omitted if there are none.
+        package var worstCases: [WorstCase]?
+        package var drift: [Drift]?
         package var bootstrap: Bootstrap
         /// Which systems are ranked with each other; omitted if all are.
         package var ranking: RankedSystems?
@@ -40,9 +45,12 @@ package struct JSONRenderer: Sendable {
         let ranking = report.ranking?.systems
         var short = report.content
         (short.scores, short.curves) = ([], [])
+        short.timelines = []
         return Record(
             content: short, aggregates: report.aggregates.all, comparisons: report.comparisons.all,
             meanCurves: report.curves, correlations: report.correlations, seedScatter: report.seedScatter,
+            events: report.events, worstCases: report.worstVideos.isEmpty ? nil : report.worstVideos,
+            drift: report.drifts.isEmpty ? nil : report.drifts,
             bootstrap: Bootstrap(
                 resamples: report.bootstrap.resamples, level: report.bootstrap.level,
                 seed: report.bootstrap.seed),

@@ -29,14 +29,15 @@ struct ReportSections {
     /// The result, the details, then folded sections.
     var document: Document {
         let (ablation, intervals) = (ablation, intervals)
-        let overview = checkpoints + summary + totals + subject + people + samples
-        let results = grid + publishedTables
+        let overview = checkpoints + summary + totals + subject + worstCases + people + samples
+        let results = (hasLongVideos ? drift : []) + grid + publishedTables
         let problems = notComputed + failures + Self.folded(differences)
         let means =
             intervals
             + termWeightedMeans(continuing: intervals.isEmpty ? overview + ablation + results + problems : [])
         let details = [
-            means, distributions, categories, curveFigures, seedScatter, correlations, videos, runtime,
+            means, distributions, categories, hasLongVideos ? [] : drift, curveFigures, seedScatter,
+            correlations, videos, runtime,
             metricNotes,
             provenance,
         ].flatMap(Self.folded)

@@ -3,7 +3,7 @@ import Statistics
 extension ReportSections {
     static let summaryTitle = "Summary"
 
-    var opening: [Block] { [.heading(1, title)] + headline + warning }
+    var opening: [Block] { [.heading(1, title)] + headline + eventNotices + warning }
 
     /// The report's own title, or the suite's with the names of the systems.
     private var title: String {
@@ -39,9 +39,11 @@ extension ReportSections {
         let missing = content.metrics.count - scoredMetrics.count
         let absent = missing == 0 ? "" : " (\(missing) more could not be computed)"
         let failed = content.allFailures.count + content.setGaps.count(where: \.isFailure)
+        // A video with events has failed in the everyday sense.
+        let success = report.eventNotices.isEmpty ? "Nothing failed." : "No computation failed."
         let failures =
             failed == 0
-            ? "Nothing failed." : CountText.text(failed, "failure is", "failures are") + " listed below."
+            ? success : CountText.text(failed, "failure is", "failures are") + " listed below."
         let files = (content.files ?? []).flatMap { files -> [[Span]] in
             let subject = files.subject.prefix(1).uppercased() + files.subject.dropFirst()
             return [[.strong("\(subject): "), .text(files.summary + ".")]]
@@ -68,9 +70,9 @@ extension ReportSections {
     }
 
     var summary: [Block] {
-        let blocks = means.map { [.table($0)] + figure(charts.overview) + explanation }
+        let blocks = means.map { [.table($0)] + eventCounts + figure(charts.overview) + explanation }
         return [.heading(2, Self.summaryTitle)]
-            + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])])
+            + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])] + eventCounts)
     }
 
     var overview: [Block] {

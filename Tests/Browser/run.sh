@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # People judge videos in a real browser: a simulated panel with known preferences answers a whole study, and the report finds
-# the preferences again. Also watches a run in `view`.
+# the preferences again. Also watches a run in `view`, and looks for damaged videos in a report.
 # Usage: Tests/Browser/run.sh PROGRAM [PICTURES]   (PICTURES: folder for screenshots)
 set -euo pipefail
 
@@ -41,3 +41,4 @@ i2vbench study create runs/panel --samples 16 --raters 13 --ratings 6
 "$environment/bin/python" "$here/panel.py" runs/panel ${pictures:+"$pictures"}
 "$environment/bin/python" "$here/static.py" runs/panel
 "$environment/bin/python" "$here/watch.py" runs ${pictures:+"$pictures"}
+"$environment/bin/python" "$here/gallery.py" ${pictures:+"$pictures"}

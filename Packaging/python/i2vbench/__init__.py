@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 from . import weights
 from ._commands import ablate, compare, generate, report, run, score
 from ._comparison import Comparison, Finding
+from ._frames import Event, FrameValue
 from ._program import I2VBenchError, program, version
 from ._results import Failure, LeftOut, Result, Scores, Value, VideoScore
 from ._scorer import Scorer
@@ -34,8 +35,10 @@ if not TYPE_CHECKING:
 
 __all__ = [
     "Comparison",
+    "Event",
     "Failure",
     "Finding",
+    "FrameValue",
     "I2VBenchError",
     "LeftOut",
     "Result",

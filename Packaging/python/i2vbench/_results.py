@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple
 
+from ._frames import Event, FrameValue, data_frame, read_events, read_frame_values, system_names
 from ._program import execute
 from ._tables import as_html, as_text, decimals_to_separate, scale_remark
 
@@ -206,12 +207,27 @@ class Result:
 
     def per_video(self) -> Any:
         """:meth:`video_scores` as a ``pandas.DataFrame``, with the fields of :class:`VideoScore` as columns."""
-        scores = self.video_scores()
-        pandas = importlib.import_module("pandas")
-        frame = pandas.DataFrame([vars(score) for score in scores], columns=list(VideoScore.__annotations__))
-        # Missing seeds would otherwise turn the column into floats.
-        frame["seed"] = pandas.array([score.seed for score in scores], dtype="UInt64")
-        return frame.astype({"value": float})
+        return data_frame(self.video_scores(), VideoScore).astype({"value": float})
+
+    def frame_values(self) -> List[FrameValue]:
+        """The per-frame values of every video, in every metric that has them. Frames count from 0."""
+        return read_frame_values(self.reference, self._record["content"])
+
+    def per_frame(self) -> Any:
+        """:meth:`frame_values` as a ``pandas.DataFrame``, with the fields of :class:`FrameValue` as columns."""
+        return data_frame(self.frame_values(), FrameValue)
+
+    def events(self) -> List[Event]:
+        """The freezes, cuts, glitches, blank frames and colour drifts of all videos.
+
+        Raises:
+            ValueError: if they were not looked for, as in a run of an earlier version.
+        """
+        return read_events(self._record)
+
+    def per_event(self) -> Any:
+        """:meth:`events` as a ``pandas.DataFrame``, with the fields of :class:`Event` as columns."""
+        return data_frame(self.events(), Event)
 
     def log_to_wandb(self, run: Any = None, step: Optional[int] = None) -> None:
         """Logs every value to a run of Weights & Biases; to the current one unless told otherwise."""
@@ -305,10 +321,7 @@ def _systems(record: Mapping[str, Any]) -> Dict[str, Scores]:
 
 
 def _video_scores(content: Mapping[str, Any]) -> List[VideoScore]:
-    titles = {variant["id"]: variant["title"] for variant in content["variants"]}
-    if len(titles) == 1:
-        # As in ``Result.systems``.
-        titles = dict.fromkeys(titles, "videos")
+    titles = system_names(content)
     of_sets = {metric["id"] for metric in content["metrics"] if metric.get("describes_sets")}
     return [
         VideoScore(

@@ -47,6 +47,14 @@ class SweepResult(Mapping[str, Result]):
         """:meth:`Result.per_video` of all suites, with an additional column ``suite``."""
         return self._joined(Result.per_video)
 
+    def per_frame(self) -> Any:
+        """:meth:`Result.per_frame` of all suites, with an additional column ``suite``."""
+        return self._joined(Result.per_frame)
+
+    def per_event(self) -> Any:
+        """:meth:`Result.per_event` of all suites, with an additional column ``suite``."""
+        return self._joined(Result.per_event)
+
     def _joined(self, frame_of: Callable[[Result], Any]) -> Any:
         frames = {suite: frame_of(result) for suite, result in self.items()}
         joined = importlib.import_module("pandas").concat(frames, names=["suite"])

@@ -1,6 +1,6 @@
 // The views are the stable SQL interface that `docs/database.md` describes: their names and columns stay as they are.
 extension Schema {
-    static let views = olderViews + "\n\n" + runViews + "\n\n" + resultViews
+    static let views = olderViews + "\n\n" + runViews + "\n\n" + resultViews + "\n\n" + frameViews
 
     /// The views that a store with this `user_version` has from this program. Any other is the user's.
     static func viewNames(inVersion version: Int) -> [String] {
@@ -12,7 +12,7 @@ extension Schema {
             "current_scores",
             "current_summary",
         ]
-        return version < 13 ? older : older + newer
+        return older + (version < 13 ? [] : newer) + (version < 14 ? [] : frameViewNames)
     }
 
     private static let olderViews = """

@@ -51,7 +51,11 @@ extension Store {
                 "video", where: "theirs.is_current",
                 replacing: "(sample, generator, seed, encoding) WHERE is_current",
                 if: "video.status <> 'finished' AND excluded.status <> 'planned'")
-            for table in ["run_video", "feature", "file_note", "timing"] { try rows.copy(table) }
+            for table in ["run_video", "feature", "file_note", "timing", "run_frames"] {
+                try rows.copy(table)
+            }
+            try rows.copy(
+                "inspection", replacing: "(sha256, crop, rate)", if: "excluded.version > inspection.version")
             try rows.copy(
                 "score", replacing: "(score_key)",
                 if: "score.status = 'failed' AND excluded.status <> 'failed'")
@@ -92,6 +96,9 @@ extension Store {
                         SELECT id FROM other.feature WHERE content_sha256 IN (SELECT value FROM json_each(:contents)))
                         AND theirs.engine IN (SELECT id FROM other.engine WHERE kernels = :kernels)
                     """, ["contents": try CanonicalJSON.text(contents), "kernels": kernels])
+            try rows.copy(
+                "inspection", where: "theirs.sha256 IN (SELECT value FROM json_each(?))",
+                [try CanonicalJSON.text(contents)])
             // Real videos with features are not decoded again, which is when their traits are found.
             try rows.database.execute(
                 sql: """

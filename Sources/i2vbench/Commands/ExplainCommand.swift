@@ -7,7 +7,7 @@ struct ExplainCommand: ExampleCommand {
         discussion: """
             Name the number by run, table and cell, such as runs/demo:summary:SYSTEM/METRIC. It is \
             recomputed from the stored values (means) or cached features (FVD, FID, …) and compared with the \
-            stored one.
+            stored one. The score of a single video is shown with its per-frame values and its events.
 
             Exit codes: 0 success, 2 the recomputed number differs or --check found a missing or changed \
             file, 64 usage, 65 bad data.
@@ -128,7 +128,7 @@ extension CellExplanation {
         /// Those without a text are left out.
         var facts: [(name: String, text: String?)] = [
             ("cell", address), ("value", "\(printed) (stored: \(value.map { "\($0)" } ?? "none"))"),
-            ("rule", rule),
+            ("rule", rule), ("events", eventsText),
             ("recomputed", recomputation.map { how in recomputed.map { "\($0) \(how)\(agreement)" } ?? how }),
             ("metric", "\(metric.id) version \(metric.version), \(metric.title)"), ("source", metric.source),
             ("card", metric.card.map { "Metrics/\($0)/README.md" }),
@@ -158,7 +158,25 @@ extension CellExplanation {
         let lines = shown.map { name, text in
             name + String(repeating: " ", count: width + 2 - name.count) + (text ?? "")
         }
-        return (lines + ["", table(ofAllVideos: allVideos)]).joined(separator: "\n")
+        return (lines + ["", table(ofAllVideos: allVideos)] + frameTable).joined(separator: "\n")
+    }
+
+    /// nil for a number of several videos.
+    private var eventsText: String? {
+        guard perFrame != nil else { return nil }
+        guard let events else { return "not looked for" }
+        return events.isEmpty ? "none" : events.map(\.text).joined(separator: ", ")
+    }
+
+    /// A row for each frame that has a value, after an empty line.
+    private var frameTable: [String] {
+        guard let perFrame, let framesPerSecond, !perFrame.isEmpty else { return [] }
+        var table = ConsoleTable([], numbers: ["frame", "seconds"] + perFrame.map(\.part))
+        table.rows = Set(perFrame.flatMap(\.frames)).sorted().map { frame in
+            ["\(frame)", NumberFormat.fixed(Double(frame) / framesPerSecond, decimals: 3)]
+                + perFrame.map { NumberFormat.fixed($0[frame..<frame + 1].first, decimals: 4) }
+        }
+        return ["", table.text]
     }
 
     /// Most videos that are listed without being asked for.

@@ -105,8 +105,22 @@ struct ShowCommand: ExampleCommand {
     @Flag(help: "Also print the scores of every video.")
     var perVideo = false
 
+    @Flag(help: "Print only the per-frame values of all metrics, as CSV.")
+    var perFrame = false
+
+    func validate() throws {
+        if perFrame, json || summary || perVideo {
+            throw ValidationError("--per-frame prints CSV, so it takes no --json, --summary or --per-video.")
+        }
+    }
+
     func run() throws {
         let found = try reference.open(store: store)
+        if perFrame {
+            let run = try found.report()
+            print(FramesCSV.header, terminator: "")
+            return try run.writeFrameRows { print($0, terminator: "") }
+        }
         let report = try found.report().report()
         if summary {
             var result = JSONResult(report, folder: found.home, perVideo: perVideo)

@@ -20,8 +20,14 @@ struct RunTables {
     var summary: String {
         let table = SummaryTable(report)
         let conclusion = table.isAblation && pending == nil ? headline : []
-        let lines = [table.text] + totals + notes + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
+        let lines =
+            [table.text] + totals + events + notes + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
         return lines.joined(separator: "\n").withoutControlCharacters
+    }
+
+    private var events: [String] {
+        report.eventNotices.flatMap { "\($0.title): \($0.videos).".wrapped() }
+            + (report.events?.gap?.wrapped() ?? [])
     }
 
     private var headline: [String] {

@@ -2,7 +2,7 @@ import Media
 import Store
 
 /// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
-/// has the same notes when its scores are reused. Ordinary videos have no entry.
+/// has the same notes when its scores are reused. Ordinary videos have only their timeline.
 struct StoredFindings {
     let store: Store
 
@@ -14,8 +14,12 @@ struct StoredFindings {
         "pair \(content) \(clip) \(metric.counterpart ?? "")"
     }
 
-    func keep(_ findings: PictureFindings, of content: String) throws {
-        if findings != PictureFindings() { try keep(findings, under: Self.key(ofPicture: content)) }
+    /// Stores what a pass has noticed in a video's own frames.
+    func keep(_ pass: FeatureReader.Pass, for key: InspectionKey) throws {
+        if pass.findings != PictureFindings() {
+            try keep(pass.findings, under: Self.key(ofPicture: pass.content))
+        }
+        if let timeline = pass.timeline { try store.keep(timeline, for: key) }
     }
 
     func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws {

@@ -65,10 +65,18 @@ public struct CellExplainer {
         case .video(let system, let metric, let sample, let seed):
             let videos = try videos(system, metric, checksFiles) { $0.sample == sample && $0.seed == seed }
             let seedText = seed.map { "/\($0)" } ?? ""
-            return .measured(
-                try explanation(
-                    system, metric, address: "videos:\(system)/\(metric)/\(sample)\(seedText)", single: true,
-                    videos))
+            var result = try explanation(
+                system, metric, address: "videos:\(system)/\(metric)/\(sample)\(seedText)", single: true,
+                videos)
+            let timeline = report.content.timelines.first {
+                $0.video.system == system && $0.video.sample == sample && $0.video.seed == seed
+            }
+            if let timeline, let unit = run.units.first(where: { run.key($0) == timeline.video }) {
+                result.perFrame = try run.frameSeries(of: metric, unit)
+                result.framesPerSecond = timeline.framesPerSecond
+                result.events = timeline.events
+            }
+            return .measured(result)
         }
     }
 

@@ -116,6 +116,11 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     public var suite: SuiteFacts
     public var code: Code
     public var videos: [Video]
+    /// The per-frame values behind the score of a single video; nil for other numbers.
+    package var perFrame: [FrameSeries]?
+    /// That video's frame rate and events. The events are nil if they were not looked for.
+    package var framesPerSecond: Double?
+    package var events: [VideoEvent]?
 }
 
 /// One of VBench-I2V's totals, with the dimensions that it is made from.

@@ -88,6 +88,11 @@ package struct JoinedReport {
         }
         var report = try Report(bundles ? content.withoutPaths : content)
         report.bold = bold
+        if !formats.isDisjoint(with: [.markdown, .html, .latex]) {
+            report.worstCasePictures = try WorstCasePictures(runs: runs, folder: folder).write(
+                report.worstVideos)
+        }
+        if formats.contains(.frames) { try RunReport.writeFrames(of: runs.map(\.report), to: folder) }
         for (run, _) in runs where runs.count == 1 {
             if formats.contains(.vbench) { try run.writeVBenchFiles(report, to: folder) }
             guard formats.contains(.npz) else { continue }

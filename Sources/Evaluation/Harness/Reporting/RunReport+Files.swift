@@ -59,6 +59,10 @@ extension RunReport {
 
     /// Writes again what `i2vbench report` has exported beside an earlier report, so that no stale numbers stay.
     func replaceExports(of report: Report, in folder: URL) throws {
+        let frames = try? FileHandle(forReadingFrom: folder.appendingPathComponent(FramesCSV.fileName))
+        if try frames?.read(upToCount: FramesCSV.header.utf8.count) == Data(FramesCSV.header.utf8) {
+            try Self.writeFrames(of: [self], to: folder)
+        }
         if PathKind(at: folder.appendingPathComponent("vbench").path) == .folder {
             try writeVBenchFiles(report, to: folder)
         }

@@ -125,6 +125,7 @@ package struct RunReport {
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
+        content.timelines = try timelines()
         content.referenceHash = plan.reference?.hash
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }
@@ -148,7 +149,9 @@ package struct RunReport {
         let decoder = try GuardedDecoder(store)
         let sheets = ContactSheets(report: self, resolved: resolved, decoded: decoded, decoder: decoder)
         let pictures = try sheets.write(to: folder)
-        let report = try report(withPublished: withPublished, pictures: pictures)
+        var report = try report(withPublished: withPublished, pictures: pictures)
+        report.worstCasePictures = try WorstCasePictures(runs: [(self, folder)], folder: folder).write(
+            report.worstVideos)
         let files = GalleryFiles(report: self, decoder: decoder, folder: folder)
         try files.writeInputs(resolved)
         try report.write(to: folder, gallery: try files.gallery(home: folder))

@@ -40,6 +40,8 @@ struct FeatureReader {
         /// Frames that a report would show, by place.
         var shown: [Int: RGBImage] = [:]
         var findings = PictureFindings()
+        /// nil where the store had everything, and for a set of images.
+        var timeline: VideoTimeline?
 
         /// Of what metrics see.
         var metadata: VideoMetadata { view.metadata(of: file) }
@@ -154,7 +156,7 @@ struct FeatureReader {
         let accumulator = try networks.begin(keys, of: result.metadata)
         let shown = Set(metadata.frames.map(ShownFrames.places) ?? [])
         var frames = 0
-        var inspector = PictureInspector()
+        var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
         while case let images = try ahead.next(), let first = images.first {
             if frames == 0 { (result.file.width, result.file.height) = (first.width, first.height) }
             for (place, image) in zip(frames..., images) where shown.contains(place) {
@@ -172,6 +174,7 @@ struct FeatureReader {
         }
         result.file.frames = frames
         result.findings = inspector.findings(crop: view.window(in: result.file))
+        if metadata.areImages != true { result.timeline = inspector.timeline }
         (result.decodeSeconds, result.traits, result.made) = (
             seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }
         )

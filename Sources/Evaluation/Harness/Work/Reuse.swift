@@ -26,6 +26,7 @@ struct Reuse {
     /// another file now.
     func takeVideos() throws -> Bool {
         let units = try store.units(run: run)
+        try store.record(units.compactMap(reading), run: run)
         let changed = units.map { (unit: $0, inputs: inputs.inputs(of: $0)) }.filter {
             $0.unit.inputs != $0.inputs
         }
@@ -38,6 +39,13 @@ struct Reuse {
             for video in generated { try store.reuse(video.found, for: video.unit.video, run: run) }
         }
         return generated.contains { $0.unit.file?.sha256 != $0.found.file.sha256 }
+    }
+
+    /// nil if the run reads every frame as the file has it.
+    private func reading(of unit: RunUnit) -> FrameReading? {
+        let pairing = resolved.realClips?.pairing(of: unit) ?? FramePairing()
+        guard resolved.plan.frames != nil || pairing != FramePairing() else { return nil }
+        return FrameReading(of: unit, resolved.plan.frameSelection(of: unit), pairing)
     }
 
     /// Where a video that came finished is now, if it was read somewhere else.

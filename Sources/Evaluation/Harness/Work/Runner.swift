@@ -96,6 +96,7 @@ public final class Runner {
             } else if !recorded.wasFinished {
                 try scorer.scoreMissing()
             }
+            try scorer.inspectMissing()
         }
         if !recorded.wasFinished || share.done.generated > 0 {
             let read = try references ?? readReferences()

@@ -122,7 +122,10 @@ struct VideoScorer {
             scored.frameFeatures, beside: real)
         shown.keep(pass.shown, of: content, sample: unit.sample)
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
-        try keepFindings(of: pass, beside: real, video.inputs, frames)
+        let rate = unit.file?.framesPerSecond ?? pass.file.framesPerSecond
+        try StoredFindings(store: store).keep(
+            pass, for: InspectionKey(sha256: content, fileRate: rate, video.frames))
+        try keepPairFindings(of: pass, beside: real, video.inputs, frames)
         var features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
         if let pairing = resolved.realClips?.pairing(of: unit), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
@@ -150,16 +153,14 @@ struct VideoScorer {
             scores: scores, timings: [whole] + timings)
     }
 
-    /// Stores what a pass has noticed. This comes before the features are stored: a video with features is not decoded again.
-    private func keepFindings(
+    /// Stores what a pass has noticed in a pair. This comes before the features are stored: a video with features is not decoded again.
+    private func keepPairFindings(
         of pass: FeatureReader.Pass, beside real: RealClip?, _ inputs: VideoInputs, _ features: KnownFeatures
     ) throws {
-        let stored = StoredFindings(store: store)
-        try stored.keep(pass.findings, of: pass.content)
         guard let real, let clip = inputs.clip, features.fresh.contains(where: \.key.isPaired),
             let metric = resolved.plan.metrics.first(where: { $0.neededInputs.contains(.realClip) })
         else { return }
-        try stored.keep(real.findings, of: pass.content, clip: clip, metric)
+        try StoredFindings(store: store).keep(real.findings, of: pass.content, clip: clip, metric)
     }
 
     /// What the store knows of a file. Throws: `Reason.changed`.

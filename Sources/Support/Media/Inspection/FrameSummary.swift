@@ -1,6 +1,6 @@
 /// A few kilobytes that describe one frame, for checks that run on every frame of every video.
 ///
-/// Cost: reads 1,024 pixels and a few lines at the borders. Only a frame that looks uniform is read in full.
+/// Cost: reads up to 20,000 pixels and a few lines at the borders. Only a frame that looks uniform is read in full.
 package struct FrameSummary: Sendable {
     /// The dark lines at one border of a frame.
     package struct Margin: Sendable {
@@ -13,8 +13,7 @@ package struct FrameSummary: Sendable {
 
     /// Pixels on a regular grid. They are not averaged, so noise counts as it does in the whole frame.
     package let grid: PixelGrid
-    /// Mean red, green and blue, 0…255.
-    package let meanColour: SIMD3<Double>
+    let thumbnail: Thumbnail
     /// Whether all pixels have the same colour, apart from compression noise.
     package let isUniform: Bool
     /// Empty for a uniform frame.
@@ -25,18 +24,21 @@ package struct FrameSummary: Sendable {
 
     package init(_ frame: RGBImage) {
         grid = PixelGrid(frame)
-        var sum = SIMD3<Double>.zero
-        for (index, value) in grid.values.enumerated() { sum[index % 3] += Double(value) }
-        meanColour = sum / Double(grid.values.count / 3)
-        // The grid may miss a small object on a plain background.
-        isUniform = Self.isUniform(grid.values) && Self.isUniform(frame.pixels)
+        thumbnail = Thumbnail(frame)
+        // The thumbnail may miss a small object on a plain background.
+        isUniform = thumbnail.range <= 8 && Self.isUniform(frame.pixels, around: thumbnail.meanColour)
         let borders = isUniform ? [] : Border.allCases
         margins = Dictionary(uniqueKeysWithValues: borders.map { ($0, Self.margin(of: frame, at: $0)) })
     }
 
-    private static func isUniform(_ pixels: [UInt8]) -> Bool {
+    private static func isUniform(_ pixels: [UInt8], around colour: Thumbnail.Colour) -> Bool {
         pixels.withUnsafeBufferPointer { values in
-            values.indices.allSatisfy { abs(Int(values[$0]) - Int(values[$0 % 3])) <= 4 }
+            (0..<3).allSatisfy { channel in
+                let mean = Int(colour[channel].rounded())
+                return stride(from: channel, to: values.count, by: 3).allSatisfy {
+                    abs(Int(values[$0]) - mean) <= 16
+                }
+            }
         }
     }
 

@@ -14,7 +14,7 @@ package struct PictureFindings: Sendable, Hashable, Codable {
     package init() {}
 }
 
-/// Looks for `PictureFindings` in the frames of one video. It keeps a few numbers per frame.
+/// Looks for `PictureFindings` and events in the frames of one video. It keeps a few numbers per frame.
 package struct PictureInspector {
     private var size: FrameCrop.Window?
     private var previous: FrameSummary?
@@ -26,8 +26,14 @@ package struct PictureInspector {
     private var changes: [Double] = []
     private var margins: [FrameSummary.Border: [FrameSummary.Margin]] = [:]
     private var panels: Panels?
+    private var detector: EventDetector
 
-    package init() {}
+    package init(framesPerSecond: Double) { detector = EventDetector(framesPerSecond: framesPerSecond) }
+
+    /// The events and the motion of the frames that were added.
+    package var timeline: VideoTimeline {
+        VideoTimeline(events: detector.events, motion: changes.map { ($0 * 100).rounded() / 100 })
+    }
 
     package mutating func add(_ frame: RGBImage) {
         let whole = FrameCrop.Window(x: 0, y: 0, width: frame.width, height: frame.height)
@@ -42,11 +48,12 @@ package struct PictureInspector {
             changes.append(change)
             if summary.isUniform, change < 0.5 {
                 blankFrames += 1
-                if summary.meanColour.max() <= Double(FrameSummary.black) { blackFrames += 1 }
+                if summary.thumbnail.meanColour.max() <= Float(FrameSummary.black) { blackFrames += 1 }
             }
         }
         for (border, margin) in summary.margins { margins[border, default: []].append(margin) }
         panels?.add(frame)
+        detector.add(summary.thumbnail, isBlank: summary.isUniform, change: changes.last ?? 0)
         previous = summary
         frames += 1
     }

@@ -1,0 +1,137 @@
+/// The events of a report: each one, and their numbers by model.
+package struct EventSummary: Sendable, Codable, Equatable {
+    /// A row of `events.csv`.
+    package struct Row: Sendable, Codable, Equatable {
+        var video: ReportContent.VideoKey
+        var kind: VideoEvent.Kind
+        var frame: Int
+        var lastFrame: Int
+        /// The time of `frame`.
+        var seconds: Double
+        var strength: Double
+    }
+
+    package struct Count: Sendable, Codable, Equatable {
+        var variant: String
+        /// Videos in which events were looked for.
+        var inspected: Int
+        var notInspected: Int
+        /// Videos with at least one event; nil if none was inspected.
+        var affected: Int?
+    }
+
+    /// In the order of the models, then by video and frame.
+    private(set) var found: [Row] = []
+    private(set) var counts: [Count] = []
+
+    /// nil for a report without videos, such as one of imported scores.
+    init?(_ content: ReportContent) {
+        guard !content.timelines.isEmpty else { return nil }
+        let bySystem = Dictionary(grouping: content.timelines, by: \.video.system)
+        for system in content.systems {
+            guard let timelines = bySystem[system.id] else { continue }
+            let affected = timelines.filter { $0.events?.isEmpty == false }.sorted { $0.video < $1.video }
+            let inspected = timelines.count { $0.events != nil }
+            counts.append(
+                Count(
+                    variant: system.id, inspected: inspected, notInspected: timelines.count - inspected,
+                    affected: inspected == 0 ? nil : affected.count))
+            found += affected.flatMap { timeline in
+                (timeline.events ?? []).map {
+                    Row(
+                        video: timeline.video, kind: $0.kind, frame: $0.frame, lastFrame: $0.lastFrame,
+                        seconds: Double($0.frame) / timeline.framesPerSecond, strength: $0.strength)
+                }
+            }
+        }
+    }
+
+    static let fileName = "events.csv"
+
+    /// nil if no video was inspected: a file without rows would say that there are no events.
+    var csv: String? {
+        guard counts.contains(where: { $0.inspected > 0 }) else { return nil }
+        let columns = ["variant", "sample", "seed", "kind", "frame", "last_frame", "seconds", "strength"]
+        let rows = found.map { row -> [String] in
+            [
+                row.video.system, row.video.sample, row.video.seed.map(String.init) ?? "", row.kind.rawValue,
+                "\(row.frame)", "\(row.lastFrame)", NumberFormat.exact(row.seconds),
+                NumberFormat.exact(row.strength),
+            ]
+        }
+        return CSVText.lines([columns] + rows)
+    }
+
+    /// Says in how many videos events were not looked for; nil if they were in all.
+    package var gap: String? {
+        let missing = counts.reduce(0) { $0 + $1.notInspected }
+        guard missing > 0 else { return nil }
+        let total = counts.reduce(missing) { $0 + $1.inspected }
+        return "Events were not looked for in \(missing) of \(CountText.text(total, "video")). "
+            + "Repeating the run's command does that, if the video files can be read."
+    }
+}
+
+extension Report {
+    /// Names the first videos of one model that have events.
+    package struct EventNotice {
+        /// `Events in 4 of 12 videos of mine`
+        package var title: String
+        /// `02 (glitch at frame 10), 08 (freeze in frames 9–15)`
+        package var videos: String
+    }
+
+    /// A notice for each model with events. Together they are short enough for the first screen.
+    package var eventNotices: [EventNotice] {
+        let content = shown
+        let affected = content.systems.filter { $0.isReal != true }.compactMap { system in
+            events?.counts.first { $0.variant == system.id && ($0.affected ?? 0) > 0 }
+        }
+        let limit = max(1, min(8, 12 / max(1, affected.count)))
+        return affected.map { count in
+            let timelines = content.timelines.filter {
+                $0.video.system == count.variant && $0.events?.isEmpty == false
+            }
+            let hasSeeds = content.systems.contains { $0.id == count.variant && $0.seeds.count > 1 }
+            let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
+                "\(hasSeeds ? $0.video.name : $0.video.sample) (\(($0.events ?? []).text))"
+            }
+            let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
+            let model = content.systems.count > 1 ? " of \(content.title(of: count.variant))" : ""
+            return EventNotice(
+                title: "Events in \(timelines.count) of \(CountText.text(count.inspected, "video"))\(model)",
+                videos: names.joined(separator: ", ") + rest)
+        }
+    }
+}
+
+extension [VideoEvent] {
+    /// The first two in words, and the number of the others.
+    var text: String {
+        prefix(2).map(\.text).joined(separator: ", ") + (count > 2 ? ", \(count - 2) more" : "")
+    }
+}
+
+/// `frames.csv`: one row for each per-frame value.
+package enum FramesCSV {
+    package static let fileName = "frames.csv"
+    package static let header = CSVText.lines([
+        ["variant", "category", "sample", "seed", "metric", "part", "frame", "seconds", "value"]
+    ])
+
+    /// - Parameter rate: nil if it is unknown.
+    package static func lines(
+        _ series: FrameSeries, of metric: String, in video: ReportContent.VideoKey, rate: Double?
+    ) -> String {
+        let names = [
+            video.system, video.category, video.sample, video.seed.map(String.init) ?? "", metric,
+            series.part,
+        ]
+        // The names are quoted once for all rows.
+        let start = String(CSVText.lines([names]).dropLast())
+        return zip(series.frames, series.values).reduce(into: "") { text, entry in
+            let seconds = rate.map { NumberFormat.exact(Double(entry.0) / $0) } ?? ""
+            text += "\(start),\(entry.0),\(seconds),\(NumberFormat.exact(entry.1))\r\n"
+        }
+    }
+}

@@ -1,0 +1,171 @@
+import Statistics
+
+/// A video to look at, and the frame.
+package struct WorstCase: Sendable, Codable, Equatable {
+    /// How a video does in one metric, against the same sample of another model.
+    package struct Loss: Sendable, Codable, Equatable {
+        var metric: String
+        /// Id of the other model.
+        var baseline: String
+        var value: Double
+        var baselineValue: Double
+        /// The difference in standard deviations of the metric over all videos; positive if the video is worse.
+        var deviations: Double
+    }
+
+    package var video: ReportContent.VideoKey
+    /// nil for a video that is only listed for its events.
+    var loss: Loss?
+    var events: [VideoEvent]
+    /// nil if nothing is known about single frames.
+    package var frame: Int?
+    /// The frame that it is shown with: the one before it, or the one before a colour drift began.
+    package var earlierFrame: Int?
+}
+
+/// Finds the videos that lost most against a baseline, and those with events.
+struct WorstCases: Sendable {
+    private typealias VideoKey = ReportContent.VideoKey
+
+    private(set) var cases: [WorstCase] = []
+    /// By model: the id of the one that it is compared with.
+    let baselines: [String: String]
+    /// For each video that has a counterpart, the metric in which it does worst.
+    private(set) var losses: [ReportContent.VideoKey: WorstCase.Loss] = [:]
+
+    private var timelines: [VideoKey: ReportContent.Timeline] = [:]
+    private let measures: [FrameMeasure]
+
+    /// Most videos that are listed for their loss, and for their events alone.
+    private static let lossLimit = 12
+    private static let eventLimit = 4
+
+    init(_ content: ReportContent, measures: [FrameMeasure]) {
+        self.measures = measures
+        baselines = Self.baselines(of: content.systems.filter { $0.isReal != true })
+        // Without videos there is nothing to look at.
+        guard !content.timelines.isEmpty else { return }
+        timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
+        let scores = Dictionary(grouping: baselines.isEmpty ? [] : content.scores, by: \.metric)
+        for metric in content.metrics where metric.direction != .neither {
+            addLosses(in: metric, scores[metric.id] ?? [])
+        }
+        let real = Set(content.systems.filter { $0.isReal == true }.map(\.id))
+        cases = chosen(among: content.timelines.filter { !real.contains($0.video.system) })
+    }
+
+    /// The full model of an ablation, or a model called “baseline”, or else the first. Either of two other models may be the
+    /// new one, so each is compared with the other.
+    private static func baselines(of systems: [System]) -> [String: String] {
+        let designs = AblationDesign.all(in: systems)
+        let named = systems.first {
+            $0.title.lowercased().contains("baseline") || $0.title.lowercased() == "base"
+        }
+        var baselines: [String: String] = [:]
+        for system in systems {
+            let full = designs.first { $0.variants.values.contains(system.id) }?.variants[Ablation()]
+            let isPair = systems.count == 2 && designs.isEmpty
+            let other = isPair ? systems.first { $0.id != system.id } : systems.first
+            let id = (full == system.id ? nil : full) ?? (named ?? other)?.id
+            guard let baseline = systems.first(where: { $0.id == id }), baseline.id != system.id,
+                Mismatch.all(system, baseline).isEmpty, baselines[baseline.id] != system.id || isPair
+            else { continue }
+            // The full model is no case against its own variants.
+            if full == system.id,
+                designs.contains(where: { Set($0.variants.values).isSuperset(of: [system.id, baseline.id]) })
+            {
+                continue
+            }
+            baselines[system.id] = baseline.id
+        }
+        return baselines
+    }
+
+    /// The baseline's video of the same sample and seed, or its only one.
+    private func counterpart(of video: VideoKey) -> VideoKey? {
+        guard let baseline = baselines[video.system] else { return nil }
+        return [video.seed, nil, 0].lazy
+            .map { VideoKey(sample: video.sample, category: video.category, system: baseline, seed: $0) }
+            .first { timelines[$0] != nil && ($0.seed == video.seed || $0.seed == nil || video.seed == nil) }
+    }
+
+    private mutating func addLosses(in metric: MetricInfo, _ scores: [ReportContent.Score]) {
+        var values: [VideoKey: Double] = [:]
+        for score in scores { values[score.video] = score.value }
+        guard let spread = Summary(values.values.sorted())?.standardDeviation, spread > 0 else { return }
+        for (video, value) in values where timelines[video] != nil {
+            guard let other = counterpart(of: video), let baseline = values[other] else { continue }
+            let deviations = (metric.direction == .higher ? baseline - value : value - baseline) / spread
+            guard deviations > losses[video]?.deviations ?? -.infinity else { continue }
+            losses[video] = WorstCase.Loss(
+                metric: metric.id, baseline: other.system, value: value, baselineValue: baseline,
+                deviations: deviations)
+        }
+    }
+
+    private func chosen(among all: [ReportContent.Timeline]) -> [WorstCase] {
+        func deviations(_ timeline: ReportContent.Timeline) -> Double {
+            losses[timeline.video]?.deviations ?? 0
+        }
+        let ordered = all.filter { hasLost($0) || $0.events?.isEmpty == false }
+            .map { (timeline: $0, deviations: deviations($0)) }
+            .sorted {
+                $0.deviations != $1.deviations
+                    ? $0.deviations > $1.deviations : $0.timeline.video < $1.timeline.video
+            }
+            .map(\.timeline)
+        let byModel = ordered.filter(hasLost).grouped(by: \.video.system)
+        let each = max(2, 6 / max(1, byModel.count))
+        let candidates = Set(byModel.flatMap { $0.prefix(each).map(\.video) })
+        let losers = ordered.filter { candidates.contains($0.video) }.prefix(Self.lossLimit)
+        let listed = Set(losers.map(\.video))
+        let others = ordered.filter { !listed.contains($0.video) && $0.events?.isEmpty == false }
+        return (losers + others.prefix(max(Self.eventLimit, 8 - losers.count))).map(worstCase)
+    }
+
+    /// Defects such as a freeze improve some metrics, so an intact video has not lost against one with events.
+    private func hasLost(_ timeline: ReportContent.Timeline) -> Bool {
+        guard let loss = losses[timeline.video], loss.deviations >= 0.05 else { return false }
+        let other = counterpart(of: timeline.video).flatMap { timelines[$0] }
+        return timeline.events?.isEmpty == false || other?.events?.isEmpty != false
+    }
+
+    private func worstCase(_ timeline: ReportContent.Timeline) -> WorstCase {
+        let loss = hasLost(timeline) ? losses[timeline.video] : nil
+        let other = counterpart(of: timeline.video).flatMap { timelines[$0] }
+        let events = timeline.events ?? []
+        var result = WorstCase(video: timeline.video, loss: loss, events: events)
+        let new = events.first { event in
+            other?.events?.contains { $0.kind == event.kind && $0.frame == event.frame } != true
+        }
+        guard timeline.frames > 1 else { return result }
+        if let event = new ?? (loss == nil ? events.first : nil) {
+            result.frame = max(1, event.kind == .colourDrift ? event.lastFrame : event.frame)
+            result.earlierFrame = max(0, event.frame - 1)
+        } else {
+            let measure = measures.first { $0.metric.id == loss?.metric }
+            result.frame =
+                measure.flatMap { worstFrame(of: timeline, against: other, $0) }
+                ?? worstFrame(of: timeline, against: other, .motion)
+            result.earlierFrame = result.frame.map { $0 - 1 }
+        }
+        return result
+    }
+
+    /// The frame that is furthest behind the same frame of the baseline. For motion, the one that changes most.
+    private func worstFrame(
+        of timeline: ReportContent.Timeline, against baseline: ReportContent.Timeline?,
+        _ measure: FrameMeasure
+    ) -> Int? {
+        guard let series = timeline.series[measure.metric.id]?.restricted(to: 1..<timeline.frames) else {
+            return nil
+        }
+        let other = baseline?.series[measure.metric.id]?.restricted(to: 1..<timeline.frames)
+        let baselineValues = other?.frames == series.frames ? other?.values : nil
+        let sign: Double = measure.metric.direction == .higher ? -1 : 1
+        let deficits = series.values.indices.map { index in
+            sign * (measure.converted(series.values[index]) - measure.converted(baselineValues?[index] ?? 0))
+        }
+        return deficits.indices.max { deficits[$0] < deficits[$1] }.map { series.frames[$0] }
+    }
+}

@@ -1,0 +1,85 @@
+import Foundation
+import Reports
+import Store
+
+// Per-frame values and events.
+extension RunReport {
+    /// The finished videos, without sets of images.
+    private var videoUnits: [RunUnit] {
+        units.expected.filter { $0.status == .finished && $0.file?.traits.contains(.setOfImages) == false }
+    }
+
+    func timelines() throws -> [ReportContent.Timeline] {
+        let events = try store.events(run: record.id)
+        let stored = Dictionary(
+            grouping: try store.frameSeries(run: record.id, parts: FrameMeasure.parts), by: \.video)
+        let paired = Set(
+            plan.metrics.filter { $0.program == nil && $0.neededInputs.contains(.realClip) }.map(\.id))
+        return videoUnits.compactMap { unit in
+            guard let file = unit.file, file.framesPerSecond > 0 else { return nil }
+            var series: [String: FrameSeries] = [:]
+            for found in stored[RunVideo(unit)] ?? [] where shows(found.metric, of: unit) {
+                let isScoredInPart = paired.contains(found.metric) && !found.metric.hasSuffix("with-first")
+                series[found.metric] =
+                    isScoredInPart
+                    ? found.series.restricted(to: predictedFrames(of: unit, file)) : found.series
+            }
+            return ReportContent.Timeline(
+                video: key(unit), frames: file.frames, framesPerSecond: file.framesPerSecond,
+                events: events[RunVideo(unit)], series: series)
+        }
+    }
+
+    private func shows(_ metric: String, of unit: RunUnit) -> Bool {
+        metric == FrameSeries.motionMetric || scores[unit.video]?.contains { $0.metric == metric } == true
+    }
+
+    /// The frames that the model was not given. The others equal the reference, and would look like a steep drift.
+    private func predictedFrames(of unit: RunUnit, _ file: VideoFile) -> Range<Int> {
+        let selection = plan.frameSelection(of: unit)
+        let start = FramePairing(selection).skippedFrames
+        return start..<max(start, file.frames - (selection.lastConditioningFrames ?? 0))
+    }
+
+    /// All series of one metric for one video.
+    func frameSeries(of metric: String, _ unit: RunUnit) throws -> [FrameSeries] {
+        try store.frameSeries(run: record.id, video: unit.video)
+            .filter { $0.video == RunVideo(unit) && $0.metric == metric }.map(\.series).sorted {
+                $0.part < $1.part
+            }
+    }
+
+    /// Hands over the rows of `frames.csv`, one series at a time.
+    ///
+    /// - Parameter isNew: whether a metric of a video is wanted.
+    package func writeFrameRows(
+        where isNew: (ReportContent.VideoKey, String) -> Bool = { _, _ in true }, to write: (String) -> Void
+    ) throws {
+        let stored = Dictionary(grouping: try store.frameSeries(run: record.id), by: \.video)
+        for unit in videoUnits {
+            let video = key(unit)
+            let all = (stored[RunVideo(unit)] ?? []).sorted {
+                ($0.metric, $0.series.part) < ($1.metric, $1.series.part)
+            }
+            for parts in all.grouped(by: \.metric)
+            where shows(parts[0].metric, of: unit) && isNew(video, parts[0].metric) {
+                for found in parts {
+                    write(
+                        FramesCSV.lines(
+                            found.series, of: found.metric, in: video, rate: unit.file?.framesPerSecond))
+                }
+            }
+        }
+    }
+
+    /// Writes `frames.csv`. A metric that several runs have for a video is taken from the first.
+    static func writeFrames(of runs: [RunReport], to folder: URL) throws {
+        var text = FramesCSV.header
+        var written: [ReportContent.VideoKey: Set<String>] = [:]
+        for run in runs {
+            try run.writeFrameRows(
+                where: { written[$0, default: []].insert($1).inserted }, to: { text += $0 })
+        }
+        try Report.write(text, to: folder.appendingPathComponent(FramesCSV.fileName))
+    }
+}

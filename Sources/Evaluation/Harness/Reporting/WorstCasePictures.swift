@@ -1,0 +1,101 @@
+import Files
+import Foundation
+import Hashing
+import Media
+import Reports
+import Store
+import Tensor
+
+/// Draws the worst frame of each worst case, with the frame before it and their difference.
+struct WorstCasePictures {
+    private struct Job: Sendable {
+        var video: ReportContent.VideoKey
+        var path: String
+        var sha256: String
+        var crop: FrameCrop?
+        var earlierFrame: Int
+        var frame: Int
+
+        /// Follows from what the picture shows, so one that exists is not drawn again.
+        var name: String {
+            let content = "\(sha256) \(crop?.description ?? "") \(earlierFrame) \(frame)"
+            return "assets/worst-\(SHA256.hex(of: content.utf8).prefix(12)).png"
+        }
+    }
+
+    /// Each with the folder of its own report, where pictures of videos that are gone may be left.
+    let runs: [(report: RunReport, home: URL)]
+    let folder: URL
+
+    /// Returns the pictures' paths below the folder. A video whose file is gone or has changed gets none.
+    ///
+    /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
+    func write(_ cases: [WorstCase]) throws -> [ReportContent.VideoKey: String] {
+        var paths: [ReportContent.VideoKey: String] = [:]
+        for (run, home) in runs {
+            let jobs = jobs(for: cases.filter { paths[$0.video] == nil }, in: run)
+            guard !jobs.isEmpty else { continue }
+            try RunnerError.makeFolder(folder.appendingPathComponent("assets").path)
+            let missing = jobs.uniqued(by: \.name).filter { !exists($0) && !copy($0, from: home) }
+            let decoder = try GuardedDecoder(run.store)
+            // The frames were decoded without a crash when they were scored.
+            let readable = missing.filter { job in
+                (try? FileHash.of(job.path)) == job.sha256
+                    && (try? decoder.check(job.path, content: job.sha256)) != nil
+            }
+            let folder = folder
+            _ = try Parallel.map(readable.count) { try Self.draw(readable[$0], in: folder) }
+            for job in jobs where exists(job) { paths[job.video] = job.name }
+        }
+        let used = Set(paths.values)
+        Report.removeFiles(in: folder.appendingPathComponent("assets")) { name in
+            name.hasPrefix("worst-") && name.wholeMatch(of: #/worst-[0-9a-f]{12}\.png/#) != nil
+                && !used.contains("assets/\(name)")
+        }
+        return paths
+    }
+
+    private func jobs(for cases: [WorstCase], in run: RunReport) -> [Job] {
+        cases.compactMap { worst in
+            guard let frame = worst.frame, let earlier = worst.earlierFrame,
+                let unit = run.units.first(where: {
+                    $0.sample == worst.video.sample && run.key($0) == worst.video
+                }),
+                let file = unit.file
+            else { return nil }
+            return Job(
+                video: worst.video, path: run.store.absolute(file.path), sha256: file.sha256,
+                crop: run.plan.frameSelection(of: unit).crop, earlierFrame: earlier, frame: frame)
+        }
+    }
+
+    private func exists(_ job: Job) -> Bool {
+        FileManager.default.fileExists(atPath: folder.appendingPathComponent(job.name).path)
+    }
+
+    /// Returns whether the other folder had the picture.
+    private func copy(_ job: Job, from home: URL) -> Bool {
+        let target = folder.appendingPathComponent(job.name)
+        return (try? FileManager.default.copyItem(at: home.appendingPathComponent(job.name), to: target))
+            != nil
+    }
+
+    private static func draw(_ job: Job, in folder: URL) throws {
+        guard let strip = try? strip(job) else { return }
+        let image = strip.render(titles: ["frame \(job.earlierFrame)", "frame \(job.frame)"])
+        try PNGWriter.write(image, to: folder.appendingPathComponent(job.name).path)
+    }
+
+    private static func strip(_ job: Job) throws -> FrameStrip? {
+        let reader = try VideoReader(path: job.path)
+        var earlier: RGBImage?
+        for number in 0...job.frame {
+            guard let image = try reader.next() else { break }
+            if number == job.earlierFrame { earlier = try image.cropped(to: job.crop, of: job.path) }
+            if number == job.frame, let earlier {
+                return FrameStrip(earlier: earlier, later: try image.cropped(to: job.crop, of: job.path))
+            }
+        }
+        return nil
+    }
+}

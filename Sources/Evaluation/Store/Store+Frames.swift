@@ -1,0 +1,192 @@
+internal import Foundation
+internal import GRDB
+
+/// What a `VideoTimeline` is computed from.
+package struct InspectionKey: Sendable, Hashable {
+    package var sha256: String
+    /// Empty for the whole frame.
+    package var crop: String
+    package var rate: Double
+
+    /// - Parameter fileRate: the frame rate that is recorded for the file.
+    package init(sha256: String, fileRate: Double, _ selection: FrameSelection) {
+        self.sha256 = sha256
+        crop = selection.crop?.description ?? ""
+        rate = selection.rate ?? fileRate
+    }
+
+    fileprivate init(_ row: Row) {
+        sha256 = row["sha256"]
+        crop = row["crop"]
+        rate = row["rate"]
+    }
+}
+
+/// One video of one system in a run. Two systems may share a video and read it in different ways.
+package struct RunVideo: Sendable, Hashable {
+    package var system: Int
+    package var video: Int64
+
+    package init(_ unit: RunUnit) {
+        system = unit.system
+        video = unit.video
+    }
+
+    fileprivate init(_ row: Row) {
+        system = row["position"]
+        video = row["video"]
+    }
+}
+
+/// How a run reads the frames of one video.
+package struct FrameReading: Sendable, Hashable {
+    fileprivate var system: Int
+    fileprivate var sample: String
+    fileprivate var seed: Int
+    fileprivate var crop: String
+    fileprivate var rate: Double?
+    fileprivate var pairStart: Double
+    fileprivate var pairSpacing: Double
+
+    package init(of unit: RunUnit, _ selection: FrameSelection, _ pairing: FramePairing) {
+        system = unit.system
+        sample = unit.sample
+        seed = unit.seed
+        crop = selection.crop?.description ?? ""
+        rate = selection.rate
+        pairStart = pairing.pairStart
+        pairSpacing = pairing.pairSpacing
+    }
+
+    fileprivate init(_ row: Row) {
+        system = row["variant"]
+        sample = row["sample_name"]
+        seed = row["seed"]
+        crop = row["crop"]
+        rate = row["rate"]
+        pairStart = row["pair_start"]
+        pairSpacing = row["pair_spacing"]
+    }
+}
+
+extension Store {
+    /// Stores what was found in a video, unless this version of the detection has stored it already.
+    package func keep(_ timeline: VideoTimeline, for key: InspectionKey) throws {
+        guard try !isInspected(key) else { return }
+        try write { database in
+            try database.insert(
+                or: .replace, into: "inspection",
+                [
+                    "sha256": key.sha256, "crop": key.crop, "rate": key.rate,
+                    "version": VideoTimeline.version,
+                    "events": try CanonicalJSON.text(timeline.events),
+                    "motion": try CanonicalJSON.text(timeline.motion),
+                ])
+        }
+    }
+
+    package func isInspected(_ key: InspectionKey) throws -> Bool {
+        try !fetch(
+            "SELECT 1 FROM inspection WHERE sha256 = ? AND crop = ? AND rate = ? AND version >= ?",
+            arguments: [key.sha256, key.crop, key.rate, VideoTimeline.version]
+        ) { _ in true }.isEmpty
+    }
+
+    /// All that this version of the detection has inspected.
+    package func inspectedVideos() throws -> Set<InspectionKey> {
+        let sql = "SELECT sha256, crop, rate FROM inspection WHERE version >= ?"
+        return Set(try fetch(sql, arguments: [VideoTimeline.version]) { InspectionKey($0) })
+    }
+
+    /// Records how a run reads its videos. The file is not touched if nothing changes, which tells that its report is current.
+    package func record(_ readings: [FrameReading], run: Int64) throws {
+        let stored = try fetch("SELECT * FROM run_frames WHERE run = ?", arguments: [run]) {
+            FrameReading($0)
+        }
+        let changed = Set(readings).subtracting(stored)
+        guard !changed.isEmpty else { return }
+        try write { database in
+            for reading in changed {
+                try database.insert(
+                    or: .replace, into: "run_frames",
+                    [
+                        "run": run, "variant": reading.system, "sample_name": reading.sample,
+                        "seed": reading.seed,
+                        "crop": reading.crop, "rate": reading.rate, "pair_start": reading.pairStart,
+                        "pair_spacing": reading.pairSpacing,
+                    ])
+            }
+        }
+    }
+
+    /// The events of the videos of a run in which they were looked for.
+    package func events(run: Int64) throws -> [RunVideo: [VideoEvent]] {
+        let sql =
+            "WITH \(Schema.seenVideos) SELECT position, video, events FROM seen WHERE run = ? AND events NOTNULL"
+        let rows = try fetch(sql, arguments: [run]) { row in
+            let text: String = row["events"]
+            return (RunVideo(row), text == "[]" ? [] : try CanonicalJSON.value([VideoEvent].self, text))
+        }
+        return Dictionary(rows) { first, _ in first }
+    }
+
+    /// The per-frame values of one metric for one video.
+    package struct StoredSeries: Sendable {
+        package var video: RunVideo
+        package var metric: String
+        package var series: FrameSeries
+    }
+
+    /// The per-frame values of a run, as the view `frame_values` has them.
+    ///
+    /// - Parameters:
+    ///   - parts: the names of the wanted parts; nil for all.
+    ///   - video: the row of the only wanted video.
+    package func frameSeries(run: Int64, parts: [String]? = nil, video: Int64? = nil) throws -> [StoredSeries]
+    {
+        let sql = """
+            WITH \(Schema.seenVideos), \(Schema.frameSeries)
+            SELECT position, video, metric, part, numbers, frames, start, spacing, repeats FROM series
+            WHERE run = :run AND start IS NOT NULL AND spacing IS NOT NULL AND (:video IS NULL OR video = :video)
+                AND (:parts IS NULL OR instr(:parts, '"' || part || '"'))
+            """
+        let names = try parts.map { try CanonicalJSON.text($0) }
+        return try fetch(sql, arguments: ["run": run, "video": video, "parts": names]) { row in
+            StoredSeries(video: RunVideo(row), metric: row["metric"], series: Self.series(row))
+        }
+    }
+
+    /// Places the values as `Schema.frameSeries` says. A row for each value would take many times as long.
+    private static func series(_ row: Row) -> FrameSeries {
+        let values = numbers(inArray: row["numbers"])
+        guard let repeats: Int = row["repeats"] else {
+            let start: Double = row["start"]
+            let spacing: Double = row["spacing"]
+            let frames = values.indices.map { Int(((start + Double($0)) * spacing).rounded()) }
+            return FrameSeries(part: row["part"], frames: frames, values: values)
+        }
+        let length: Int = row["frames"]
+        let stretches = min(16, length)
+        let used = 0..<min(stretches, (values.count + repeats - 1) / repeats)
+        return FrameSeries(
+            part: row["part"],
+            frames: used.map { ($0 * length / stretches + ($0 + 1) * length / stretches - 1) / 2 },
+            values: used.map { values[$0 * repeats] })
+    }
+
+    /// Reads a JSON array of numbers, several times as fast as a decoder.
+    private static func numbers(inArray text: String) -> [Double] {
+        text.withCString { bracket in
+            var values: [Double] = []
+            var separator = bracket
+            while separator.pointee != 0 {
+                var end: UnsafeMutablePointer<CChar>?
+                let value = strtod(separator + 1, &end)
+                guard let end, UnsafePointer(end) != separator + 1 else { break }
+                values.append(value)
+                separator = UnsafePointer(end)
+            }
+            return values
+        }
+    }
+}

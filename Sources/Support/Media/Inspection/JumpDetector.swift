@@ -1,0 +1,211 @@
+import Foundation
+
+/// Finds cuts and glitches: changes between two frames that are far larger than those around them.
+///
+/// It keeps the last few distinct pictures, and decides on each one when enough later ones are known. Repeated frames count as
+/// one picture, so a video has the same events after a conversion to a higher frame rate.
+struct JumpDetector {
+    /// Ways to measure a change. Each notices defects that the others miss.
+    private enum Measure: CaseIterable {
+        case difference, residual, worstResidual, newColours, detail
+
+        /// How far a glitch must exceed the changes around it, in this measure's unit.
+        var margin: Float {
+            switch self {
+            case .difference: 4
+            case .residual: 3
+            case .worstResidual: 14
+            case .newColours: 1
+            case .detail: 0.25
+            }
+        }
+    }
+
+    private struct Change {
+        var difference: Thumbnail.Difference
+        var match: BlockMatch
+        /// The absolute logarithm of the ratio of `Thumbnail.detail`.
+        var detail: Float
+        /// Of the frame that has more colours which the other lacks nearby.
+        var newColours: Float
+
+        init(from earlier: Picture, to later: Picture, match: BlockMatch? = nil) {
+            difference = later.thumbnail.difference(to: earlier.thumbnail)
+            self.match = match ?? BlockMatch(from: earlier.thumbnail, to: later.thumbnail)
+            detail = abs(log((later.thumbnail.detail + 2) / (earlier.thumbnail.detail + 2)))
+            newColours = max(
+                earlier.colours.distance(of: later.colours), later.colours.distance(of: earlier.colours))
+        }
+
+        /// Much of the picture changes, but its sharpness and a part of its pattern stay.
+        var mayBeLight: Bool { match.residual > 20 && match.novelty < 0.72 && detail < Measure.detail.margin }
+
+        subscript(measure: Measure) -> Float {
+            switch measure {
+            case .difference: difference.mean
+            case .residual: match.residual
+            case .worstResidual: match.worstResidual
+            case .newColours: newColours
+            case .detail: detail
+            }
+        }
+    }
+
+    private struct Picture {
+        var frames: ClosedRange<Int>
+        let thumbnail: Thumbnail
+        let colours: NearbyColours
+        /// From the previous picture; nil for the first.
+        var change: Change?
+        /// Whether that change is already part of an event.
+        var isExplained = false
+
+        init(_ thumbnail: Thumbnail, frame: Int) {
+            frames = frame...frame
+            self.thumbnail = thumbnail
+            colours = NearbyColours(thumbnail)
+        }
+    }
+
+    /// How many changes on each side tell what is usual.
+    private static let neighbours = 5
+
+    private let framesPerSecond: Double
+    /// The most pictures that a glitch can have.
+    private let longestGlitch: Int
+    private var pictures: [Picture] = []
+    /// The position in `pictures` of the first one that is not decided yet.
+    private var next = 1
+    private var events: [VideoEvent] = []
+    /// The events that could also be a change of light, with their `BlockMatch.residual`.
+    private var flashes: [VideoEvent: Float] = [:]
+    /// That of every frame so far; 0 for blank and repeated ones.
+    private var residuals: [Float] = []
+
+    init(framesPerSecond: Double) {
+        self.framesPerSecond = framesPerSecond
+        longestGlitch = min(8, max(3, Int(framesPerSecond / 4)))
+    }
+
+    /// - Parameter match: from the previous frame; nil if that was blank.
+    mutating func add(_ thumbnail: Thumbnail, frame: Int, match: BlockMatch?) {
+        var picture = Picture(thumbnail, frame: frame)
+        guard let last = pictures.last else {
+            pictures = [picture]
+            return
+        }
+        let change = Change(from: last, to: picture, match: match)
+        // Compression makes a repeated frame differ a little, and more so after much motion.
+        let noise = min(8, max(2, 0.12 * (last.change?.difference.peak ?? 0)))
+        if change.difference.peak < noise, change.detail < Measure.detail.margin {
+            pictures[pictures.count - 1].frames = last.frames.lowerBound...frame
+            return
+        }
+        residuals += repeatElement(0, count: frame - residuals.count) + [change.match.residual]
+        picture.change = change
+        picture.isExplained = match == nil
+        pictures.append(picture)
+        guard pictures.count - next > longestGlitch + Self.neighbours else { return }
+        decideNext()
+        if next > Self.neighbours + 1 {
+            pictures.removeFirst()
+            next -= 1
+        }
+    }
+
+    /// The events of all frames that were added.
+    var allEvents: [VideoEvent] {
+        var rest = self
+        while rest.next < rest.pictures.count { rest.decideNext() }
+        return rest.events.filter { event in rest.flashes[event].map { !isUsual(event, residual: $0) } ?? true
+        }
+    }
+
+    /// Whether a third of the changes within two seconds come near that of an event, as in a thunderstorm.
+    private func isUsual(_ event: VideoEvent, residual: Float) -> Bool {
+        let reach = Int(2 * framesPerSecond)
+        let nearby = (event.frame - reach..<event.lastFrame + reach + 1).clamped(to: residuals.indices)
+        let others = nearby.filter { $0 != event.frame && $0 != event.lastFrame + 1 }.map { residuals[$0] }
+            .filter { $0 > 0 }
+        return others.count >= 5 && 3 * others.count { $0 >= 0.4 * residual } >= others.count
+    }
+
+    private mutating func decideNext() {
+        defer { next += 1 }
+        guard !pictures[next].isExplained, let change = pictures[next].change else { return }
+        let start = pictures[next].frames.lowerBound
+        let strength = Double(change.difference.mean)
+        let ends = next..<min(next + longestGlitch, pictures.count - 1)
+        if let last = ends.first(where: { isGlitch(next...$0) }) {
+            let event = VideoEvent(
+                .glitch, frames: start...pictures[last].frames.upperBound, strength: strength)
+            events.append(event)
+            if last > next, change.mayBeLight { flashes[event] = change.match.residual }
+            for index in next...last + 1 { pictures[index].isExplained = true }
+        } else if isCut(change) {
+            let event = VideoEvent(.cut, frames: start...start, strength: strength)
+            events.append(event)
+            if change.mayBeLight { flashes[event] = change.match.residual }
+            pictures[next].isExplained = true
+        }
+    }
+
+    /// The video jumps away, jumps again, and is then close to where it was.
+    private func isGlitch(_ span: ClosedRange<Int>) -> Bool {
+        let first = pictures[span.lowerBound]
+        let after = pictures[span.upperBound + 1]
+        let seconds = Double(after.frames.lowerBound - first.frames.lowerBound) / framesPerSecond
+        guard let entry = first.change, let exit = after.change,
+            seconds <= 0.5 || span.count == 1 && first.frames.count == 1
+        else { return false }
+        let around = changes(around: span.lowerBound...span.upperBound + 1)
+        // Bursts of motion look more like a long glitch than like a short one.
+        let factor: Float = span.count == 1 ? 1.7 : 2.1
+        let measures = Measure.allCases.filter { measure in
+            let limit = factor * Self.usual(around.map { $0[measure] }) + measure.margin
+            // Motion may add to one jump and take from the other.
+            return entry[measure] + exit[measure] > 2 * limit
+                && min(entry[measure], exit[measure]) > 0.8 * limit
+        }
+        guard !measures.isEmpty else { return false }
+        let bridge = Change(from: pictures[span.lowerBound - 1], to: after)
+        return measures.contains { bridge[$0] < 0.7 * min(entry[$0], exit[$0]) }
+    }
+
+    /// The content is new, and motion does not explain the change.
+    private func isCut(_ change: Change) -> Bool {
+        let novelty = change.match.novelty
+        let residual = change.match.residual
+        guard novelty > 0.35, residual > 12 else { return false }
+        let around = changes(around: next...next)
+        let usualResidual = Self.usual(around.map(\.match.residual))
+        // A jump within one scene keeps much of the picture, so it has to stand out further.
+        guard novelty > 0.5 else { return residual > 4 * usualResidual + 3 }
+        // In fast motion, no frame's pattern is found in the previous one, but its colours are.
+        let hasNewColours = change.newColours > 2.5 * Self.usual(around.map(\.newColours)) + 3
+        let hasNewPattern = novelty > Self.usual(around.map(\.match.novelty)) + 0.1
+        return residual > 1.4 * usualResidual + 3 && (hasNewPattern || hasNewColours)
+    }
+
+    /// The changes within a second before and after those at these positions, without known events.
+    private func changes(around span: ClosedRange<Int>) -> [Change] {
+        let reach = max(Self.neighbours, Int(framesPerSecond))
+        let earliest = pictures[span.lowerBound].frames.lowerBound - reach
+        let latest = pictures[span.upperBound].frames.lowerBound + reach
+        let nearby = span.lowerBound - Self.neighbours...span.upperBound + Self.neighbours
+        return nearby.filter { pictures.indices.contains($0) && !span.contains($0) }.compactMap { index in
+            let picture = pictures[index]
+            let isNear = (earliest...latest).contains(picture.frames.lowerBound)
+            return isNear && !picture.isExplained ? picture.change : nil
+        }
+    }
+
+    /// The second largest value, so that ordinary bursts of motion pass. If a few values stand out, as other
+    /// events do, a multiple of the median instead.
+    private static func usual(_ values: [Float]) -> Float {
+        guard !values.isEmpty else { return 0 }
+        let sorted = values.sorted()
+        let high = sorted[sorted.count > 3 ? sorted.count - 2 : sorted.count - 1]
+        return min(high, 2.5 * sorted[sorted.count / 2])
+    }
+}
