@@ -19,11 +19,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from fractions import Fraction
 from pathlib import Path
+from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 
-Frames = NDArray[np.float32]  # [F, H, W, 3] in 0…255
+Frames: TypeAlias = NDArray[np.float32]  # [F, H, W, 3] in 0…255
 #: Defects go into an excerpt of at most this many frames, reduced to at most this height.
 EXCERPT, HEIGHT = 64, 256
 

@@ -37,6 +37,7 @@
     .filter((seed) => seed !== undefined && seed !== null)
     .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 
+  const hasInputs = data.items.some((item) => item.input);
   const hasCategories = data.categories.length > 1;
 
   const known = (value) => value !== null && value !== undefined;
@@ -216,7 +217,7 @@
     } else {
       input.append(element("div", "no input image", "none"));
     }
-    row.append(input);
+    if (hasInputs) row.append(input);
     for (const clip of clipsOf(item)) {
       const system = data.systems[clip.system].title;
       const box = figure(seeds.length > 1 && clip.seed ? system + ", seed " + clip.seed : system);

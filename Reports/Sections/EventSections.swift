@@ -72,7 +72,7 @@ extension ReportSections {
         metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
         let difference = NumberFormat.signed(loss.value - loss.baselineValue, of: metric)
         return [
-            Table.Cell(content.title(of: loss.baseline)), Table.Cell(Self.title(metric)),
+            Table.Cell(content.title(of: loss.baseline)), Table.Cell(Self.titleWithUnit(metric)),
             Table.Cell(difference, weights: [system.weights, metric.weights]),
         ]
     }

@@ -46,10 +46,10 @@ package struct EventSummary: Sendable, Codable, Equatable {
         }
     }
 
-    static let fileName = "events.csv"
+    package static let fileName = "events.csv"
 
     /// nil if no video was inspected: a file without rows would say that there are no events.
-    var csv: String? {
+    package var csv: String? {
         guard counts.contains(where: { $0.inspected > 0 }) else { return nil }
         let columns = ["variant", "sample", "seed", "kind", "frame", "last_frame", "seconds", "strength"]
         let rows = found.map { row -> [String] in

@@ -13,13 +13,12 @@ import struct
 import subprocess
 import sys
 
+from browser import browser, click, waiting
 from selenium.webdriver import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.remote.webdriver import WebDriver
 from selenium.webdriver.support.ui import Select
-
-from browser import browser, click, waiting
 
 SIDE, FRAMES, RATE = 48, 16, 8
 

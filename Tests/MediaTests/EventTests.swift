@@ -80,8 +80,8 @@ struct EventTests {
         let drift = try #require(found.first)
         #expect(abs(drift.frame - 21) <= 3)
         #expect(drift.lastFrame == 47)
-        // Adding 54 to one channel moves the chroma by 54·√(2/3).
-        #expect(abs(drift.strength - 44) < 5)
+        // Adding 54 to one channel moves the chroma by 54·√(2/3) = 44. The part that a fade explains does not count.
+        #expect((33...45).contains(drift.strength))
     }
 
     @Test func theJumpAfterAFreezeIsNoCut() {

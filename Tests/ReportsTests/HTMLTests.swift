@@ -90,8 +90,8 @@ import Testing
         let page = try page(content, gallery: gallery(content))
         #expect(!page.contains("<img src=x"))
         #expect(page.components(separatedBy: "</script>").count == 4)
-        let systems = try #require(try record(page)["systems"] as? [[String: String]])
-        #expect(systems[0]["title"] == odd)
+        let systems = try #require(try record(page)["systems"] as? [[String: Any]])
+        #expect(systems[0]["title"] as? String == odd)
         #expect(
             page.contains("<title>&lt;/script&gt;&lt;img src=x onerror=alert(1)&gt;&quot;&#39;&amp;</title>"))
     }

@@ -32,25 +32,30 @@ extension Schema {
             SELECT seen.run, position, seen.video, category, sample, seed, frames, rate, pair_start, pair_spacing,
                 run_score.metric, entry.key AS part, entry.value AS numbers, json_array_length(entry.value) AS count,
                 run_score.metric NOT LIKE '%@external' AND entry.key = 'per_frame' AND (run_score.metric GLOB 'psnr*'
-                    OR run_score.metric GLOB 'ssim*' OR run_score.metric GLOB 'lpips@*') AS is_paired
+                    OR run_score.metric GLOB 'ssim*' OR run_score.metric GLOB 'lpips@*') AS is_paired,
+                run_score.metric NOT LIKE '%@external'
+                    AND (entry.key = 'success' OR run_score.metric = 'spatial_relationship') AS is_sampled
             FROM seen
             CROSS JOIN run_score ON run_score.video = seen.video AND run_score.run = seen.run
             CROSS JOIN score ON score.id = run_score.score
             CROSS JOIN json_each(score.parts) AS entry
-            WHERE entry.type = 'array' AND entry.key NOT IN ('slope', 'displacements', 'top2', 'clips')
+            WHERE entry.type = 'array' AND entry.key NOT IN ('slope', 'displacements', 'top2')
+                -- These list the values of overlapping clips one after another.
+                AND run_score.metric NOT GLOB '*@long*'
         ), series AS NOT MATERIALIZED (
             SELECT run, position, video, category, sample, seed, frames, rate, metric, part, numbers,
                 CASE WHEN is_paired THEN coalesce(pair_start, CASE WHEN count = frames THEN 0 END)
                      WHEN metric = 'motion_smoothness' THEN 0.5
                      WHEN part IN ('top5', 'mean_magnitude') THEN 1
-                     WHEN count = frames OR part = 'success' AND count = 16 THEN 0
+                     WHEN is_sampled THEN CASE WHEN count = 16 THEN 0 END
+                     WHEN count = frames THEN 0
                      WHEN count = frames - 1 THEN 1 END AS start,
                 CASE WHEN is_paired THEN coalesce(pair_spacing, 1)
                      WHEN metric = 'motion_smoothness' THEN 2
                      -- The nearest whole number to rate / 8; of two, the even one.
                      WHEN part IN ('top5', 'mean_magnitude') THEN max(1, round(rate / 8) - (rate - 16 * CAST(rate / 16 AS INTEGER) = 4))
                      ELSE 1 END AS spacing,
-                CASE WHEN metric = 'scene_consistency@vbench' THEN 3 WHEN part = 'success' AND count = 16 THEN 1 END AS repeats
+                CASE WHEN metric = 'scene_consistency@vbench' THEN 3 WHEN is_sampled THEN 1 END AS repeats
             FROM score_part
             UNION ALL
             SELECT run, position, video, category, sample, seed, frames, rate, '\(FrameSeries.motionMetric)',

@@ -87,7 +87,9 @@ extension RunReport {
                 Self.date(folder.appendingPathComponent($0)) != nil
             })
         else { return nil }
-        return try report(withPublished: withPublished, pictures: written.pictures)
+        let report = try report(withPublished: withPublished, pictures: written.pictures)
+        let lacksEvents = Self.date(folder.appendingPathComponent(EventSummary.fileName)) == nil
+        return report.events?.csv != nil && lacksEvents ? nil : report
     }
 
     /// Gives the files of a report one date, so that a change to any of them shows. Where that fails, the next run writes them again.

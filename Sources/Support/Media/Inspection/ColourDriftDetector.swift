@@ -26,8 +26,8 @@ struct ColourDriftDetector {
 
     let framesPerSecond: Double
 
-    /// The length of a change of chroma, in 8-bit pixel values. Adding 18 to one channel reaches it.
-    private static let threshold: Float = 14.5
+    /// The length of a change of chroma, in 8-bit pixel values. Adding 15 to one channel reaches it.
+    private static let threshold: Float = 12
 
     /// - Parameter shot: frames without a cut between them.
     func drift(in shot: [Sample]) -> VideoEvent? {

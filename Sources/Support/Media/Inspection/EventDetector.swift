@@ -74,7 +74,7 @@ struct EventDetector {
     /// Whether all frames show the first one, without even the noise of a camera.
     private var isStillImage: Bool {
         let changes = steps.compactMap { $0?.mean }.sorted()
-        return changes.count == steps.count - 1 && farthest <= 4 && changes[changes.count / 2] < 0.15
+        return changes.count == steps.count - 1 && farthest <= 4 && changes[changes.count / 2] < 0.05
     }
 
     private func drifts(between sudden: [VideoEvent]) -> [VideoEvent] {
