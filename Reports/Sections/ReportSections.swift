@@ -30,14 +30,15 @@ struct ReportSections {
     var document: Document {
         let (ablation, intervals) = (ablation, intervals)
         let opening = opening + stopping
-        let overview = checkpoints + summary + totals + subject + people + samples
-        let results = grid + publishedTables
+        let overview = checkpoints + summary + totals + subject + worstCases + people + samples
+        let results = (hasLongVideos ? drift : []) + grid + publishedTables
         let problems = notComputed + failures + Self.folded(differences)
         let means =
             intervals
             + termWeightedMeans(continuing: intervals.isEmpty ? overview + ablation + results + problems : [])
         let details = [
-            means, distributions, categories, curveFigures, seedScatter, correlations, videos, runtime,
+            means, distributions, categories, hasLongVideos ? [] : drift, curveFigures, seedScatter,
+            correlations, videos, runtime,
             metricNotes,
             provenance,
         ].flatMap(Self.folded)

@@ -99,6 +99,7 @@ public final class Runner {
             } else if delegate == nil {
                 try work { _ in true }
             }
+            try scorer.inspectMissing()
         }
         if !recorded.wasFinished || share.done.generated > 0 {
             let read = try references ?? readReferences()
