@@ -56,6 +56,7 @@ public struct FolderSuite: Suite {
         self.decoder = decoder
         var definition = folder
         (definition.id, definition.title) = ("videos", "Scored videos")
+        if !videos.vbenchDimensions.isEmpty { definition.restrict(toVBench: videos.vbenchDimensions) }
         self.definition = definition
         var counts = videos.counts
         for note in Self.notes(onCategoriesOf: videos.samples) { counts.note(note) }
@@ -92,6 +93,20 @@ public struct FolderSuite: Suite {
                 }.joined(separator: " ")
             }
             return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
+        }
+    }
+}
+
+extension SuiteDefinition {
+    /// Computes each of VBench's dimensions on its own prompts only. Other metrics are computed on all.
+    ///
+    /// - Parameter dimensions: by category.
+    fileprivate mutating func restrict(toVBench dimensions: [String: [String]]) {
+        title = VBenchDimension.suiteTitle
+        reading = "Each of VBench's dimensions is computed on its own prompts, which the categories name."
+        categories = dimensions.sorted { $0.key < $1.key }.map { category, names in
+            let others = VBenchDimension.all.filter { !names.contains($0.name) }
+            return Category(id: category, clips: nil, except: others.flatMap(\.allMetrics))
         }
     }
 }

@@ -91,6 +91,9 @@ extension MetricDescriptor {
     package var frameFeatures: [FeatureKey] { features.filter { !$0.isText } }
     package var promptFeatures: [FeatureKey] { features.filter(\.isText) }
 
+    /// The input that its features of text are made from.
+    package var textInput: MetricInput { promptFeatures.first?.textInput ?? .prompt }
+
     /// All features that the metric needs.
     public var allFeatures: [FeatureKey] { features + imageFeatures.filter { !features.contains($0) } }
 }
@@ -169,6 +172,13 @@ public struct ClipFeatures: Sendable {
             firstFrame: firstFrame?.mapValues { .success($0) }, prompt: prompt?.mapValues { .success($0) })
     }
 
+    /// A part of the video, with the same labels and the same features of image and text.
+    func part(_ metadata: VideoMetadata, frames: [FeatureKey: Tensor]) -> ClipFeatures {
+        ClipFeatures(
+            sampleID: sampleID, metadata: metadata, labels: labels, frames: frames.mapValues { .success($0) },
+            firstFrame: ofImage, prompt: ofPrompt)
+    }
+
     public var frameCount: Int { metadata.frames ?? 0 }
 
     /// Throws: why the feature could not be made, `MetricError.missingFeature` for one that the metric's descriptor does not
@@ -179,7 +189,7 @@ public struct ClipFeatures: Sendable {
     public func firstFrame(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofImage, .firstFrame) }
 
     /// The feature of the prompt. Throws: also `MetricError.missingInput`.
-    public func prompt(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofPrompt, .prompt) }
+    public func prompt(_ key: FeatureKey) throws -> Tensor { try feature(key, in: ofPrompt, key.textInput) }
 
     private func feature(_ key: FeatureKey, in features: Found?, _ input: MetricInput = .firstFrame) throws
         -> Tensor
@@ -217,6 +227,13 @@ public struct ClipLabels: Sendable, Hashable {
     public var scene: String?
     /// The prompt, and the name of the sample or file, which may ask for a movement of the camera.
     public var request: String
+    /// Colour, relationship, style and action.
+    package var semantic = SemanticLabels()
+
+    package init(_ inputs: VideoInputs) {
+        self.init(objects: inputs.objects, scene: inputs.scene, request: inputs.movement?.phrase ?? "")
+        semantic = inputs.labels ?? SemanticLabels()
+    }
 
     public init(objects: [String] = [], scene: String? = nil, request: String = "") {
         (self.objects, self.scene, self.request) = (objects, scene, request)

@@ -4,7 +4,9 @@ import Records
 /// All metrics, by name.
 public enum MetricRegistry {
     /// Metrics with one value per video.
-    public static let perVideo: [any PerVideoMetric] = [
+    public static let perVideo: [any PerVideoMetric] = ofWholeVideos + LongVariant.all(of: ofWholeVideos)
+
+    private static let ofWholeVideos: [any PerVideoMetric] = [
         TemporalFlickering(),
         StaticTemporalFlickering(),
         MotionSmoothness(),
@@ -25,6 +27,12 @@ public enum MetricRegistry {
         ImagingQuality(),
         I2VBackground(),
         CameraMotionMetric(),
+        MultipleObjects(),
+        SpatialRelationship(),
+        ColorMetric(),
+        AppearanceStyle(),
+        HumanAction(),
+        TemporalStyle(),
         PairedMetric(.psnr),
         PairedMetric(.ssim),
         PairedMetric(.lpipsAlex),
@@ -66,6 +74,8 @@ public enum MetricRegistry {
             "i2v_subject", "i2v_background", "camera_motion", "subject_consistency", "background_consistency",
             "motion_smoothness", "dynamic_degree", "aesthetic_quality", "imaging_quality",
         ],
+        "vbench-t2v": VBenchDimension.all.flatMap { $0.metrics(.short) },
+        "vbench-long": VBenchDimension.all.flatMap { $0.metrics(.long) },
         "lpips": ["lpips@alex", "lpips@vgg"],
         "fid": ["fid@inception-2015"],
         "paper": ["fvd@i3d-tats", "inception_score@c3d-ucf101", "fid@inception-2015", "clipsim"],
@@ -80,7 +90,9 @@ public enum MetricRegistry {
         if let group = groups.first(where: { $0.key == id }) { return group.value }
         if id == "all" { return known.filter { !Self.special.contains($0) } }
         let family = known.filter { $0.hasPrefix(id + "_") || $0.hasPrefix(id + "@") }
-        guard family.isEmpty else { return family }
+        // A prefix stands for the leaderboard's further metrics only if it stands for no others.
+        let usual = family.filter { !leaderboardOnly.contains($0) }
+        guard family.isEmpty else { return usual.isEmpty ? family.filter { !LongVariant.isLong($0) } : usual }
         let spelling = Spelling(name)
         return shortNames[spelling]
             ?? all.map(\.descriptor).filter { Spelling($0.title) == spelling || Spelling($0.id) == spelling }
@@ -109,7 +121,14 @@ public enum MetricRegistry {
             "aesthetic_quality", "imaging_quality", "i2v_background", "camera_motion", "cmmd@clip-l14-336",
             "fid@pytorch-fid", "fid@clean",
         ]
-            + all.filter { $0.descriptor.inputs.contains(.realClip) }.map(\.descriptor.id))
+            + all.filter { $0.descriptor.inputs.contains(.realClip) }.map(\.descriptor.id) + leaderboardOnly)
+
+    /// Metrics that are computed only if they are named, or their group is: they need VBench's labels, prompts or long videos.
+    private static let leaderboardOnly =
+        [
+            "multiple_objects", "spatial_relationship", "color", "appearance_style", "human_action",
+            "temporal_style",
+        ] + all.map(\.descriptor.id).filter(LongVariant.isLong)
 
     /// All valid names of metrics and groups.
     public static var names: [String] {
@@ -155,6 +174,9 @@ public struct MetricName: Sendable, Hashable, ExpressibleByStringLiteral {
     public static let isim: MetricName = "isim"
     /// VBench's dimensions.
     public static let vbench: MetricName = "vbench"
+    /// The 16 dimensions of VBench's leaderboard, for videos below five seconds and for longer ones.
+    public static let vbenchT2V: MetricName = "vbench-t2v"
+    public static let vbenchLong: MetricName = "vbench-long"
     /// The metrics that the ConsistI2V paper reports on public data sets.
     public static let paper: MetricName = "paper"
 }

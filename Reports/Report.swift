@@ -13,6 +13,7 @@ public struct Report: Sendable {
     /// nil for a single system.
     package let ranking: Ranking?
     package let totals: [VBenchTotals]
+    package let vbenchScores: [VBenchScores]
     let seedScatter: [SeedScatter]
     let correlations: [MetricCorrelation]
     /// Ids of the systems whose videos are behind the correlations.
@@ -41,6 +42,7 @@ public struct Report: Sendable {
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
         totals = VBenchTotals.all(in: content, aggregates)
+        vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
         seedScatter = SeedScatter.all(in: content, aggregates)
         pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
         correlations = MetricCorrelation.all(in: content, pooled: pooled)
@@ -167,7 +169,7 @@ public struct Report: Sendable {
     /// Writes a text file whole or not at all. Throws: ``ReportError/unwritable(path:reason:)``.
     public static func write(_ text: String, to file: URL) throws { try write(Array(text.utf8), to: file) }
 
-    private static func write(_ bytes: [UInt8], to file: URL) throws {
+    static func write(_ bytes: [UInt8], to file: URL) throws {
         do {
             try FileManager.default.createDirectory(
                 at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -194,7 +196,7 @@ public enum ReportFormat: String, Sendable, CaseIterable {
     case latex
     /// `report.html`, with the videos side by side
     case html
-    /// `vbench/*_eval_results.json`, `vbench/*_full_info.json`, and links to the videos under VBench's names
+    /// `vbench/*_eval_results.json`, `vbench/*_full_info.json`, `vbench/*_submission.zip`, and links to the videos under VBench's names
     case vbench
     /// `statistics/*.npz`, means and covariances behind the metrics of sets
     case npz

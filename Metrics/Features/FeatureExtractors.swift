@@ -171,6 +171,25 @@ public struct ExtractorRegistration: Sendable {
         identity = { _, _ in weights }
         load = { _, _, _ in make() }
     }
+
+    /// Features that are read from a published text file, such as a table. The file is chosen and recorded like weights.
+    ///
+    /// - Parameter make: gets the file, or nil if a stand-in is to take its place.
+    init(
+        dataFile id: String, frames: [FeatureKey] = [], prompts: [FeatureKey] = [],
+        make: @escaping @Sendable (DataFile?) throws -> any FeatureExtractor
+    ) {
+        self.id = id
+        keys = frames + prompts
+        networks = [id]
+        memory = 0
+        operations = .pixels { _, _ in 0 }
+        identity = { _, weights in try weights(id).identity }
+        load = { _, weights, _ in
+            let file = try weights(id) as? DataFile
+            return try make(file?.text == nil ? nil : file)
+        }
+    }
 }
 
 /// All feature extractors: one line per network, and those that metrics bring.
@@ -181,7 +200,7 @@ public enum ExtractorRegistry {
 
     /// Ids of the networks behind some features, in their order.
     package static func networks(of keys: some Sequence<FeatureKey>) -> [String] {
-        keys.flatMap { key in all.first { $0.keys.contains(key) }?.networks ?? [] }
+        keys.flatMap { key in all.first { $0.keys.contains(key.withoutSubset) }?.networks ?? [] }
     }
 }
 
@@ -261,10 +280,15 @@ public final class FeatureExtractors: Sendable {
     ) {
         guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1...1) }
         let operations = network.registration.operations
-        if size(of: network) == .demo, let demo = operations.demo {
-            return (demo(clip, keys), false, operations.spread(keys))
-        }
-        return (operations.published(clip, keys), operations.isWide, operations.spread(keys))
+        let demo = size(of: network) == .demo ? operations.demo : nil
+        let count = demo ?? operations.published
+        var counted = clip
+        counted.frames = Int(clip.length)
+        let total =
+            keys.contains { $0.subset != nil }
+            ? FramePass.all(for: keys, of: counted).reduce(0) { $0 + count($1.metadata, $1.keys) }
+            : count(clip, keys)
+        return (total, demo == nil && operations.isWide, operations.spread(keys.map(\.withoutSubset)))
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.
@@ -275,9 +299,13 @@ public final class FeatureExtractors: Sendable {
         var parts = try groups.map { network, keys in
             do {
                 let extractor = try extractor(keys[0])
+                let accumulator =
+                    keys.contains { $0.subset != nil }
+                    ? SubsetAccumulator(keys.sorted(), of: video, by: extractor)
+                    : extractor.begin(keys.sorted(), of: video)
                 return VideoFeatureAccumulator.Part(
                     network: network, keys: keys, memory: extractor.memory(for: video),
-                    work: .success(extractor.begin(keys.sorted(), of: video)))
+                    work: .success(accumulator))
             } catch let error as MetricError {
                 return VideoFeatureAccumulator.Part(
                     network: network, keys: keys, memory: 0, work: .failure(error))
@@ -321,7 +349,7 @@ public final class FeatureExtractors: Sendable {
     }
 
     private func network(of key: FeatureKey) throws -> Entry {
-        guard let found = networks.first(where: { $0.registration.keys.contains(key) }) else {
+        guard let found = networks.first(where: { $0.registration.keys.contains(key.withoutSubset) }) else {
             throw MetricError.unknownFeature(key: key)
         }
         return found

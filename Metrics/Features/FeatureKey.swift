@@ -75,6 +75,15 @@ extension FeatureKey {
     /// Whether it is made from a prompt, not from frames: such features are called `text…`.
     package var isText: Bool { preprocessing.hasPrefix("text") }
 
+    /// The input whose text such a feature is made from.
+    package var textInput: MetricInput {
+        switch self {
+        case .clipStyle77: .styleLabel
+        case .actionClass: .actionLabel
+        default: .prompt
+        }
+    }
+
     /// Whether its rows depend on the frame rate: frames thinned to some a second are called `…fps`.
     package var isTimed: Bool { preprocessing.hasSuffix("fps") }
 
@@ -84,7 +93,8 @@ extension FeatureKey {
         case .raftMotion8: .raftFlow8
         case .raftStillness: .raftStatic
         case .tag2textEarlyCaptions: .tag2textCaptions
-        default: nil
+        case .gritObjects: .gritBoxes
+        default: subset.flatMap { withoutSubset.whole?.of($0) }
         }
     }
 }

@@ -1,5 +1,3 @@
-import Checkpoints
-import Media
 import Networks
 import Tensor
 
@@ -28,31 +26,11 @@ package struct ObjectConsistency: PerVideoMetric {
         guard !objects.isEmpty else {
             throw MetricError.missingInput(sample: clip.sampleID, input: .objectLabel)
         }
-        let success = FeatureText.decode(try clip.frames(.gritObjects)).map { line in
-            let found = line.split(separator: "\n").map(String.init)
+        let success = FrameDetection.decode(try clip.frames(.gritObjects)).map { detections in
+            let found = detections.map(\.name)
             let succeeds = objects.allSatisfy { ObjectClassRule.successes(of: $0, frames: [found]) == 1 }
             return succeeds ? 1.0 : 0.0
         }
         return .mean(of: success, part: "success")
-    }
-}
-
-extension ExtractorRegistration {
-    /// Names of what GRiT finds in 16 frames spread over a video.
-    static let grit = ExtractorRegistration(
-        GRiT.name, frames: [.gritObjects],
-        // The frames, and some ten objects in each.
-        operations: FeatureOperations(
-            spread: { _ in 0.5...2 },
-            demo: { clip, _ in
-                Double(FeatureText.frames) * ((3.2e9 + 0.25e9 * clip.area) * clip.area + 0.45e9)
-            },
-            { clip, _ in Double(FeatureText.frames) * (75e9 * clip.area + 170e9) }),
-        published: GRiTConfig(), demo: .demo, using: GRiT.sparing
-    ) { config, weights, _, onForward in
-        let detector = try ObjectDetector(network: GRiT.load(config, from: weights))
-        return texts([.gritObjects: FeatureText.frames], onForward) { frames in
-            try detector.detect(frames).map { Set($0.map(\.text)).sorted().joined(separator: "\n") }
-        }
     }
 }

@@ -107,22 +107,15 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
 /// The means of a system's dimensions as VBench forms them, with what every sample adds to their deviations.
 private struct DimensionScores {
     private(set) var means: [String: Double] = [:]
-    /// By metric, in the order of samples: Σ w·(x − mean)/Σ w over a sample's videos.
-    private var deviations: [String: [(sample: String, value: Double)]] = [:]
+    /// By metric and sample.
+    private var deviations: [String: [String: Double]] = [:]
 
     /// Videos weigh as many frames as they have where VBench does it so.
     init(_ system: String, _ aggregates: Aggregates) {
         for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(system, metric) {
-            let scores = aggregates.compared(system, metric)
-            let isWeighted = VBenchFiles.frameWeighted.contains(metric)
-            let weights = scores.map { isWeighted ? Double($0.terms ?? 1) : 1 }
-            let whole = weights.reduce(0, +)
-            guard whole > 0 else { continue }
-            let mean = zip(scores, weights).reduce(0) { $0 + ($1.0.value ?? 0) * $1.1 } / whole
-            means[metric] = mean
-            deviations[metric] = zip(scores, weights).map { score, weight in
-                (score.video.sample, weight * ((score.value ?? 0) - mean) / whole)
-            }
+            guard let values = VBenchValues(aggregates.compared(system, metric)) else { continue }
+            means[metric] = values.mean
+            deviations[metric] = values.deviations
         }
     }
 
@@ -150,7 +143,7 @@ private struct DimensionScores {
         for dimension in VBenchTotals.dimensions {
             let slope = dimension.share(of: part) / (dimension.upper - dimension.lower)
             guard slope > 0, let own = deviations[dimension.metric] else { continue }
-            guard Set(own.map(\.sample)).count > 1 else { return nil }
+            guard own.count > 1 else { return nil }
             for (sample, deviation) in own { sums[sample, default: 0] += slope * deviation }
         }
         return sums

@@ -129,11 +129,13 @@ extension ReportContent {
         public var terms: Int?
         /// The camera's movements in the video, where that is what the metric looks for.
         package var movements: [CameraMovement]?
+        /// The values of the clips that the value is the mean of, for VBench-Long's metrics.
+        package var clips: [Double]?
 
         var place: Place { Place(video: video, metric: metric) }
 
         private enum CodingKeys: String, CodingKey {
-            case video, metric, status, value, cause = "reason", terms, movements
+            case video, metric, status, value, cause = "reason", terms, movements, clips
         }
 
         public init(

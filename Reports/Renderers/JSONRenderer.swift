@@ -23,6 +23,8 @@ package struct JSONRenderer: Sendable {
         package var ranking: RankedSystems?
         /// VBench-I2V's totals; omitted without most of its dimensions.
         package var vbenchTotals: [VBenchTotals]?
+        /// The Quality, Semantic and Total scores of VBench's leaderboard; omitted without most of their dimensions.
+        package var vbenchScores: [VBenchScores]?
         /// The planned contrasts of an ablation, and the effects of a factorial one; omitted if there are none.
         package var contrasts: [Contrast]?
         package var effects: [FactorialEffect]?
@@ -48,6 +50,7 @@ package struct JSONRenderer: Sendable {
                 seed: report.bootstrap.seed),
             ranking: ranking?.apart.isEmpty == false ? ranking : nil,
             vbenchTotals: report.totals.isEmpty ? nil : report.totals,
+            vbenchScores: report.vbenchScores.isEmpty ? nil : report.vbenchScores,
             contrasts: report.comparisons.contrasts.isEmpty ? nil : report.comparisons.contrasts,
             effects: report.comparisons.effects.isEmpty ? nil : report.comparisons.effects)
     }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Statistics
 
@@ -5,8 +6,7 @@ import Statistics
 /// them.
 ///
 /// Results are `{dimension: [score, [{"video_path": …, "video_results": …}, …]]}`, with the means of every movement in
-/// between for camera motion. The score of subject, background, object and scene weighs every frame the same, as VBench's
-/// does; the others are means over videos. The information is
+/// between for camera motion. Scores are averaged as in VBench; see `VBenchValues`. The long protocol has files of its own. The information is
 /// `[{"prompt_en": …, "dimension": […], "video_list": […]}, …]`, an entry for every sample.
 ///
 /// Source: VBench, `vbench/__init__.py`, `scripts/cal_final_score.py`. Differs: movements without a video are null
@@ -15,6 +15,7 @@ package struct VBenchFiles: Sendable {
     private let report: Report
     private let videos: [ReportContent.VideoKey: String]
     private let samples: [String: Sample]
+    private let labels: [String: SemanticLabels]
 
     /// VBench's names of the dimensions, with the metrics that are computed as its are.
     package static let dimensions: KeyValuePairs = [
@@ -24,32 +25,111 @@ package struct VBenchFiles: Sendable {
         "scene": "scene_consistency@vbench", "overall_consistency": "overall_consistency",
         "i2v_subject": "i2v_subject", "i2v_background": "i2v_background", "camera_motion": "camera_motion",
         "aesthetic_quality": "aesthetic_quality", "imaging_quality": "imaging_quality",
-    ]
-    static let frameWeighted = [
-        "subject_consistency", "background_consistency", "object_class", "scene",
+        "multiple_objects": "multiple_objects", "spatial_relationship": "spatial_relationship",
+        "color": "color", "appearance_style": "appearance_style", "human_action": "human_action",
+        "temporal_style": "temporal_style",
     ]
 
     /// - Parameters:
     ///   - videos: paths of the files.
     ///   - samples: by id, with prompts, images and labels.
-    package init(_ report: Report, videos: [ReportContent.VideoKey: String], samples: [String: Sample]) {
-        (self.report, self.videos, self.samples) = (report, videos, samples)
+    ///   - labels: further labels, by the id of their sample.
+    package init(
+        _ report: Report, videos: [ReportContent.VideoKey: String], samples: [String: Sample],
+        labels: [String: SemanticLabels] = [:]
+    ) {
+        self.report = report
+        self.videos = videos
+        self.samples = samples
+        self.labels = labels
+    }
+
+    /// The results of one system by one protocol.
+    private struct Export {
+        let system: System
+        let mode: VBenchDimension.Mode
+        /// Path without an ending.
+        let stem: String
+        /// In the order of `dimensions`.
+        let values: [(dimension: String, values: VBenchValues)]
+    }
+
+    private var exports: [Export] {
+        report.content.systems.enumerated().flatMap { place, system in
+            VBenchDimension.Mode.allCases.compactMap { mode -> Export? in
+                let values = Self.dimensions.compactMap { name, shortMetric in
+                    let dimension = VBenchDimension.all.first { $0.name == name }
+                    let metric =
+                        dimension.map { report.content.metric(for: $0, mode) }
+                        ?? (mode == .short ? shortMetric : nil)
+                    // Of all videos, also where tables leave out samples that other systems lack.
+                    return metric.flatMap { VBenchValues(report.aggregates.all(system.id, $0)) }.map {
+                        (name, $0)
+                    }
+                }
+                guard !values.isEmpty else { return nil }
+                let stem = Self.name(place, system) + (mode == .long ? "_long" : "")
+                return Export(system: system, mode: mode, stem: stem, values: values)
+            }
+        }
     }
 
     /// The files of all systems that have one of the dimensions. Throws: errors of encoding.
     package func files() throws -> [TablesCSV.File] {
-        try report.content.systems.enumerated().flatMap { place, system -> [TablesCSV.File] in
-            let results = results(system.id)
-            guard !results.isEmpty else { return [] }
-            let files: [(String, any Encodable)] = [
-                ("eval_results", results), ("full_info", information(system.id)),
+        try exports.flatMap { export in
+            [
+                TablesCSV.File(path: "\(export.stem)_eval_results.json", text: try results(export)),
+                TablesCSV.File(
+                    path: "\(export.stem)_full_info.json",
+                    text: try CanonicalJSON.text(information(export), .readable) + "\n"),
             ]
-            return try files.map { name, value in
-                .init(
-                    path: "\(Self.name(place, system))_\(name).json",
-                    text: try CanonicalJSON.text(value, .readable) + "\n")
-            }
         }
+    }
+
+    /// Writes the ZIP file that VBench's leaderboard takes, for each system with one of its scores.
+    ///
+    /// It has one JSON file, because any other JSON object can break VBench's reader.
+    /// Throws: ``ReportError/unwritable(path:reason:)``.
+    package func writeSubmissions(to folder: URL) throws {
+        for export in exports {
+            guard
+                report.vbenchScores.contains(where: {
+                    $0.system == export.system.id && $0.mode == export.mode
+                })
+            else { continue }
+            let names = VBenchDimension.all.map(\.name)
+            let own = Export(
+                system: export.system, mode: export.mode, stem: export.stem,
+                values: export.values.filter { names.contains($0.dimension) })
+            var zip = ZipWriter()
+            var bytes = zip.member(
+                "\((export.stem as NSString).lastPathComponent)_eval_results.json",
+                Array(try results(own).utf8))
+            let warnings = warnings(about: own)
+            if !warnings.isEmpty {
+                bytes += zip.member("WARNINGS.txt", Array((warnings.joined(separator: "\n") + "\n").utf8))
+            }
+            try Report.write(
+                bytes + zip.end, to: folder.appendingPathComponent("\(export.stem)_submission.zip"))
+        }
+    }
+
+    /// Why results should not be submitted. The leaderboard checks none of this.
+    private func warnings(about export: Export) -> [String] {
+        var lines = report.content.vbenchCaveats(export.mode)
+        let missing = VBenchDimension.all.map(\.name).filter { name in
+            !export.values.contains { $0.dimension == name }
+        }
+        if !missing.isEmpty {
+            lines.append(
+                "The leaderboard counts missing dimensions as 0: \(missing.joined(separator: ", ")).")
+        }
+        let used = export.values.map { $0.values.videos[0].score.metric }
+        for metric in report.content.metrics where used.contains(metric.id) {
+            guard let weights = metric.weights, weights != .official else { continue }
+            lines.append("\(metric.id) was computed with \(weights.rawValue) weights.")
+        }
+        return lines
     }
 
     private static func name(_ place: Int, _ system: System) -> String {
@@ -77,32 +157,37 @@ package struct VBenchFiles: Sendable {
         }
     }
 
-    private func results(_ system: String) -> [String: JSONList] {
+    private func results(_ export: Export) throws -> String {
         var found: [String: JSONList] = [:]
-        for (dimension, metric) in Self.dimensions {
-            let scores = report.aggregates.all(system, metric)
-            // Of the videos that the file lists, also where tables leave out samples that other systems lack.
-            guard let summary = Summary(scores.compactMap(\.value)) else { continue }
-            let weighted = Self.frameWeighted.contains(dimension) ? Aggregates.termWeightedMean(scores) : nil
-            let mean = weighted ?? summary.mean
-            let videos = scores.map { result($0, dimension) }
+        for (dimension, values) in export.values {
+            let videos = values.videos.map { result($0, dimension) }
             found[dimension] =
-                dimension == "camera_motion" ? [mean, movements(scores), videos] : [mean, videos]
+                dimension == "camera_motion"
+                ? [values.mean, movements(values.videos.map(\.score)), videos] : [values.mean, videos]
         }
-        return found
+        return try CanonicalJSON.text(found, .readable) + "\n"
     }
 
     /// What VBench writes of a video, which differs between dimensions.
-    private func result(_ score: ReportContent.Score, _ dimension: String) -> JSONObject {
-        let (value, terms) = (score.value ?? 0, Double(score.terms ?? 1))
-        var entry: JSONObject = ["video_path": path(score.video), "video_results": value]
+    private func result(_ video: VBenchValues.Video, _ dimension: String) -> JSONObject {
+        let (score, value) = (video.score, video.value)
+        let terms = Double(score.terms ?? 1)
+        // VBench's files have the mean of imaging quality on a scale to 1 and the videos on one to 100.
+        let scale = dimension == "imaging_quality" ? 100.0 : 1
+        var entry: JSONObject = ["video_path": path(score.video), "video_results": value * scale]
+        if let clips = score.clips {
+            entry["clip_results"] = clips.map { $0 * scale }
+            return entry
+        }
         switch dimension {
         case "dynamic_degree": entry["video_results"] = value != 0
-        // VBench's files have the mean on a scale to 1 and the videos on one to 100.
-        case "imaging_quality": entry["video_results"] = value * 100
+        case "human_action":
+            entry["video_results"] = value != 0
+            entry["cor_num_per_video"] = value
+        case "color": entry["cur_success_frame_rate"] = value
         case "background_consistency":
             (entry["video_sim"], entry["cnt_per_video"]) = (value * terms, terms)
-        case "object_class", "scene":
+        case "object_class", "scene", "multiple_objects":
             (entry["success_frame_count"], entry["frame_count"]) = ((value * terms).rounded(), terms)
         case "i2v_subject", "i2v_background": entry["image_path"] = samples[score.video.sample]?.image
         case "camera_motion":
@@ -128,10 +213,11 @@ package struct VBenchFiles: Sendable {
 
     private func path(_ video: ReportContent.VideoKey) -> String { videos[video] ?? video.sample }
 
-    private func information(_ system: String) -> [JSONObject] {
+    private func information(_ export: Export) -> [JSONObject] {
+        let system = export.system.id
         var dimensions: [String: [String]] = [:]
-        for (dimension, metric) in Self.dimensions {
-            for sample in Set(report.aggregates.all(system, metric).map(\.video.sample)) {
+        for (dimension, values) in export.values {
+            for sample in Set(values.videos.map(\.score.video.sample)) {
                 dimensions[sample, default: []].append(dimension)
             }
         }
@@ -139,13 +225,7 @@ package struct VBenchFiles: Sendable {
             grouping: Set(report.content.scores.map(\.video).filter { $0.system == system }), by: \.sample)
         return dimensions.sorted { $0.key < $1.key }.map { sample, dimensions in
             let facts = samples[sample]
-            var labels: JSONObject = [:]
-            if dimensions.contains("object_class"), let objects = facts?.objects, !objects.isEmpty {
-                labels["object_class"] = ["object": objects.joined(separator: " and ")]
-            }
-            if dimensions.contains("scene"), let scene = facts?.scene {
-                labels["scene"] = ["scene": ["scene": scene]]
-            }
+            let labels = auxiliaryInformation(of: sample, for: dimensions)
             let hasImage = dimensions.contains { $0.hasPrefix("i2v_") }
             return [
                 "prompt_en": facts?.prompt ?? "", "dimension": dimensions,
@@ -154,5 +234,30 @@ package struct VBenchFiles: Sendable {
                 "auxiliary_info": labels.isEmpty ? nil : labels,
             ]
         }
+    }
+
+    /// The labels of a sample, where VBench's list has them.
+    private func auxiliaryInformation(of sample: String, for dimensions: [String]) -> JSONObject {
+        let objects = samples[sample]?.objects ?? []
+        let own = labels[sample]
+        var result: JSONObject = [:]
+        for dimension in dimensions {
+            switch dimension {
+            case "object_class", "multiple_objects":
+                result[dimension] = objects.isEmpty ? nil : ["object": objects.joined(separator: " and ")]
+            case "scene": result[dimension] = samples[sample]?.scene.map { ["scene": ["scene": $0]] }
+            case "color": result[dimension] = own?.color.map { [dimension: $0] }
+            case "appearance_style": result[dimension] = own?.style.map { [dimension: $0] }
+            case "spatial_relationship":
+                guard let pair = SemanticLabels.pair(in: objects), let relationship = own?.relationship else {
+                    continue
+                }
+                result[dimension] = [
+                    dimension: ["object_a": pair[0], "object_b": pair[1], "relationship": relationship]
+                ]
+            default: continue
+            }
+        }
+        return result
     }
 }

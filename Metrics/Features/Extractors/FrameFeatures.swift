@@ -28,7 +28,7 @@ extension ExtractorRegistration {
     /// CLIP. Both ways of preparing frames go through one forward; a frame that both prepare alike (none of them has to resize
     /// it) goes through it once.
     static let clip = ExtractorRegistration(
-        CLIP.name, frames: [.clipVBenchFloat, .clipOpenAIPIL], prompts: [.clipText77],
+        CLIP.name, frames: [.clipVBenchFloat, .clipOpenAIPIL], prompts: [.clipText77, .clipStyle77],
         operations: .frames(8.7e9),
         published: CLIPConfig(), demo: .demo
     ) { config, weights, _, onForward in

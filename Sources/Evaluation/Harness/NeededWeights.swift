@@ -1,6 +1,7 @@
 import Benchmarks
 import Checkpoints
 import Downloads
+import Files
 import Foundation
 import Generators
 import Metrics
@@ -52,6 +53,17 @@ package struct NeededWeights: Sendable {
     ) {
         self.locator = locator
         add(id, weights: weights, options: options)
+    }
+
+    /// The published lists of prompts that runs name. No plan can be made without them.
+    init(promptsOf configurations: [RunConfiguration], locator: WeightLocator) {
+        self.locator = locator
+        for configuration in configurations {
+            guard case .score(_, let prompts?, _) = configuration.task,
+                let file = OfficialFile.prompts(prompts)
+            else { continue }
+            add(file, for: nil, weights: .official)
+        }
     }
 
     /// What several runs need, each file once.
@@ -163,7 +175,8 @@ package struct NeededWeights: Sendable {
             metrics.isEmpty
             ? "the generator"
             : metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
-        observer.note("downloading weights for \(purpose): \(summary) (--offline skips this)")
+        let subject = files == [.vbenchPrompts] ? "VBench's list of prompts" : "weights for \(purpose)"
+        observer.note("downloading \(subject): \(summary) (--offline skips this)")
         for line in licences { observer.note("  licence of \(line)") }
         observer.begin(.download, total: needs.count, done: 0)
         defer { observer.end(.download) }
@@ -193,7 +206,21 @@ package struct NeededWeights: Sendable {
     }
 }
 
+extension WeightLocator {
+    /// The file that `--prompts` stands for.
+    ///
+    /// - Throws: `CheckpointError.unavailable` for a published list that is not on this machine.
+    func path(ofPrompts prompts: String?) throws -> String? {
+        try prompts.flatMap(OfficialFile.prompts).map { try requiredFile($0).path } ?? prompts
+    }
+}
+
 extension OfficialFile {
+    /// The published list of prompts with this name, unless the user has a file of that name.
+    fileprivate static func prompts(_ name: String) -> OfficialFile? {
+        name == VBenchPrompts.keyword && PathKind(at: name) != .file ? .vbenchPrompts : nil
+    }
+
     /// The published files that metrics need, each once.
     ///
     /// - Parameter list: ids with commas; one may stand for all its systems, `all` for every metric.

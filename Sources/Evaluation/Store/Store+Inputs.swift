@@ -15,7 +15,7 @@ extension Store {
                 """,
                 [
                     values.prompt, values.image,
-                    values.objects.isEmpty ? nil : try CanonicalJSON.text(values.objects),
+                    try values.storedLabels,
                     values.scene, values.movement?.rawValue, values.clip, inputs.imagePath, inputs.clipPath,
                     run,
                     unit.system, unit.video,
@@ -29,8 +29,7 @@ extension Store {
         var values = VideoInputs()
         values.prompt = row["prompt"]
         values.image = row["image_sha256"]
-        values.objects =
-            try (row["objects"] as String?).map { try CanonicalJSON.value([String].self, $0) } ?? []
+        try values.read(storedLabels: row["objects"])
         values.scene = row["scene"]
         values.movement = (row["movement"] as String?).flatMap(CameraMovement.init(rawValue:))
         values.clip = row["clip"]

@@ -34,8 +34,11 @@ public enum CheckpointError: UserFacingError, Sendable, Equatable {
                     "Give a file or folder that contains them, or omit --weights to use the official weights."
             )
         case .unavailable(let network, let searched, let name, let source, let licence):
+            let data = OfficialFile.vbenchFiles.first { $0.id == name }
+            let subject =
+                data.map { "VBench's file \($0.location) is" } ?? "the official weights of \(network) are"
             return Unavailability(
-                .notDownloaded, reason: "the official weights of \(network) are not on this machine.",
+                .notDownloaded, reason: "\(subject) not on this machine.",
                 remedy: "Looked for " + searched.joined(separator: " and ")
                     + ".\nRun `i2vbench weights fetch \(name)`, or download \(source) (\(licence)) and run "
                     + "`i2vbench weights add FILE`.")

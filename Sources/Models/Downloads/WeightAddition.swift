@@ -41,10 +41,11 @@ package struct WeightAddition {
     /// - Throws: `CheckpointError` for a file that cannot be read, `DownloadError` for a cache that cannot be written.
     package func add(_ path: String) throws -> [Added] {
         guard let kind = PathKind(at: path) else { throw CheckpointError.absent(path: path) }
-        if kind == .file { return try add(path, locator.open(path)) }
+        if kind == .file { return try addData(path) ?? add(path, locator.open(path)) }
         // Repositories hold other files, too.
         let folder = WeightFolder(path)
         let added = try folder.files.flatMap { file -> [Added] in
+            if let data = try addData(file) { return data }
             guard let checkpoint = try? locator.open(file) else { return [] }
             return try add(file, checkpoint)
         }.filter { $0.verdict != .unknown }
@@ -52,6 +53,26 @@ package struct WeightAddition {
         throw DownloadError.bundle(
             path: path, expected: "files of known networks", found: "\(folder)",
             advice: "`i2vbench inspect FILE` lists the tensors of a file.")
+    }
+
+    /// Imports a data file, which is recognised by its hash; nil for any other file.
+    private func addData(_ path: String) throws -> [Added]? {
+        let size = FileSystem.size(path)
+        let candidates = OfficialFile.all.filter { $0.isData && $0.size == size }
+        guard !candidates.isEmpty, let size else { return nil }
+        let sha256 = try SHA256.hex(ofFile: path)
+        guard let file = candidates.first(where: { $0.sha256 == sha256 }) else { return nil }
+        let place = WeightPlace(file: file, locator: locator)
+        var displaced: String?
+        if (try? SHA256.hex(ofFile: place.path)) != sha256 {
+            displaced = try place.commit(FileSystem.uncommittedCopy(of: path, for: place.path))
+        }
+        _ = try place.finish(DownloadReceipt(sha256: sha256, size: size, source: path))
+        return [
+            Added(
+                file: path, id: file.id, contents: file.location, verdict: .published, path: place.path,
+                displacedFile: displaced)
+        ]
     }
 
     private func add(_ path: String, _ checkpoint: Checkpoint) throws -> [Added] {

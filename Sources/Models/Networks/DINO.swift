@@ -11,6 +11,8 @@ public struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("embed_dim") public var width = 768
     @ConfigKey("depth") public var depth = 12
     @ConfigKey("num_heads") public var heads = 12
+    /// The value that the factors of LayerScale had before training; nil for a network without them.
+    @ConfigKey("init_values") package var layerScale: Double? = nil
 
     public init() {}
 
@@ -19,6 +21,15 @@ public struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
         var config = DINOConfig()
         (config.imageSize, config.patchSize) = (64, 8)
         (config.width, config.depth, config.heads) = (96, 3, 2)
+        return config
+    }
+
+    /// DINOv2 ViT-B/14, without registers.
+    package static var version2: DINOConfig {
+        var config = DINOConfig()
+        config.imageSize = 518
+        config.patchSize = 14
+        config.layerScale = 1
         return config
     }
 
@@ -101,16 +112,40 @@ public struct DINO: Network {
         try config.validate()
         self.config = config
         let width = config.width
-        patches = try PatchEmbedding(
-            scope("patch_embed")("proj"), patch: config.patchSize, width: width, bias: true)
-        classToken = try scope.tensor("cls_token", [1, 1, width])
+        let names = scope.has(Names.transformers.classToken) ? Names.transformers : Names()
+        var block = names.block
+        if config.layerScale == nil {
+            block.outputScale = nil
+            block.fc2Scale = nil
+        }
+        patches = try PatchEmbedding(scope(names.patches), patch: config.patchSize, width: width, bias: true)
+        classToken = try scope.tensor(names.classToken, [1, 1, width])
         positions = PositionGrid(
-            table: try scope.tensor("pos_embed", [1, config.gridSide * config.gridSide + 1, width]),
+            table: try scope.tensor(names.positions, [1, config.gridSide * config.gridSide + 1, width]),
             side: config.gridSide)
         blocks = try (0..<config.depth).map {
-            try PreNormBlock(scope("blocks")($0), width: width, heads: config.heads)
+            try PreNormBlock(scope(names.blocks)($0), block, width: width, heads: config.heads)
         }
-        norm = try LayerNorm(scope("norm"), width: width, epsilon: 1e-6)
+        norm = try LayerNorm(scope(names.norm), width: width, epsilon: 1e-6)
+    }
+
+    /// Names of the tensors; defaults are those of the authors' code.
+    private struct Names {
+        var patches = "patch_embed.proj"
+        var classToken = "cls_token"
+        var positions = "pos_embed"
+        var blocks = "blocks"
+        var block = PreNormBlock.Names(outputScale: "ls1.gamma", fc2Scale: "ls2.gamma")
+        var norm = "norm"
+
+        /// Those of the Transformers library, in which DINOv2 is published on the Hugging Face Hub.
+        static let transformers = Names(
+            patches: "embeddings.patch_embeddings.projection", classToken: "embeddings.cls_token",
+            positions: "embeddings.position_embeddings", blocks: "encoder.layer",
+            block: PreNormBlock.Names(
+                queryKeyValue: ["query", "key", "value"].map { "attention.attention.\($0)" },
+                output: "attention.output.dense", outputScale: "layer_scale1.lambda1",
+                fc2Scale: "layer_scale2.lambda1"), norm: "layernorm")
     }
 
     /// - Throws: `NetworkError.input` for images smaller than a patch.
@@ -133,16 +168,46 @@ public struct DINO: Network {
     }
 }
 
+/// DINOv2: the same transformer with patches of 14 and LayerScale.
+///
+/// The position table is resized as in the authors' code, which VBench runs: see `PositionGrid`. The Transformers library and
+/// timm resize it differently, so their features differ with the same weights.
+/// Source: Oquab et al. 2024 (arXiv 2304.07193), ViT-B/14 without registers.
+package struct DINOv2: Network {
+    package static let name = "dinov2_vitb14"
+    package let transformer: DINO
+
+    package init(_ config: DINOConfig, weights: WeightScope) throws {
+        transformer = try DINO(config, weights: weights)
+    }
+
+    /// The token that replaces masked patches in training.
+    package static func isOptional(_ tensor: String) -> Bool { tensor.hasSuffix("mask_token") }
+}
+
 extension NetworkDescriptor {
     static let dinoViTB16 = NetworkDescriptor(
-        DINO.self, title: "DINO ViT-B/16", parameters: 85_798_656,
-        inputs: [
-            NetworkInput("image", "B×3×H×W, normalised"),
-            NetworkInput("wide", "B×3×H×W, normalised; outputs carry the prefix wide."),
-        ],
-        outputs: ["cls"], published: DINOConfig()
+        DINO.self, title: "DINO ViT-B/16", parameters: 85_798_656, inputs: dinoInputs, outputs: ["cls"],
+        published: DINOConfig()
     ) { config, weights, inputs, trace in
-        let network = try DINO.load(config, from: weights)
+        try features(DINO.load(config, from: weights), inputs, trace)
+    }
+
+    static let dinov2ViTB14 = NetworkDescriptor(
+        DINOv2.self, title: "DINOv2 ViT-B/14", parameters: 86_580_480, inputs: dinoInputs, outputs: ["cls"],
+        published: .version2
+    ) { config, weights, inputs, trace in
+        try features(DINOv2.load(config, from: weights).transformer, inputs, trace)
+    }
+
+    private static let dinoInputs = [
+        NetworkInput("image", "B×3×H×W, normalised"),
+        NetworkInput("wide", "B×3×H×W, normalised; outputs carry the prefix wide."),
+    ]
+
+    private static func features(_ network: DINO, _ inputs: NamedTensors, _ trace: Trace?) throws
+        -> [String: Tensor]
+    {
         var outputs: [String: Tensor] = [:]
         for (name, prefix) in [("image", ""), ("wide", "wide.")] {
             guard let image = try inputs.real(name, "B×3×H×W") else { continue }

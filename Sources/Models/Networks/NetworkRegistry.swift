@@ -29,6 +29,8 @@ public enum NetworkRegistry {
         .clipViTL14At336,
         .musiqSPAQ,
         .dreamSim,
+        .dinov2ViTB14,
+        .umtL16,
     ]
 
     /// The network `id`.

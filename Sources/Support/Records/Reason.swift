@@ -3,6 +3,8 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case prompt, firstFrame = "first_frame", referenceSet = "reference_set"
     case objectLabel = "object_label", sceneLabel = "scene_label", realClip = "real_clip"
     case cameraMovement = "camera_movement"
+    case objectPair = "object_pair", colorLabel = "color_label", relationshipLabel = "relationship_label"
+    case styleLabel = "style_label", actionLabel = "action_label"
 
     /// Message for samples without this input.
     public var missing: String { Reason.lacks(self).description }
@@ -18,6 +20,11 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
             "neither prompt nor name describes a camera movement, such as “camera pans left”"
         case .objectLabel: "no object label"
         case .sceneLabel: "no scene label"
+        case .objectPair: "no pair of object labels"
+        case .colorLabel: "no colour label with an object"
+        case .relationshipLabel: "no relationship label"
+        case .styleLabel: "no style label"
+        case .actionLabel: "no action label, and no name or prompt like “A person is marching”"
         }
     }
 
@@ -31,6 +38,11 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
         case .cameraMovement: nil
         case .objectLabel: "add it in the manifest's column “objects”"
         case .sceneLabel: "add it in the manifest's column “scene”"
+        case .objectPair: "add exactly two in the manifest's column “objects”, such as “bird and cat”"
+        case .colorLabel: "add them in the manifest's columns “color” and “objects”"
+        case .relationshipLabel: "add it in the manifest's column “relationship”, such as “on the left of”"
+        case .styleLabel: "add it in the manifest's column “style”"
+        case .actionLabel: "add a class of Kinetics-400 in the manifest's column “action”"
         }
     }
 }

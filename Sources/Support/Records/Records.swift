@@ -26,6 +26,8 @@ public struct Sample: Sendable, Hashable, Codable {
     /// Labels for the object and scene metrics.
     public var objects: [String]
     public var scene: String?
+    /// Labels for the colour, spatial relationship, style and action metrics; nil without any.
+    package var labels: SemanticLabels?
     /// Expected motion: `left`, `right`, `up`, `down`, `zoom in`, `zoom out`, `rotate`.
     public var motion: [String]
     /// The frame rate of `video` according to a manifest.
@@ -35,7 +37,7 @@ public struct Sample: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
             objects,
-            scene, motion
+            scene, labels, motion
     }
 
     public init(

@@ -7,6 +7,7 @@ package struct VideoInputs: Sendable, Hashable, Codable {
     package var image: String?
     package var objects: [String] = []
     package var scene: String?
+    package var labels: SemanticLabels?
     /// What the prompt or the file's path asks the camera to do.
     package var movement: CameraMovement?
     /// Identifies the frames of the reference video that paired metrics compare with.
@@ -20,6 +21,7 @@ package struct VideoInputs: Sendable, Hashable, Codable {
         image = sample.imageHash
         objects = sample.objects
         scene = sample.scene
+        labels = sample.sample.completedLabels
     }
 
     /// The inputs without those that are not listed.
@@ -33,11 +35,32 @@ package struct VideoInputs: Sendable, Hashable, Codable {
         switch input {
         case .prompt: prompt = other.prompt
         case .firstFrame: image = other.image
-        case .objectLabel: objects = other.objects
+        case .objectLabel, .objectPair: objects = other.objects
         case .sceneLabel: scene = other.scene
+        case .colorLabel: take([\.color, \.coloredObject], from: other)
+        case .relationshipLabel: take([\.relationship], from: other)
+        case .styleLabel: take([\.style], from: other)
+        case .actionLabel: take([\.action], from: other)
         case .cameraMovement: movement = other.movement
         case .realClip: clip = other.clip
         case .referenceSet: break
+        }
+    }
+
+    private mutating func take(_ fields: [WritableKeyPath<SemanticLabels, String?>], from other: VideoInputs)
+    {
+        var own = labels ?? SemanticLabels()
+        for field in fields { own[keyPath: field] = other.labels?[keyPath: field] }
+        labels = own.nonEmpty
+    }
+
+    /// An input that features of text are made from; nil if it is missing, and for other inputs.
+    package func text(_ input: MetricInput) -> String? {
+        switch input {
+        case .prompt: prompt
+        case .styleLabel: labels?.style
+        case .actionLabel: labels?.action
+        default: nil
         }
     }
 
@@ -48,6 +71,10 @@ package struct VideoInputs: Sendable, Hashable, Codable {
         case .firstFrame: image != nil
         case .objectLabel: !objects.isEmpty
         case .sceneLabel: scene?.isEmpty == false
+        case .objectPair: SemanticLabels.pair(in: objects) != nil
+        case .colorLabel: labels?.color != nil && labels?.coloredObject != nil
+        case .relationshipLabel: labels?.relationship != nil
+        case .styleLabel, .actionLabel: text(input) != nil
         case .cameraMovement: movement != nil
         case .realClip: clip != nil
         case .referenceSet: false
@@ -97,7 +124,7 @@ package struct ScoreKey: Sendable, Hashable {
                 metric, "\(version)", weights, video, assumedRate.map { "\($0)" }, name, sample,
                 inputs.prompt, inputs.image,
                 inputs.scene, inputs.movement?.rawValue, inputs.clip,
-            ] + inputs.objects
+            ] + inputs.objects + (inputs.labels?.fields ?? [])
         // With their lengths, so that no text can run into the next field.
         let text = fields.map { field in field.map { "\($0.utf8.count):\($0)" } ?? "-" }.joined()
         // The default selection adds nothing, so scores that were stored without one are found.

@@ -41,7 +41,8 @@ struct ScoreCommand: ExampleCommand {
         help: .value(
             "file",
             "Prompts by video name: a CSV with the columns name and prompt, JSON, JSONL, YAML, or lines such "
-                + "as “fish: a fish swims to the left”."))
+                + "as “fish: a fish swims to the left”. The word vbench stands for VBench's prompts and labels."
+        ))
     var prompts: String?
 
     @Option(

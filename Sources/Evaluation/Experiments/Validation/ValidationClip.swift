@@ -26,7 +26,8 @@ package struct ValidationClip {
         case .objectLabel: !labels.objects.isEmpty
         case .sceneLabel: labels.scene != nil
         case .firstFrame, .referenceSet: true
-        case .realClip, .cameraMovement: false
+        case .objectPair: SemanticLabels.pair(in: labels.objects) != nil
+        case .realClip, .cameraMovement, .colorLabel, .relationshipLabel, .styleLabel, .actionLabel: false
         }
     }
 }

@@ -56,7 +56,7 @@ final class CarrySource {
         case .realClip:
             let found = inputs.clipPath.flatMap { try? FileHash.of(run.store.absolute($0)) }
             return found.map { inputs.values.clip?.hasPrefix($0) != true } ?? false
-        case .objectLabel, .sceneLabel, .cameraMovement, .referenceSet: return false
+        default: return false
         }
     }
 

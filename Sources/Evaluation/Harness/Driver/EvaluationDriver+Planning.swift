@@ -36,6 +36,8 @@ extension EvaluationDriver {
         guard !context.isOffline, part != .joined else {
             return try requests.map { try $0.resolve($0.configuration, resolver) }
         }
+        try NeededWeights(promptsOf: requests.map(\.configuration), locator: context.locator)
+            .download(settings: context.downloads, observer: observer, interruption: interruption)
         let drafts = try requests.map { try draft($0, resolver) }
         try NeededWeights(joining: drafts.map(\.downloads), locator: context.locator)
             .download(settings: context.downloads, observer: observer, interruption: interruption)

@@ -101,7 +101,7 @@ extension FrameNotes {
     }
 
     private var assumedRates: [String] {
-        let timed = metrics.filter { $0.features.contains(where: \.isTimed) }.map(\.id)
+        let timed = metrics.filter(\.dependsOnFrameRate).map(\.id)
         let assumed = timed.isEmpty ? [] : videos.filter { rate(of: $0) == nil }
         guard !assumed.isEmpty else { return [] }
         let remedy =

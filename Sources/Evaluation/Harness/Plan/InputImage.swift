@@ -56,13 +56,14 @@ extension SampleRecord {
         let fields: [String?] = [
             sample.id, sample.category, sample.prompt, imageHash, videoHash, sample.scene,
         ]
+        let labels = sample.objects.map(Optional.some) + (sample.labels?.fields ?? [])
         // Arrays and folders of frames have the suite's rate.
         let hasRate = sample.video.map { MediaPath($0).canStateFrameRate } ?? true
         let rate = input != nil || hasRate ? [] : ["\(suite.protocolSettings.framesPerSecond) fps"]
         self.init(
             position: position, sample: sample,
             hash: SHA256.hex(
-                of: try CanonicalJSON.text(fields + sample.objects.map(Optional.some) + rate).utf8),
+                of: try CanonicalJSON.text(fields + labels + rate).utf8),
             imageHash: imageHash, videoHash: videoHash)
     }
 }

@@ -120,8 +120,8 @@ public struct PlanResolver: Sendable {
         switch configuration.task {
         case .score(let videos, let prompts, let images):
             return try suites.systems(
-                videos, prompts: prompts, images: images, categories: configuration.categories,
-                by: configuration.match)
+                videos, prompts: locator.path(ofPrompts: prompts), images: images,
+                categories: configuration.categories, by: configuration.match)
         case .generate(let id, let files):
             guard suites.ids.contains(id) else {
                 throw RunnerError.unknownName(kind: "suite", id, suites.ids)

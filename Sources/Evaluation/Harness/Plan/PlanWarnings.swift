@@ -24,7 +24,7 @@ struct PlanWarnings {
     var lines: [String] {
         missingWeights + unreadableInputs + missingVideos
             + Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
-            + fewSamples + Self.sentences(smallSets) + unusedMargins
+            + fewSamples + Self.sentences(smallSets) + unusedMargins + metricAdvice
     }
 
     /// What happens to one metric, such as "will be skipped: no prompt".
@@ -149,6 +149,18 @@ struct PlanWarnings {
         return computed.filter {
             $0.describesSets == true && missingInputs(of: $0).isEmpty && shortcomings(of: $0).isEmpty
         }.map { Problem(metric: $0.id, text: text) }
+    }
+
+    /// About the videos that will be generated. For finished ones, the report has the same advice.
+    private var metricAdvice: [String] {
+        let videos = zip(plan.systems, resolved.sources).flatMap { system, source -> [VideoMetadata] in
+            guard let size = source.size else { return [] }
+            let video = VideoMetadata(
+                width: size.width, height: size.height, frames: size.frames,
+                framesPerSecond: source.framesPerSecond ?? plan.suite.settings.framesPerSecond)
+            return Array(repeating: video, count: plan.selection.count * max(1, system.seeds.count))
+        }
+        return MetricRegistry.advice(on: plan.metrics.map(\.id), for: videos)
     }
 
     private var unusedMargins: [String] {

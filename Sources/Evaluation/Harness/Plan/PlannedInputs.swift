@@ -49,6 +49,7 @@ struct PlannedInputs {
             ? shared.imageHash : sample.image.flatMap { try? FileHash.ofImage(at: $0) }
         values.objects = sample.objects
         values.scene = sample.scene
+        values.labels = sample.completedLabels
         values.movement = sample.requestedMovement
         values.clip = clips.flatMap { $0.identity(of: sample, at: place, $0.pairing(of: unit)) }
         return RecordedInputs(

@@ -14,12 +14,15 @@ extension RunReport {
         let samples = Dictionary(
             samples.map { ($0.id, $0.sample) }, uniquingKeysWith: { first, _ in first })
         Self.removeVBenchFiles(in: folder)
-        let names = VBenchFiles(report, videos: videos, samples: samples)
+        let inputs = Dictionary(units.map { ($0.sample, $0.inputs?.values.labels) }) { $0 ?? $1 }
+        let names = VBenchFiles(
+            report, videos: videos, samples: samples, labels: inputs.compactMapValues(\.self))
         let files = try names.files()
         guard !files.isEmpty else { return }
         for file in files {
             try Report.write(file.text, to: folder.appendingPathComponent(file.path))
         }
+        try names.writeSubmissions(to: folder)
         for (path, file) in names.officialNames() {
             let link = folder.appendingPathComponent(path)
             do {
@@ -46,7 +49,9 @@ extension RunReport {
         for name in names where name.starts(with: #/[0-9]+-/#) && name.hasSuffix(ending) {
             let system = String(name.dropLast(ending.count))
             let links = exports.appendingPathComponent(system)
-            Report.removeFiles(in: exports) { $0 == name || $0 == "\(system)_full_info.json" }
+            Report.removeFiles(in: exports) {
+                [name, "\(system)_full_info.json", "\(system)_submission.zip"].contains($0)
+            }
             Report.removeFiles(in: links) { name in
                 name.contains(#/-[0-9]+(\.[^.]+)?$/#)
                     && (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(links.path)/\(name)"))

@@ -23,6 +23,7 @@ extension RunReport {
         // The report adds the full stop to a note.
         let warnings = plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
         return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
+            + metricAdvice
     }
 
     private var unevenSeeds: [String] {

@@ -125,6 +125,7 @@ package struct RunReport {
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
+        try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }

@@ -106,6 +106,19 @@ struct FeatureCache: Sendable {
     }
 }
 
+extension FeatureReader {
+    /// Features of the prompt and of labels, as far as a video has these texts.
+    func features(_ keys: [FeatureKey], ofTextsIn inputs: VideoInputs) throws -> KnownFeatures {
+        try keys.grouped(by: \.textInput).reduce(into: [:]) { found, keys in
+            guard let text = inputs.text(keys[0].textInput) else { return }
+            let features = try cache.features(keys, of: .prompt(text)) {
+                try networks.feature($0, ofPrompt: text)
+            }
+            found.merge(features) { first, _ in first }
+        }
+    }
+}
+
 /// Features of one video, image or prompt.
 typealias KnownFeatures = [FeatureKey: KnownFeature]
 

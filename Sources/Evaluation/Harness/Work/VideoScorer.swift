@@ -207,11 +207,7 @@ struct VideoScorer {
                     try reader.networks.feature($0, of: firstFrame(of: sample))
                 }
             },
-            prompt: try inputs.prompt.map { prompt in
-                try reader.cache.features(metrics.flatMap(\.promptFeatures), of: .prompt(prompt)) {
-                    try reader.networks.feature($0, ofPrompt: prompt)
-                }
-            })
+            prompt: try reader.features(metrics.flatMap(\.promptFeatures), ofTextsIn: inputs))
     }
 
     private func firstFrame(of sample: Sample) throws -> RGBImage {
@@ -281,11 +277,11 @@ private struct FeaturesAtHand {
     func clip(for metric: MetricDescriptor, _ inputs: VideoInputs) -> (ClipFeatures, kernels: Set<String>) {
         let frames = frames.filter { metric.features.contains($0.key) }
         let image = inputs.image == nil ? nil : image?.filter { metric.imageFeatures.contains($0.key) }
-        let prompt = inputs.prompt == nil ? nil : prompt?.filter { metric.features.contains($0.key) }
+        let hasText = inputs.text(metric.textInput) != nil
+        let prompt = hasText ? prompt?.filter { metric.features.contains($0.key) } : nil
         var clip = ClipFeatures(
             sampleID: sample.id, metadata: metadata,
-            labels: ClipLabels(
-                objects: inputs.objects, scene: inputs.scene, request: inputs.movement?.phrase ?? ""),
+            labels: ClipLabels(inputs),
             frames: frames.mapValues(\.tensor), firstFrame: image?.mapValues(\.tensor),
             prompt: prompt?.mapValues(\.tensor))
         clip.scoredPairs = scoredPairs

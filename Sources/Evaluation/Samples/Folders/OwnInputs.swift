@@ -18,7 +18,8 @@ package struct OwnInputs: Sendable {
 
     private static let nouns: KeyValuePairs<MetricInput, String> = [
         .prompt: "prompts", .firstFrame: "input images", .objectLabel: "object labels",
-        .sceneLabel: "scene labels", .realClip: "reference videos",
+        .sceneLabel: "scene labels", .realClip: "reference videos", .colorLabel: "colour labels",
+        .relationshipLabel: "relationship labels", .styleLabel: "style labels", .actionLabel: "action labels",
     ]
 
     /// All videos as they were found, in no order.
@@ -47,7 +48,11 @@ package struct OwnInputs: Sendable {
         case .objectLabel: video.objects.isEmpty ? nil : video.objects.joined(separator: "\n")
         case .sceneLabel: video.scene
         case .realClip: contents(video.reference)
-        case .cameraMovement, .referenceSet: nil
+        case .colorLabel: video.labels?.color
+        case .relationshipLabel: video.labels?.relationship
+        case .styleLabel: video.labels?.style
+        case .actionLabel: video.labels?.action
+        case .cameraMovement, .referenceSet, .objectPair: nil
         }
     }
 
@@ -68,6 +73,7 @@ package struct OwnInputs: Sendable {
         }
         var sample = shared
         sample.video = own.video
+        var labels = shared.labels ?? SemanticLabels()
         for input in differences[shared.id] ?? [] {
             switch input {
             case .prompt: sample.prompt = own.prompt
@@ -75,9 +81,14 @@ package struct OwnInputs: Sendable {
             case .objectLabel: sample.objects = own.objects
             case .sceneLabel: sample.scene = own.scene
             case .realClip: sample.reference = own.reference
-            case .cameraMovement, .referenceSet: break
+            case .colorLabel: labels.color = own.labels?.color
+            case .relationshipLabel: labels.relationship = own.labels?.relationship
+            case .styleLabel: labels.style = own.labels?.style
+            case .actionLabel: labels.action = own.labels?.action
+            case .cameraMovement, .referenceSet, .objectPair: break
             }
         }
+        sample.labels = labels.nonEmpty
         return sample
     }
 }

@@ -204,6 +204,7 @@ extension VideoSet {
         for set in folders.map(\.given) {
             counts.add(set.counts)
             matches += set.matches
+            vbenchDimensions.merge(set.vbenchDimensions) { first, _ in first }
         }
         tellMatches()
         if folders.count == 1 {
@@ -293,6 +294,7 @@ extension VideoSet {
             sample.reference = sample.reference ?? found.reference
             if sample.objects.isEmpty { sample.objects = found.objects }
             sample.scene = sample.scene ?? found.scene
+            sample.labels = sample.labels?.completed(by: found.labels) ?? found.labels
             if sample.motion.isEmpty { sample.motion = found.motion }
         }
         return sample

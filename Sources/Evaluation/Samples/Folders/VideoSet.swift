@@ -17,6 +17,8 @@ public struct VideoSet: Sendable {
     package internal(set) var names: [String: [[SampleMatching.Name]]] = [:]
     /// The prompt, image, labels and reference video that came with each video.
     package internal(set) var inputs = OwnInputs()
+    /// With VBench's list of prompts: the dimensions that are computed on each category.
+    package internal(set) var vbenchDimensions: [String: [String]] = [:]
     /// What became of the files that belong to the videos.
     var matches: [MatchReport] = []
     private var options = InputOptions()
@@ -138,6 +140,10 @@ public struct VideoSet: Sendable {
     private mutating func add(prompts file: String, by choice: SampleMatching.Choice?) throws {
         guard PathKind(at: file) != nil else {
             throw SuiteError.unreadable(file: file, reason: "no such file")
+        }
+        if let list = VBenchPrompts(file: file) {
+            vbenchDimensions = try list.give(to: &samples, counts: &counts)
+            return
         }
         do {
             matches.append(

@@ -103,6 +103,7 @@ package struct Manifest: Sendable {
         sample.system = try record.text(ManifestColumns.system)?.text
         sample.objects = try record.words(ManifestColumns.objects)
         sample.scene = try record.text(ManifestColumns.scene)?.text
+        sample.labels = record.semanticLabels
         sample.motion = try record.words(ManifestColumns.motion)
         sample.framesPerSecond = try record.frameRate(of: sample.video)
         return (sample, written == nil ? place.id : nil)
@@ -153,6 +154,21 @@ package struct Manifest: Sendable {
     private func relative(_ path: String) -> String {
         let folder = file.parentFolder
         return path.hasPrefix(folder + "/") ? String(path.dropFirst(folder.count + 1)) : path
+    }
+}
+
+extension ManifestRecord {
+    /// Only texts count: datasets have columns of these names with other contents, such as the actions of a robot.
+    fileprivate var semanticLabels: SemanticLabels? {
+        func label(_ names: String...) -> String? {
+            guard case .text(let text)? = field(names)?.value, !text.trimmed.isEmpty, !text.utf8.contains(0)
+            else { return nil }
+            return text.trimmed
+        }
+        return SemanticLabels(
+            color: label("color", "colour"), relationship: label("relationship", "spatial_relationship"),
+            style: label("appearance_style", "style"), action: label("human_action", "action")
+        ).nonEmpty
     }
 }
 

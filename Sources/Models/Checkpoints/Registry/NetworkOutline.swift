@@ -56,6 +56,19 @@ package struct NetworkOutline: Sendable {
             "dino_vitb16", title: "DINO ViT-B/16",
             ["patch_embed.proj.weight": [768, 3, 16, 16], "pos_embed": [1, 197, 768]]),
         NetworkOutline(
+            "dinov2_vitb14", title: "DINOv2 ViT-B/14",
+            ["patch_embed.proj.weight": [768, 3, 14, 14], "pos_embed": [1, 1370, 768]]),
+        // The same in the names of Transformers.
+        NetworkOutline(
+            "dinov2_vitb14", title: "DINOv2 ViT-B/14",
+            [
+                "embeddings.patch_embeddings.projection.weight": [768, 3, 14, 14],
+                "embeddings.position_embeddings": [1, 1370, 768],
+            ]),
+        NetworkOutline(
+            "umt_l16", title: "UMT ViT-L/16",
+            ["patch_embed.proj.weight": [1024, 3, 1, 16, 16], "head.weight": [400, 1024]]),
+        NetworkOutline(
             "dreamsim", title: "DreamSim's ensemble",
             ["extractor_list.0.model.patch_embed.proj.weight": [768, 3, 16, 16]]),
         NetworkOutline(

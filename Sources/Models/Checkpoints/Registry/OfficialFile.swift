@@ -168,7 +168,7 @@ public enum FileOrigin: Sendable, Hashable {
 extension OfficialFile {
     /// All published files: the weights of every network, and the configuration files of models.
     public static let all: [OfficialFile] =
-        videoModel + imageModel + imageNetworks + motionNetworks + videoNetworks + captioners
+        videoModel + imageModel + imageNetworks + motionNetworks + videoNetworks + captioners + vbenchFiles
 
     /// The approximate size of a file that holds `parameters` values as Float32.
     private static func float32Size(_ parameters: Int) -> Int { 4 * parameters }
@@ -260,6 +260,22 @@ extension OfficialFile {
             values: TensorValues(
                 count: 150, sha256: "e78adb1be563647e57ad69b4472ddb12a0988277a0fa9bd01f0255931d747e9d")),
         OfficialFile(
+            id: "dinov2_vitb14", networks: ["dinov2_vitb14"], location: "dinov2_vitb14_pretrain.pth",
+            origin: .web("https://dl.fbaipublicfiles.com/dinov2/dinov2_vitb14/dinov2_vitb14_pretrain.pth"),
+            licence: "Apache-2.0", size: 346_378_731,
+            sha256: "0b8b82f85de91b424aded121c7e1dcc2b7bc6d0adeea651bf73a13307fad8c73",
+            citation: "Oquab et al. 2024, DINOv2: Learning Robust Visual Features without Supervision",
+            editions: [
+                Edition(
+                    "dinov2_vitb14.safetensors", HubFile("facebook/dinov2-base", "model.safetensors"),
+                    size: 346_345_912,
+                    sha256: "d73036b56966966d07975d696bde331762f37297e2f095de8cea0040c3aa0841"),
+                Edition(
+                    "dinov2_vitb14_timm.safetensors",
+                    HubFile("timm/vit_base_patch14_dinov2.lvd142m", "model.safetensors"), size: 346_334_872,
+                    sha256: "55cbb5d887b336d430e649c277b85a1429e724871f9d02ac16203235886d8c7b"),
+            ]),
+        OfficialFile(
             id: "inception_v3_fid", networks: ["inception_v3_fid"],
             location: "pt_inception-2015-12-05-6726825d.pth",
             otherNames: ["weights-inception-2015-12-05-6726825d.pth"],
@@ -335,6 +351,12 @@ extension OfficialFile {
             origin: vbenchModel("ViClip-InternVid-10M-FLT.pth"), licence: "MIT", size: 1_710_545_812,
             sha256: "7a4d6ad6eac6632db3693f4b97f9f8f6445b65b1e139a6fc6686150522238c56",
             citation: "Wang et al. 2024, InternVid: A Large-scale Video-Text Dataset"),
+        OfficialFile(
+            id: "umt_l16", networks: ["umt_l16"], location: "l16_ptk710_ftk710_ftk400_f16_res224.pth",
+            origin: vbenchModel("l16_ptk710_ftk710_ftk400_f16_res224.pth"), licence: "MIT",
+            citation: "Li et al. 2023, Unmasked Teacher: Towards Training-Efficient Video Foundation Models",
+            // Its values have 16 bits.
+            approximateSize: 2 * 303_484_304),
         OfficialFile(
             id: "i3d_k400", networks: ["i3d_k400"], location: "i3d_pretrained_400.pt",
             otherNames: ["i3d_torchscript.pt"],

@@ -93,7 +93,8 @@ extension WeightLocator {
         case .synthetic: return true
         case .official: return official.flatMap(officialFile) != nil
         // Every generator has a demo size; its parts are model components or have no official file.
-        case .demo: return demoFile(for: network) != nil || official?.isComponent != false
+        case .demo:
+            return demoFile(for: network) != nil || official?.isComponent != false || official?.isData == true
         case .path(let path): return try has(network, official: official, at: path)
         case .list(let sources): return try sources.contains { try has(network, in: $0) }
         }
@@ -101,6 +102,7 @@ extension WeightLocator {
 
     /// Tensors decide where they identify a network. Otherwise the file's name or its place in a model folder does.
     private func has(_ network: String, official: OfficialFile?, at path: String) throws -> Bool {
+        if let official, official.isData { return Self.dataFile(official, at: path) != nil }
         guard let file = try candidate(for: network, official: official, at: path) else { return false }
         let contents = NetworkOutline.found(in: try open(file))
         if !contents.isEmpty { return contents.contains { $0.networks.contains(network) } }

@@ -40,6 +40,9 @@ public struct WeightLocator: Sendable {
     public func weights(for network: String, _ choice: WeightChoice, isPublishedSize: Bool = false) throws
         -> any WeightSource
     {
+        if let official = try? OfficialFile.file(for: network), official.isData {
+            return try dataFile(official, sources(of: [network], in: choice)[0])
+        }
         switch choice {
         case .list:
             let source = try sources(of: [network], in: choice)[0]
@@ -50,15 +53,7 @@ public struct WeightLocator: Sendable {
             return CheckpointWeights(try Checkpoint.open(file.path), provenance: .demo)
         case .official:
             let official = try OfficialFile.file(for: network)
-            guard let file = officialFile(for: official) else {
-                var searched = [cache.appendingPathComponent(official.location).path]
-                if case .hub(let published) = official.origin {
-                    searched.append(hub.repository(published).path)
-                }
-                throw CheckpointError.unavailable(
-                    network: network, searched: searched, name: official.fetchName, source: official.source,
-                    licence: official.licence)
-            }
+            let file = try requiredFile(official, for: network)
             return CheckpointWeights(
                 try open(file.path), standingFor: [official], name: Self.name(official, at: file))
         case .path(let path):
@@ -69,6 +64,18 @@ public struct WeightLocator: Sendable {
             }
             return CheckpointWeights(checkpoint)
         }
+    }
+
+    /// Path of a published file in one of the caches.
+    ///
+    /// - Throws: `CheckpointError.unavailable` with its expected path and its source.
+    package func requiredFile(_ official: OfficialFile, for network: String? = nil) throws -> URL {
+        if let file = officialFile(for: official) { return file }
+        var searched = [cache.appendingPathComponent(official.location).path]
+        if case .hub(let published) = official.origin { searched.append(hub.repository(published).path) }
+        throw CheckpointError.unavailable(
+            network: network ?? official.id, searched: searched, name: official.fetchName,
+            source: official.source, licence: official.licence)
     }
 
     /// Opens a checkpoint. DreamSim's needs the published DINO as well, wherever that is.
@@ -118,7 +125,9 @@ public struct WeightLocator: Sendable {
 
     /// The included demo weights of `network`, if there are any.
     public func demoFile(for network: String) -> URL? {
-        let file = demoFolder?.appendingPathComponent("\(network).safetensors")
+        // At the demo's size, DINOv2 is the same network as DINO.
+        let name = network == "dinov2_vitb14" ? "dino_vitb16" : network
+        let file = demoFolder?.appendingPathComponent("\(name).safetensors")
         return file.flatMap { Self.isFile($0) ? $0 : nil }
     }
 

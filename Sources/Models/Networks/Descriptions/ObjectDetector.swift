@@ -4,7 +4,7 @@ import Tensor
 /// Detects and names objects with GRiT.
 ///
 /// Source: VBench, `object_class` dimension. Images whose smaller side exceeds 768 pixels are resized to a smaller side
-/// of 720 (bilinear with antialiasing). Others are used as they are.
+/// of 720 (bilinear with antialiasing, not rounded). Others are used as they are.
 package struct ObjectDetector: Sendable {
     package let network: GRiT
     package let tokenizer: WordPieceTokenizer
@@ -31,13 +31,14 @@ package struct ObjectDetector: Sendable {
     /// Detects the objects in every image, highest objectness first. Results do not depend on the other images.
     ///
     /// - Throws: `NetworkError.input` when features or boxes are not numbers.
-    package func detect(_ images: [RGBImage]) throws -> [[DetectedObject]] {
+    package func detect(_ images: [RGBImage], withCaptions: Bool = false) throws -> [[DetectedObject]] {
         var (result, start) = ([[DetectedObject]](), 0)
         while start < images.count {
             let size = (images[start].width, images[start].height)
             let end = images[start...].prefix(Self.group).firstIndex { ($0.width, $0.height) != size }
             let group = images[start..<(end ?? min(start + Self.group, images.count))]
-            result += try network.detect(.stacked(group.map { Self.input($0) })).map { detections in
+            let inputs = Tensor.stacked(group.map { Self.input($0) })
+            result += try network.detect(inputs, withCaptions: withCaptions).map { detections in
                 detections.map { object($0, in: images[start]) }
             }
             start = group.endIndex
@@ -56,10 +57,8 @@ package struct ObjectDetector: Sendable {
 
     private static func input(_ image: RGBImage) -> Tensor {
         let size = inputSize(width: image.width, height: image.height)
-        let fitting =
-            size == (image.width, image.height)
-            ? image : Resize.torchBilinearAntialias(image, width: size.width, height: size.height)
-        return fitting.tensor.reshaped([1, size.height, size.width, 3])
+        return Resize.torchBilinearAntialias.tensor(of: image, height: size.height, width: size.width)
+            .reshaped([1, size.height, size.width, 3])
     }
 
     private func object(_ detection: Detection, in image: RGBImage) -> DetectedObject {
@@ -73,7 +72,8 @@ package struct ObjectDetector: Sendable {
                 left: box.left * across, top: box.top * down, right: box.right * across,
                 bottom: box.bottom * down),
             score: detection.score, objectness: detection.objectness,
-            text: tokenizer.decode(detection.tokens.map { Int32($0) }))
+            text: tokenizer.decode(detection.tokens.map { Int32($0) }), inputBox: box,
+            caption: detection.captionTokens.map { tokenizer.decode($0.map { Int32($0) }) })
     }
 }
 
@@ -86,6 +86,10 @@ package struct DetectedObject: Sendable, Hashable, Codable {
     package let objectness: Float
     /// The name, e.g. "teddy bear".
     package let text: String
+    /// Position in pixels of the network's input, which is smaller than a large image.
+    package let inputBox: Box
+    /// A phrase such as "a red car on the road", if captions were asked for.
+    package let caption: String?
 }
 
 /// VBench's object class test: a frame passes if one of its descriptions equals the object's name.

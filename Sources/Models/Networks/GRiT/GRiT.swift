@@ -119,7 +119,13 @@ public struct GRiT: Network {
     /// Shapes: images `[B, H, W, 3]` of RGB values 0…255. Results do not depend on the other images.
     /// - Throws: `NetworkError.input` for images of another shape, and for features that are not numbers, so that a
     ///   failed detection is not mistaken for an empty image.
-    public func detect(_ images: Tensor) throws -> [[Detection]] {
+    public func detect(_ images: Tensor) throws -> [[Detection]] { try detect(images, withCaptions: false) }
+
+    /// The begin token of the dense captioning task. The same decoder then writes a phrase instead of a name.
+    static let captionToken = 104
+
+    /// - Parameter withCaptions: whether each box is described a second time, by a caption.
+    package func detect(_ images: Tensor, withCaptions: Bool) throws -> [[Detection]] {
         let features = try features(images)
         let found = try proposals(features).enumerated().map { image, proposals in
             try candidates(proposals, image: image, features)
@@ -128,11 +134,21 @@ public struct GRiT: Network {
             candidates.map { (box: $0.box, image: image) }
         }
         guard !regions.isEmpty else { return found.map { _ in [] } }
-        let descriptions = try descriptions(regions, features)
-        var next = descriptions.startIndex
-        return try found.map { candidates in
+        let kept = Array(found.joined())
+        var detections = try zip(kept, descriptions(regions, features)).map(detection)
+        if withCaptions {
+            try config.require(config.$vocabularySize, "more than \(Self.captionToken) tokens for captions") {
+                $0 > Self.captionToken
+            }
+            let captions = try descriptions(regions, features, beginToken: Self.captionToken)
+            for index in detections.indices {
+                detections[index].captionTokens = try detection(kept[index], captions[index]).tokens
+            }
+        }
+        var next = 0
+        return found.map { candidates in
             defer { next += candidates.count }
-            return try zip(candidates, descriptions[next...]).map(detection)
+            return Array(detections[next..<next + candidates.count])
         }
     }
 
@@ -162,11 +178,13 @@ public struct GRiT: Network {
     }
 
     /// The best description of every region; a few regions are described at once, so that memory stays bounded.
-    func descriptions(_ regions: [(box: Box, image: Int)], _ features: Features) throws -> [RegionTextSearch
-        .Hypothesis]
+    func descriptions(_ regions: [(box: Box, image: Int)], _ features: Features, beginToken: Int? = nil)
+        throws
+        -> [RegionTextSearch.Hypothesis]
     {
         let search = RegionTextSearch(
-            beginToken: config.beginToken, endToken: config.endToken, maximumTokens: config.maximumTokens,
+            beginToken: beginToken ?? config.beginToken, endToken: config.endToken,
+            maximumTokens: config.maximumTokens,
             beams: config.beams, candidatesPerBeam: config.candidatesPerBeam)
         return try stride(from: 0, to: regions.count, by: Self.regionsAtOnce).flatMap { start in
             let some = Array(regions[start..<min(start + Self.regionsAtOnce, regions.count)])
@@ -220,6 +238,8 @@ public struct Detection: Sendable, Hashable {
     public let logProbability: Float
     /// `√(objectness · e^logProbability)`.
     public let score: Float
+    /// Token ids of the caption, if one was asked for.
+    package var captionTokens: [Int]?
 }
 
 extension NetworkDescriptor {

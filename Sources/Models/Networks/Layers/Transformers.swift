@@ -16,6 +16,9 @@ struct PreNormBlock: Sendable {
         var norm2 = "norm2"
         var fc1 = "mlp.fc1"
         var fc2 = "mlp.fc2"
+        /// Tensors with a factor for each channel of the two branches (LayerScale); nil without them.
+        var outputScale: String?
+        var fc2Scale: String?
     }
 
     let norm1: LayerNorm
@@ -41,10 +44,14 @@ struct PreNormBlock: Sendable {
         norm1 = try LayerNorm(scope(names.norm1), width: width, epsilon: epsilon)
         self.queryKeyValue =
             try queryKeyValue ?? Linear(joining: own, input: width, outputEach: 3 * width / own.count)
-        output = try Linear(scope(names.output), input: width, output: width)
+        output = try Linear(
+            scope(names.output), input: width, output: width,
+            scaledBy: names.outputScale.map { try scope.tensor($0, [width]) })
         norm2 = try LayerNorm(scope(names.norm2), width: width, epsilon: epsilon)
         fc1 = try Linear(scope(names.fc1), input: width, output: inner)
-        fc2 = try Linear(scope(names.fc2), input: inner, output: width)
+        fc2 = try Linear(
+            scope(names.fc2), input: inner, output: width,
+            scaledBy: names.fc2Scale.map { try scope.tensor($0, [width]) })
         (self.heads, self.activation, self.causal) = (heads, activation, causal)
     }
 

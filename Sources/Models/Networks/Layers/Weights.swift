@@ -14,6 +14,16 @@ extension Linear {
             bias: bias ? try scope.tensor("bias", [output]) : nil, gated: gated)
     }
 
+    /// The same with each output multiplied by its factor, which is folded into weight and bias.
+    convenience init(_ scope: WeightScope, input: Int, output: Int, scaledBy factors: Tensor?) throws {
+        func scaled(_ tensor: Tensor) -> Tensor {
+            factors.map { tensor.scalingEntries(by: $0.doubles) } ?? tensor
+        }
+        self.init(
+            weight: scaled(try scope.tensor("weight", [output, input])),
+            bias: scaled(try scope.tensor("bias", [output])))
+    }
+
     /// `x · P` with P `[input, output]` called `name`, without bias.
     convenience init(inputFirst scope: WeightScope, _ name: String, input: Int, output: Int) throws {
         self.init(weight: try scope.tensor(name, [input, output]).transposed([1, 0]), bias: nil)

@@ -1,0 +1,82 @@
+/// The values behind one of VBench's dimensions for one model, selected and weighted as VBench does it.
+struct VBenchValues {
+    struct Video {
+        var score: ReportContent.Score
+        /// Differs from the score's value where only some of its clips count.
+        var value: Double
+        var weight: Double
+    }
+
+    let videos: [Video]
+    let mean: Double
+
+    /// Static videos or clips of a prompt that count for flickering.
+    private static let staticCount = 5
+    /// Metrics whose set value weighs every frame the same, not every video.
+    private static let frameWeighted = ["subject_consistency", "background_consistency", "appearance_style"]
+
+    /// nil without scores.
+    ///
+    /// - Parameter scores: of one metric, with values, sorted by video.
+    init?(_ scores: [ReportContent.Score]) {
+        guard let metric = scores.first?.metric else { return nil }
+        if VBenchDimension.Mode.allCases.map(VBenchDimension.flickering.staticMetric).contains(metric) {
+            videos = scores.grouped(by: \.video.sample).flatMap(Self.firstStatic)
+        } else {
+            let isWeighted = Self.frameWeighted.contains(metric)
+            videos = scores.map { score in
+                let weight = score.clips?.count ?? (isWeighted ? score.terms : nil) ?? 1
+                return Video(score: score, value: score.value ?? 0, weight: Double(weight))
+            }
+        }
+        mean = videos.reduce(0) { $0 + $1.value * $1.weight } / videos.reduce(0) { $0 + $1.weight }
+    }
+
+    /// The videos of one prompt with its first five static videos or clips, in the order of their names: 10 comes before 2.
+    private static func firstStatic(_ scores: [ReportContent.Score]) -> [Video] {
+        var remaining = staticCount
+        var result: [Video] = []
+        for var score in scores.sorted(by: { "\($0.video.seed ?? 0)" < "\($1.video.seed ?? 0)" })
+        where remaining > 0 {
+            let values = (score.clips ?? [score.value ?? 0]).prefix(remaining)
+            remaining -= values.count
+            if score.clips != nil { score.clips = Array(values) }
+            result.append(Video(score: score, value: values.reduce(0, +) / Double(values.count), weight: 1))
+        }
+        return result
+    }
+
+    /// What each sample adds to the deviation of the mean: Σ w·(x − mean)/Σ w over its videos.
+    var deviations: [String: Double] {
+        let whole = videos.reduce(0) { $0 + $1.weight }
+        return videos.reduce(into: [:]) { sums, video in
+            sums[video.score.video.sample, default: 0] += video.weight * (video.value - mean) / whole
+        }
+    }
+}
+
+extension ReportContent {
+    /// Whether the videos were matched with VBench's list of prompts.
+    var hasVBenchPrompts: Bool { suite.title == VBenchDimension.suiteTitle }
+
+    /// The metric of this report that stands for a dimension; nil if there is none.
+    ///
+    /// Flickering has two. The filter for static videos is preferred on VBench's prompts, which ask for such videos.
+    func metric(for dimension: VBenchDimension, _ mode: VBenchDimension.Mode) -> String? {
+        let candidates = dimension.metrics(mode)
+        let present = Set(metrics.filter { $0.unavailable == nil }.map(\.id))
+        return (hasVBenchPrompts ? candidates.reversed() : candidates).first(where: present.contains)
+    }
+
+    /// Why totals of this report cannot be compared with the leaderboard's, as sentences.
+    func vbenchCaveats(_ mode: VBenchDimension.Mode) -> [String] {
+        var sentences: [String] = []
+        if !hasVBenchPrompts {
+            sentences.append("The samples are not VBench's: do not compare the scores with its leaderboard.")
+        }
+        if metric(for: .flickering, mode) == VBenchDimension.flickering.metric(mode) {
+            sentences.append("Flickering counts all videos; the leaderboard counts static ones only.")
+        }
+        return sentences
+    }
+}

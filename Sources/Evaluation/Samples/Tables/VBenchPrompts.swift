@@ -1,0 +1,113 @@
+import Files
+import Foundation
+
+/// VBench's `VBench_full_info.json`: prompts with their labels, and the dimensions that each is scored in.
+///
+/// A video's category names its dimensions, so that every metric can be restricted to its own prompts.
+package struct VBenchPrompts: Sendable {
+    private struct Entry {
+        /// The first of its dimensions, after which VBench names the folder of its videos.
+        var folder: String
+        var dimensions: [String]
+        var objects: [String] = []
+        var scene: String?
+        var labels = SemanticLabels()
+    }
+
+    /// What `--prompts` calls the official list.
+    package static let keyword = "vbench"
+    /// The category of videos whose prompt is not in the list. No dimension is computed on them.
+    private static let otherCategory = "not in VBench's list"
+
+    private let file: String
+    /// By prompt. Letter case matters, and a prompt may have several entries.
+    private var entries: [String: [Entry]] = [:]
+
+    /// nil for any other file.
+    init?(file: String) {
+        guard file.fileEnding == "json", case .list(let values)? = try? ManifestDocument(file: file).root,
+            !values.isEmpty
+        else { return nil }
+        self.file = file
+        let known = Set(VBenchDimension.all.map(\.name))
+        for value in values {
+            guard let prompt = value.text(at: "prompt_en"), value[field: "video_list"] == nil,
+                case .list(let names)? = value[field: "dimension"]
+            else { return nil }
+            let dimensions = names.compactMap { $0.text() }
+            guard let first = dimensions.first, known.isSuperset(of: dimensions) else { return nil }
+            var entry = Entry(folder: first, dimensions: dimensions)
+            if let labels = value[field: "auxiliary_info"] { Self.read(labels, into: &entry) }
+            entries[prompt, default: []].append(entry)
+        }
+    }
+
+    private static func read(_ labels: ManifestValue, into entry: inout Entry) {
+        func spatial(_ name: String) -> String? {
+            labels.text(at: "spatial_relationship", "spatial_relationship", name)
+        }
+        entry.objects = [
+            labels.text(at: "object_class", "object"), labels.text(at: "multiple_objects", "object"),
+            spatial("object_a"), spatial("object_b"),
+        ].compactMap(\.self)
+        entry.scene = labels.text(at: "scene", "scene", "scene")
+        entry.labels = SemanticLabels(
+            color: labels.text(at: "color", "color"), relationship: spatial("relationship"),
+            style: labels.text(at: "appearance_style", "appearance_style"))
+    }
+
+    /// Gives videos called `PROMPT-0.mp4` their prompts, labels and categories. Videos with other names are found by the
+    /// prompt that they have.
+    ///
+    /// - Returns: the dimensions of each category.
+    /// - Throws: `SuiteError` if no video has one of the prompts.
+    func give(to samples: inout [Sample], counts: inout FileCounts) throws -> [String: [String]] {
+        var categories: [String: [String]] = [:]
+        var others: [String] = []
+        for index in samples.indices {
+            let name = (samples[index].video ?? samples[index].id).fileName.withoutEnding
+            let candidates = [name.replacing(#/-[0-9]+$/#, with: ""), name, samples[index].prompt ?? ""]
+            guard let prompt = candidates.first(where: { entries[$0] != nil }), let all = entries[prompt]
+            else {
+                samples[index].category = Self.otherCategory
+                categories[Self.otherCategory] = []
+                others.append(samples[index].id)
+                continue
+            }
+            // In VBench's layout, a prompt with two entries has its videos in two folders.
+            let inFolder = all.filter { $0.folder == samples[index].category }
+            let own = inFolder.isEmpty ? all : inFolder
+            samples[index].prompt = prompt
+            samples[index].promptSource = nil
+            samples[index].promptIssue = nil
+            samples[index].category = own.map(\.folder).joined(separator: "+")
+            samples[index].objects = own.flatMap(\.objects)
+            samples[index].scene = own.compactMap(\.scene).first
+            samples[index].labels = own.reduce(SemanticLabels()) { $0.completed(by: $1.labels) }.nonEmpty
+            categories[samples[index].category] = own.flatMap(\.dimensions)
+        }
+        guard let example = others.first else { return categories }
+        guard others.count < samples.count else {
+            throw SuiteError.unmatched(
+                "\(file): no video has one of VBench's prompts; expected names such as “a red car-0.mp4”, "
+                    + "found “\(example)”")
+        }
+        counts.note(
+            "\(others.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
+                + "VBench's dimensions are not computed on them")
+        return categories
+    }
+}
+
+extension ManifestValue {
+    fileprivate subscript(field name: String) -> ManifestValue? {
+        guard case .record(let record) = self else { return nil }
+        return record.field([name])?.value
+    }
+
+    /// The text below some nested fields.
+    fileprivate func text(at path: String...) -> String? {
+        guard case .text(let text)? = path.reduce(Optional(self), { $0?[field: $1] }) else { return nil }
+        return text
+    }
+}
