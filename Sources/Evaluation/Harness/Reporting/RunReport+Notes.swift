@@ -25,6 +25,7 @@ extension RunReport {
             plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
             + [plan.stoppingNote].compactMap(\.self)
         return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
+            + metricAdvice
     }
 
     private var unevenSeeds: [String] {

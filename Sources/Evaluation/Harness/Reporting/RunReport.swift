@@ -127,6 +127,7 @@ package struct RunReport {
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
         content.stopping = plan.stopping
         content.timelines = try timelines()
+        try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }
