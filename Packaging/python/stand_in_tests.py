@@ -420,7 +420,7 @@ class VBenchTests(StandInTests):
         self.assertEqual(status, 0, notes)
         self.assertIn("temporal_flickering: 100.00\n", output)
         self.assertIn("scene: no videos\n", output)
-        self.assertIn("not measured: multiple_objects, color,", output)
+        self.assertIn("total score: dimensions are missing\n", output)
         entries = json.loads(next(Path("scores").glob("*_full_info.json")).read_text())
         # In the order of names, as in VBench's own filter.
         chosen = [f"suite/a still ball-{place}.mp4" for place in (1, 10, 2, 3, 4)]
@@ -433,16 +433,16 @@ class VBenchTests(StandInTests):
 
     def test_other_numbers_are_refused(self) -> None:
         for options, text in (
-            ({"dimension_list": ["color"]}, "color: not measured"),
+            ({"dimension_list": ["colour"]}, "colour: unknown"),
             ({"dimension_list": ["scene"], "mode": "custom_input"}, "own prompts"),
             ({"dimension_list": ["dynamic_degree"], "mode": "vbench_category"}, "vbench_category"),
             ({"dimension_list": ["dynamic_degree"], "read_frame": True}, "read_frame"),
-            ({}, "multiple_objects"),
+            ({"mode": "custom_input"}, "multiple_objects"),
         ):
             self.refused(lambda: self.evaluate(**options), text)
-        status, output, notes = self.command("vbench", "evaluate", "--videos_path", "own", "--dimension", "color")
+        status, output, notes = self.command("vbench", "evaluate", "--videos_path", "own", "--dimension", "colour")
         self.assertEqual((status, output), (2, ""))
-        self.assertIn("color: not measured", notes)
+        self.assertIn("colour: unknown", notes)
 
 
 if __name__ == "__main__":

@@ -10,11 +10,11 @@ import re
 from pathlib import Path
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence
 
-from . import _stand_in
+from . import _stand_in, weights
 from ._program import I2VBenchError
 
 #: Dimensions whose score weighs every frame the same, not every video.
-_OF_FRAMES = ("subject_consistency", "background_consistency", "object_class", "scene")
+_OF_FRAMES = ("subject_consistency", "background_consistency", "object_class", "scene", "appearance_style")
 #: Prompts ask for them as in “camera pans left” and “camera static”.
 _MOVEMENTS = ("pan_left", "pan_right", "tilt_up", "tilt_down", "zoom_in", "zoom_out", "static")
 #: Videos of each prompt that count.
@@ -35,6 +35,8 @@ class Score(NamedTuple):
     terms: int
     #: What the camera does, for ``camera_motion``.
     movements: Sequence[str]
+    #: The values of frames and clips, by the names on the metric's page.
+    parts: Mapping[str, Sequence[float]]
 
 
 def video_files(folder: str) -> Iterator[Path]:
@@ -88,14 +90,20 @@ def own_entries(path: str, dimensions: Sequence[str], prompts: Any, images: Any)
 
 
 def read_entries(path: Any, package: str, name: str) -> List[Entry]:
-    """VBench's list of prompts: the given file, or that of an installed VBench, which is not imported."""
+    """VBench's list of prompts: the given file, that of an installed VBench, which is not imported, or a download."""
     if path is None:
         found = importlib.util.find_spec(package)
         places = [os.path.join(place, name) for place in (found and found.submodule_search_locations) or []]
         path = next(filter(os.path.isfile, places), None)
+    problem = ""
+    if path is None and package == "vbench":
+        try:
+            path = weights.fetch("vbench_prompts", progress=False)[0]
+        except I2VBenchError:
+            problem = " and could not be downloaded with `i2vbench weights fetch vbench_prompts`"
     if path is None:
         _stand_in.refuse(
-            f"VBench's list of prompts is missing; give {name} of github.com/Vchitect/VBench as --full_json_dir, "
+            f"VBench's list of prompts is missing{problem}; give {name} of github.com/Vchitect/VBench as --full_json_dir, "
             "or use --mode custom_input for your own prompts"
         )
     with open(path, encoding="utf-8") as file:
@@ -103,15 +111,27 @@ def read_entries(path: Any, package: str, name: str) -> List[Entry]:
     return entries
 
 
-def manifest_row(place: int, entry: Entry) -> Dict[str, Any]:
+def action_of(path: str) -> str:
+    """``marching`` for ``A person is marching-0.mp4``: VBench reads the action from the file name."""
+    return Path(path).name.lower().split("-")[0].split("person is ")[-1].split("_")[0]
+
+
+def manifest_row(place: int, entry: Entry, path: str) -> Dict[str, Any]:
     """What belongs to the video of a numbered link, as a row of a manifest."""
     labels = entry.get("auxiliary_info", {})
+    spatial = labels.get("spatial_relationship", {}).get("spatial_relationship", {})
+    named = labels.get("object_class") or labels.get("multiple_objects", {})
+    objects = [spatial.get("object_a"), spatial.get("object_b")] if spatial else [named.get("object")]
     row = {
         "id": f"{place:08d}",
         "video": f"{place:08d}.mp4",
         "prompt": entry["prompt_en"],
         "image": os.path.abspath(entry["custom_image_path"]) if "custom_image_path" in entry else None,
-        "objects": labels.get("object_class", {}).get("object"),
+        "objects": [name for name in objects if name is not None] or None,
+        "relationship": spatial.get("relationship"),
+        "color": labels.get("color", {}).get("color"),
+        "style": labels.get("appearance_style", {}).get("appearance_style"),
+        "action": action_of(path) if "human_action" in entry["dimension"] else None,
         "scene": labels.get("scene", {}).get("scene", {}).get("scene"),
     }
     return {name: value for name, value in row.items() if value is not None}
@@ -121,7 +141,7 @@ def dimension_result(dimension: str, scores: Sequence[Score]) -> List[Any]:
     """``[score, videos]`` as VBench writes it, with the means of all movements in between for ``camera_motion``."""
     weights = [score.terms if dimension in _OF_FRAMES else 1 for score in scores]
     mean = sum(_value(score) * weight for score, weight in zip(scores, weights)) / sum(weights)
-    videos = [_video_result(dimension, score) for score in scores]
+    videos = [video_result(dimension, score) for score in scores]
     if dimension != "camera_motion":
         return [mean, videos]
     groups = {
@@ -131,7 +151,8 @@ def dimension_result(dimension: str, scores: Sequence[Score]) -> List[Any]:
     return [mean, {name: sum(own) / len(own) if own else math.nan for name, own in groups.items()}, videos]
 
 
-def _video_result(dimension: str, score: Score) -> Dict[str, Any]:
+def video_result(dimension: str, score: Score) -> Dict[str, Any]:
+    """What VBench writes of one video."""
     value = _value(score)
     video: Dict[str, Any] = {"video_path": score.path, "video_results": value}
     if dimension == "dynamic_degree":
@@ -141,7 +162,15 @@ def _video_result(dimension: str, score: Score) -> Dict[str, Any]:
         video["video_results"] = value * 100
     elif dimension == "background_consistency":
         video.update(video_sim=value * score.terms, cnt_per_video=score.terms)
-    elif dimension in ("object_class", "scene"):
+    elif dimension == "human_action":
+        video.update(video_results=bool(value), cor_num_per_video=int(value))
+    elif dimension == "color":
+        video["cur_success_frame_rate"] = value
+    elif dimension == "spatial_relationship":
+        video["frame_results"] = list(score.parts["per_frame"])
+    elif dimension == "appearance_style":
+        video.update(frame_results=list(score.parts["similarity"]), cur_sim=score.parts["similarity"][-1])
+    elif dimension in ("object_class", "scene", "multiple_objects"):
         video.update(success_frame_count=round(value * score.terms), frame_count=score.terms)
     elif dimension in ("i2v_subject", "i2v_background"):
         video = {"image_path": score.entry["custom_image_path"], **video}
