@@ -11,6 +11,8 @@ if "$program" weights fetch clip_vit_b32 dino_vitb16 vgg16 consisti2v_vae >&2; t
     # CLIP ViT-L/14 has 1.6 GiB, and is of use with LAION's head alone, which no hub has.
     "$program" weights fetch laion_aesthetic_l14 >&2 && "$program" weights fetch clip_vit_l14 >&2 ||
         printf 'skipped: aesthetic quality with published weights, because its weights cannot be had\n' >&2
+    "$program" weights fetch dinov2_vitb14 >&2 ||
+        printf 'skipped: the long protocol with published weights, because DINOv2 cannot be had\n' >&2
     Tests/trained-i3d.sh "$folder/trained" >&2 ||
         printf 'skipped: FVD with the trained I3D, because its weights cannot be had\n' >&2
     echo "$folder"

@@ -105,17 +105,17 @@ extension LongVariant {
             let base = metric(dimension.shortMetric)
             var variants = [
                 LongVariant(
-                    base, id: dimension.metric(.long), titleSuffix: ", long", seconds: dimension.clipSeconds,
+                    base, id: dimension.metric(.long), titleSuffix: " (long)", seconds: dimension.clipSeconds,
                     across: AcrossClips.byDimension[dimension.name])
             ]
             if let id = dimension.staticMetric(.long), let shortID = dimension.staticMetric(.short) {
                 variants.append(
                     LongVariant(
-                        metric(shortID), id: id, titleSuffix: ", long", seconds: dimension.clipSeconds))
+                        metric(shortID), id: id, titleSuffix: " (long)", seconds: dimension.clipSeconds))
             }
             if let id = dimension.otherLongMetric, let seconds = dimension.otherClipSeconds {
                 variants.append(
-                    LongVariant(base, id: id, titleSuffix: ", long, \(seconds) s clips", seconds: seconds))
+                    LongVariant(base, id: id, titleSuffix: " (long, \(seconds) s clips)", seconds: seconds))
             }
             return variants
         }

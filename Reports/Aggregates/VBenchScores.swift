@@ -58,7 +58,8 @@ package struct VBenchScores: Sendable, Codable, Equatable {
     ) {
         var values: [String: VBenchValues] = [:]
         for dimension in VBenchDimension.all {
-            guard let metric = content.metric(for: dimension, mode), !aggregates.isTrial(system, metric)
+            guard let metric = content.metric(for: dimension, mode, aggregates),
+                !aggregates.isTrial(system, metric)
             else {
                 continue
             }
@@ -116,5 +117,44 @@ package struct VBenchScores: Sendable, Codable, Equatable {
 
     private static func besselFactor(_ count: Int) -> Double {
         (Double(count) / Double(count - 1)).squareRoot()
+    }
+}
+
+extension VBenchDimension.Mode {
+    var title: String { self == .long ? "VBench-Long" : "VBench" }
+}
+
+extension Report {
+    /// VBench-I2V's totals, unless the report has only the six dimensions that it shares with the other leaderboard.
+    package var shownTotals: [VBenchTotals] {
+        let own = VBenchTotals.dimensions.filter { $0.part == .i2v }.map(\.metric)
+        return vbenchScores.isEmpty || content.metrics.contains { own.contains($0.id) } ? totals : []
+    }
+
+    /// The weights of the metrics and the generator behind a score.
+    func weights(of part: VBenchScores.Part, in scores: VBenchScores) -> [Provenance?] {
+        let ids = VBenchScores.dimensions(of: part).map { content.metric(for: $0, scores.mode, aggregates) }
+        return content.metrics.filter { ids.contains($0.id) }.map(\.weights)
+            + content.systems.filter { $0.id == scores.system }.map(\.weights)
+    }
+
+    /// The leaderboard's scores for a terminal: a line for each model and protocol, then what limits their meaning.
+    package var vbenchScoreLines: [String] {
+        func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
+        let lines = vbenchScores.map { scores in
+            let values = VBenchScores.Part.allCases.compactMap { part in
+                scores[part].map { value in
+                    let mark = Provenance.warning(weights(of: part, in: scores))?.mark ?? ""
+                    let ends = value.interval.map { " [\(percent($0.lower)), \(percent($0.upper))]" } ?? ""
+                    return "\(part.title) \(percent(value.value))\(mark)\(ends)"
+                }
+            }
+            let gap =
+                scores.missing.isEmpty ? [] : ["no Total without \(scores.missing.joined(separator: ", "))"]
+            let name = content.systems.count > 1 ? " of \(content.title(of: scores.system))" : ""
+            return "\(scores.mode.title) scores\(name): \((values + gap).joined(separator: "; "))"
+        }
+        let modes = vbenchScores.filter { $0.quality != nil || $0.semantic != nil }.map(\.mode)
+        return lines + modes.flatMap { content.vbenchCaveats($0, aggregates) }.uniqued()
     }
 }

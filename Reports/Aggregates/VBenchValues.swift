@@ -59,22 +59,25 @@ extension ReportContent {
     /// Whether the videos were matched with VBench's list of prompts.
     var hasVBenchPrompts: Bool { suite.title == VBenchDimension.suiteTitle }
 
-    /// The metric of this report that stands for a dimension; nil if there is none.
+    /// The metric with values that stands for a dimension; nil if there is none.
     ///
     /// Flickering has two. The filter for static videos is preferred on VBench's prompts, which ask for such videos.
-    func metric(for dimension: VBenchDimension, _ mode: VBenchDimension.Mode) -> String? {
+    func metric(for dimension: VBenchDimension, _ mode: VBenchDimension.Mode, _ aggregates: Aggregates)
+        -> String?
+    {
         let candidates = dimension.metrics(mode)
-        let present = Set(metrics.filter { $0.unavailable == nil }.map(\.id))
-        return (hasVBenchPrompts ? candidates.reversed() : candidates).first(where: present.contains)
+        return (hasVBenchPrompts ? candidates.reversed() : candidates).first { id in
+            systems.contains { aggregates.group(system: $0.id, metric: id) != nil }
+        }
     }
 
     /// Why totals of this report cannot be compared with the leaderboard's, as sentences.
-    func vbenchCaveats(_ mode: VBenchDimension.Mode) -> [String] {
+    func vbenchCaveats(_ mode: VBenchDimension.Mode, _ aggregates: Aggregates) -> [String] {
         var sentences: [String] = []
         if !hasVBenchPrompts {
             sentences.append("The samples are not VBench's: do not compare the scores with its leaderboard.")
         }
-        if metric(for: .flickering, mode) == VBenchDimension.flickering.metric(mode) {
+        if metric(for: .flickering, mode, aggregates) == VBenchDimension.flickering.metric(mode) {
             sentences.append("Flickering counts all videos; the leaderboard counts static ones only.")
         }
         return sentences

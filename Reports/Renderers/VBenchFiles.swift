@@ -60,7 +60,7 @@ package struct VBenchFiles: Sendable {
                 let values = Self.dimensions.compactMap { name, shortMetric in
                     let dimension = VBenchDimension.all.first { $0.name == name }
                     let metric =
-                        dimension.map { report.content.metric(for: $0, mode) }
+                        dimension.map { report.content.metric(for: $0, mode, report.aggregates) }
                         ?? (mode == .short ? shortMetric : nil)
                     // Of all videos, also where tables leave out samples that other systems lack.
                     return metric.flatMap { VBenchValues(report.aggregates.all(system.id, $0)) }.map {
@@ -116,7 +116,7 @@ package struct VBenchFiles: Sendable {
 
     /// Why results should not be submitted. The leaderboard checks none of this.
     private func warnings(about export: Export) -> [String] {
-        var lines = report.content.vbenchCaveats(export.mode)
+        var lines = report.content.vbenchCaveats(export.mode, report.aggregates)
         let missing = VBenchDimension.all.map(\.name).filter { name in
             !export.values.contains { $0.dimension == name }
         }
@@ -124,6 +124,7 @@ package struct VBenchFiles: Sendable {
             lines.append(
                 "The leaderboard counts missing dimensions as 0: \(missing.joined(separator: ", ")).")
         }
+        if let label = export.system.weightsLabel { lines.append("The videos were generated with \(label).") }
         let used = export.values.map { $0.values.videos[0].score.metric }
         for metric in report.content.metrics where used.contains(metric.id) {
             guard let weights = metric.weights, weights != .official else { continue }

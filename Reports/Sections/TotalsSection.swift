@@ -5,34 +5,29 @@ extension ReportSections {
 
     private func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
 
-    /// - Parameter weights: those of the metrics behind the value.
-    private func cell(_ value: VBenchTotals.Value?, of system: String, weights: [Provenance?]) -> Table.Cell {
+    private func cell(_ value: VBenchTotals.Value?, weights: [Provenance?]) -> Table.Cell {
         guard let value else { return Table.Cell(NumberFormat.missing) }
         let ends = value.interval.map { " [\(percent($0.lower)), \(percent($0.upper))]" } ?? ""
-        let ofVideos = content.systems.first { $0.id == system }?.weights
-        return Table.Cell(percent(value.value) + ends, weights: weights + [ofVideos])
+        return Table.Cell(percent(value.value) + ends, weights: weights)
     }
 
     /// The Quality, Semantic and Total scores of VBench's text-to-video leaderboard.
     private func leaderboardScores(_ mode: VBenchDimension.Mode) -> [Block] {
         let found = report.vbenchScores.filter { $0.mode == mode }
         guard !found.isEmpty else { return [] }
-        func weights(_ part: VBenchScores.Part) -> [Provenance?] {
-            let ids = VBenchScores.dimensions(of: part).map { content.metric(for: $0, mode) }
-            return content.metrics.filter { ids.contains($0.id) }.map(\.weights)
-        }
-        let name = mode == .long ? "VBench-Long" : "VBench"
+        let name = mode.title
         let table = Table(
             .init(latex: "\(name.lowercased())-scores", csv: "\(name.lowercased())-scores"),
             "Quality, Semantic and Total scores of \(name) (×100).",
             (["With VBench's limits and weights; Total = 0.8 Quality + 0.2 Semantic."]
-                + ["Brackets: \(report.confidence) intervals."] + content.vbenchCaveats(mode))
+                + ["Brackets: \(report.confidence) intervals."]
+                + content.vbenchCaveats(mode, report.aggregates))
                 .joined(separator: " "),
             [systemColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
             found.map { scores in
                 [Table.Cell(content.title(of: scores.system))]
                     + VBenchScores.Part.allCases.map {
-                        cell(scores[$0], of: scores.system, weights: weights($0))
+                        cell(scores[$0], weights: report.weights(of: $0, in: scores))
                     }
             },
             note: found.filter { !$0.missing.isEmpty }.grouped(by: \.missing).map { alike in
@@ -44,11 +39,8 @@ extension ReportSections {
 
     /// VBench-I2V's totals, where most of its dimensions were measured.
     private var i2vTotals: [Block] {
-        let found = report.totals
-        let own = VBenchTotals.dimensions.filter { $0.part == .i2v }.map(\.metric)
-        // The six dimensions that both leaderboards share do not ask for these totals.
-        let isAsked = report.vbenchScores.isEmpty || content.metrics.contains { own.contains($0.id) }
-        guard !found.isEmpty, isAsked else { return [] }
+        let found = report.shownTotals
+        guard !found.isEmpty else { return [] }
         let dimensions = Set(VBenchTotals.dimensions.map(\.metric))
         let weights = content.metrics.filter { dimensions.contains($0.id) }.map(\.weights)
         let isOwn = content.suite.id == PublishedResults.TableID.vbenchSuite
@@ -62,7 +54,12 @@ extension ReportSections {
             [systemColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
             found.map { totals in
                 [Table.Cell(content.title(of: totals.system))]
-                    + VBenchTotals.Part.allCases.map { cell(totals[$0], of: totals.system, weights: weights) }
+                    + VBenchTotals.Part.allCases.map { part in
+                        cell(
+                            totals[part],
+                            weights: weights
+                                + content.systems.filter { $0.id == totals.system }.map(\.weights))
+                    }
             },
             note: found.filter { !$0.missing.isEmpty }.map { totals in
                 .text(

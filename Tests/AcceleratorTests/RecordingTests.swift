@@ -56,6 +56,11 @@ final class Recorder: GraphRunner {
             "lpips_alex": (#"{"net": "alex"}"#, ["images": [2, 3, 40, 48]]),
             "lpips_vgg": (#"{"net": "vgg"}"#, ["images": [2, 3, 40, 48]]),
             "dino_vitb16": (#"{"embed_dim": 64, "depth": 2, "num_heads": 2}"#, ["image": [1, 3, 70, 90]]),
+            "dinov2_vitb14": (#"{"embed_dim": 64, "depth": 2, "num_heads": 2}"#, ["image": [1, 3, 70, 90]]),
+            "umt_l16": (
+                #"{"img_size": 32, "embed_dim": 64, "depth": 2, "num_heads": 2}"#,
+                ["video": [1, 16, 3, 32, 32]]
+            ),
             "viclip_l14": (
                 #"{"embed_dim": 64, "image_resolution": 28, "vision_layers": 2, "vision_width": 64, \#(tower)}"#,
                 ["video": [1, 8, 3, 28, 28]]

@@ -16,7 +16,7 @@ rm -rf "$copy"
 mkdir -p "$copy"
 (cd "$checkout" && cp -a Package.* Sources Metrics Benchmarks Reports Plugins Tests scripts "$copy")
 cp -r "$checkout/Tests/Example"/{FirstLastConsistency,MeanBrightness} "$copy/Metrics"
-sed -i '/let perVideo: .* = \[$/a \        FirstLastConsistency(), MeanBrightness(),' "$copy/Metrics/MetricRegistry.swift"
+sed -i '/let ofWholeVideos: .* = \[$/a \        FirstLastConsistency(), MeanBrightness(),' "$copy/Metrics/MetricRegistry.swift"
 
 # Modules with numerical loops are optimised, as in `make demo`.
 build() {

@@ -9,9 +9,13 @@ import TestSupport
 /// Clips at the edge of what a metric is defined for, through the small networks.
 @Suite(.serialized, .slow) struct ClipLimitsTests {
     static let extractors = FeatureExtractors(.demo, weights: { _ in SyntheticWeights() })
-    /// Those of single clips. Point tracks take seconds a clip and have tests of their own.
+    /// Those of single clips. Point tracks, the long protocol and metrics with further labels have tests of their own.
     static let metrics = MetricRegistry.perVideo.filter {
         !$0.descriptor.inputs.contains(.realClip) && !$0.descriptor.features.contains(.cameraTracks)
+            && !($0 is LongVariant)
+            && Set($0.descriptor.inputs).isDisjoint(with: [
+                .objectPair, .colorLabel, .styleLabel, .actionLabel,
+            ])
     }
     static let frameKeys = (metrics.map(\.descriptor) + MetricRegistry.sets.map(\.descriptor)).frameFeatures
 

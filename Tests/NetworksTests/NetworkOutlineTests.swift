@@ -25,6 +25,7 @@ struct NetworkOutlineTests {
         try expect(CLIPLarge.self, .large(resolution: 224))
         try expect(AestheticHead.self, .large(resolution: 224))
         try expect(DINO.self, DINOConfig())
+        try expect(DINOv2.self, .version2)
         try expect(InceptionV3.self, InceptionV3Config())
         try expect(MUSIQ.self, MUSIQConfig())
         try expect(LPIPSAlex.self, LPIPSConfig(.alex))

@@ -83,6 +83,7 @@ package struct UMT: Network {
     /// The sinusoid table of eight frames, stretched linearly in time to the configured number: `[F · P, D]`.
     ///
     /// Token p and channel c have the angle `p / 10000^(2⌊c/2⌋ / D)`, with the sine for even c and the cosine for odd c.
+    /// Differs: for other sizes than 224, the table is computed for that size; the reference resizes the one for 224.
     package static func positionTable(_ config: UMTConfig) -> Tensor {
         let trainedFrames = 8
         let count = config.patchesPerFrame

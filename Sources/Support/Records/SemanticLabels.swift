@@ -66,8 +66,8 @@ extension Sample {
     package var completedLabels: SemanticLabels? {
         var result = labels ?? SemanticLabels()
         if let color = result.color {
-            let object =
-                objects.count == 1 ? objects[0] : SemanticLabels.object(inPrompt: prompt ?? "", color: color)
+            let named = (SemanticLabels.pair(in: objects) ?? objects).first
+            let object = named ?? SemanticLabels.object(inPrompt: prompt ?? "", color: color)
             result.coloredObject = object.isEmpty ? nil : object
         }
         // The name comes first, because a model may have been given a rewritten prompt.

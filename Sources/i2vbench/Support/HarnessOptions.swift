@@ -139,7 +139,7 @@ struct HarnessOptions: ParsableArguments {
         help: .value(
             "a,b",
             "Metrics, separated by commas: ids from `i2vbench list metrics`, names such as FVD, "
-                + "groups (vbench, vbench-i2v, paper, all), or custom metrics such as my_judge.py or "
+                + "groups (vbench, vbench-t2v, vbench-long, vbench-i2v, paper, all), or custom metrics such as my_judge.py or "
                 + "judge.yaml. By default, each suite has its own list; `i2vbench score --help` names "
                 + "those for your own files."))
     var metrics: String?

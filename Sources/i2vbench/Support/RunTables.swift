@@ -31,9 +31,11 @@ struct RunTables {
         }
     }
 
-    /// VBench-I2V's totals, a line for each system.
-    private var totals: [String] {
-        report.totals.map { totals in
+    /// The totals of VBench's leaderboards, a line for each system.
+    private var totals: [String] { report.vbenchScoreLines + i2vTotals }
+
+    private var i2vTotals: [String] {
+        report.shownTotals.map { totals in
             func text(_ value: Double?) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
             let name = content.systems.count > 1 ? " of \(totals.system)" : ""
             guard let total = totals.total else {
@@ -125,6 +127,8 @@ struct RunTables {
             return "\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)"
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
+            // A suite that has its own samples for each metric skips most scores by design.
+            .filter { if case .otherSamples? = $0.cause { false } else { true } }
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
         // What all systems lack is said once.
         return sets

@@ -103,6 +103,7 @@ extension WeightLocator {
     /// Tensors decide where they identify a network. Otherwise the file's name or its place in a model folder does.
     private func has(_ network: String, official: OfficialFile?, at path: String) throws -> Bool {
         if let official, official.isData { return Self.dataFile(official, at: path) != nil }
+        if OfficialFile.named((path as NSString).lastPathComponent).contains(where: \.isData) { return false }
         guard let file = try candidate(for: network, official: official, at: path) else { return false }
         let contents = NetworkOutline.found(in: try open(file))
         if !contents.isEmpty { return contents.contains { $0.networks.contains(network) } }
