@@ -62,7 +62,7 @@ extension FeatureKey {
     /// C3D logits of the first 16 frames as TGANv2 prepares them, `[1, 101]`.
     public static let c3dLogits = FeatureKey(extractor: "c3d_ucf101", preprocessing: "tganv2_16")
     /// Names of what GRiT finds in 16 frames spread over the video, as `FeatureText` rows.
-    public static let gritObjects = FeatureKey(extractor: "grit_b", preprocessing: "objects_16")
+    public static let gritObjects = FeatureKey(extractor: "grit_b", preprocessing: "objects_16_float")
     /// Tag2Text's captions of 16 frames spread over the video and scaled from their planes, as `FeatureText` rows.
     public static let tag2textCaptions = FeatureKey(
         extractor: "tag2text_swinb", preprocessing: "captions_16_planes")

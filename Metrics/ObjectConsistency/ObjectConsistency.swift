@@ -13,7 +13,7 @@ package struct ObjectConsistency: PerVideoMetric {
     package init() {}
 
     package let descriptor = MetricDescriptor(
-        id: "object_consistency", version: 2, family: .text, title: "Object consistency", range: 0...1,
+        id: "object_consistency", version: 3, family: .text, title: "Object consistency", range: 0...1,
         direction: .higher,
         inputs: [.objectLabel], features: [.gritObjects],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench object_class", isRate: true,
