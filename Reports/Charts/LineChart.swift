@@ -27,7 +27,7 @@ struct LineChart {
         for frame in first...last where frame == first || frame % step == 0 && frame - first >= step {
             plot.drawTick("\(frame)", at: x(frame))
         }
-        plot.drawHorizontalTitle("Frame")
+        plot.drawHorizontalTitle("Frame, counted from 1")
         for line in lines {
             let points = line.values.enumerated().filter { $0.element.isFinite }.map {
                 (x: x(line.firstFrame + $0.offset), y: vertical.position($0.element))

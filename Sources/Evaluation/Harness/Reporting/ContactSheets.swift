@@ -18,7 +18,7 @@ struct ContactSheets {
     fileprivate static let rowLimit = 16
     fileprivate static let categoryLimit = 3
     /// Part of the file names' hash. Raise it when the drawing changes, so that existing sheets are replaced.
-    private static let style = 2
+    private static let style = 3
 
     /// Draws the sheets into `folder/assets`. A sheet's name follows from the videos on it, so one that is there
     /// already is not drawn again.
@@ -175,7 +175,7 @@ extension ContactSheets {
         guard lengths.count == 1, let frames = lengths.first else {
             return ["first frame", "one third", "two thirds", "last frame"]
         }
-        return ShownFrames.places(frames).map { "frame \($0 + 1)" }
+        return ShownFrames.places(frames).map { "frame \($0)" }
     }
 }
 
