@@ -166,7 +166,7 @@ struct ScoreProcessTests {
         #expect(metric.status == 64)
         #expect(
             metric.errors.hasPrefix(
-                "error: unknown metric “temporal_flikering”. Did you mean temporal_flickering? "
+                "error: unknown metric “temporal_flikering”. Did you mean temporal_flickering or temporal_flickering@long? "
                     + "`i2vbench list metrics` shows all names."))
         let folder = try Tool.run(["score", clip, "--out", "/proc/nowhere"])
         #expect(folder.status == 1 && folder.errors.contains("/proc/nowhere"))
