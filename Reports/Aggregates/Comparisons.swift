@@ -141,6 +141,11 @@ public struct Comparisons: Sendable {
 extension Comparisons.Pair {
     init(_ step: AblationDesign.Step) { self.init(system: step.without, baseline: step.with) }
 
+    /// Whether both are variants of one ablation, whose planned contrasts stand for this pair.
+    func isCovered(by designs: [AblationDesign]) -> Bool {
+        designs.contains { $0.covers([system, baseline]) }
+    }
+
     /// Every row with each comparable row above it.
     static func all(in rows: [System]) -> [Self] {
         rows.enumerated().flatMap { index, row in

@@ -20,9 +20,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
         let rows = systems.filter { $0.isReal != true }
         let designs = AblationDesign.all(in: rows)
-        let others = Comparisons.Pair.all(in: rows).filter { pair in
-            !designs.contains { $0.covers([pair.system, pair.baseline]) }
-        }
+        let others = Comparisons.Pair.all(in: rows).filter { !$0.isCovered(by: designs) }
         self.metrics = metrics
         self.seed = seed
         self.order = order

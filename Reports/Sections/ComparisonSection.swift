@@ -42,9 +42,7 @@ extension ReportSections {
     /// The planned contrasts, and the pairs that no ablation covers.
     var shownPairs: [Comparisons.Pair] {
         let planned = comparisons.designs.flatMap(\.steps).map(Comparisons.Pair.init)
-        let others = comparisons.pairs.filter { pair in
-            !comparisons.designs.contains { $0.covers([pair.system, pair.baseline]) }
-        }
+        let others = comparisons.pairs.filter { !$0.isCovered(by: comparisons.designs) }
         let isLong = others.count > Self.printedPairs
         return planned + (isLong ? others.filter { $0.baseline == others[0].baseline } : others)
     }

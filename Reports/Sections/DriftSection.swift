@@ -5,8 +5,7 @@ extension ReportSections {
 
     /// Whether drift is a main result. For clips of a few seconds it is a detail.
     var hasLongVideos: Bool {
-        let generated = Set(content.systems.filter { $0.isReal != true }.map(\.id))
-        let timelines = content.timelines.filter { generated.contains($0.video.system) }
+        let timelines = content.timelinesOfModels
         return 2 * timelines.count { $0.seconds >= 3.5 } > timelines.count
     }
 

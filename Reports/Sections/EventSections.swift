@@ -23,7 +23,7 @@ extension ReportSections {
             let videos = count.affected.map { "\($0) of \(count.inspected)" } ?? "not looked for"
             return ([content.title(of: count.variant), videos] + numbers).map { Table.Cell($0) }
         }
-        let titles = kinds.map { $0.title.prefix(1).uppercased() + $0.title.dropFirst() }
+        let titles = kinds.map(\.title.withCapital)
         let table = Table(
             Self.eventsTable, title: [.strong("Events.")],
             explanation: [
@@ -39,7 +39,7 @@ extension ReportSections {
         guard !cases.isEmpty else { return [] }
         let hasLosses = cases.contains { $0.loss != nil }
         let rows = cases.map { worst -> [Table.Cell] in
-            let place = [content.title(of: worst.video.system), name(of: worst.video)]
+            let place = [content.title(of: worst.video.system), content.name(of: worst.video)]
             let findings = [worst.frame.map(String.init), worst.events.isEmpty ? nil : worst.events.text]
             return place.map { Table.Cell($0) } + (hasLosses ? lossCells(worst) : [])
                 + findings.map { Table.Cell($0 ?? NumberFormat.missing) }
@@ -61,10 +61,6 @@ extension ReportSections {
             + cases.compactMap(figure(of:))
     }
 
-    private func name(of video: ReportContent.VideoKey) -> String {
-        content.systems.contains { $0.id == video.system && $0.seeds.count > 1 } ? video.name : video.sample
-    }
-
     private func lossCells(_ worst: WorstCase) -> [Table.Cell] {
         guard let loss = worst.loss, var metric = content.metrics.first(where: { $0.id == loss.metric }),
             let system = content.systems.first(where: { $0.id == worst.video.system })
@@ -83,7 +79,7 @@ extension ReportSections {
         else { return nil }
         let title =
             (content.systems.count > 1 ? content.title(of: worst.video.system) + ", " : "")
-            + name(of: worst.video)
+            + content.name(of: worst.video)
         let finding = worst.events.isEmpty ? "worst frame \(frame)" : worst.events.text
         return .figure(
             path: path, alternative: "Frames \(earlier) and \(frame) of \(title), and their difference",

@@ -52,8 +52,7 @@ struct DriftAnalysis {
         self.content = content
         self.aggregates = aggregates
         self.bootstrap = bootstrap
-        let generated = Set(content.systems.filter { $0.isReal != true }.map(\.id))
-        let timelines = content.timelines.filter { generated.contains($0.video.system) }
+        let timelines = content.timelinesOfModels
         let longest = timelines.map(\.seconds).max() ?? 1
         let slowest = timelines.map(\.framesPerSecond).min() ?? 1
         windowSeconds = max(1, (longest * slowest / Self.mostPoints).rounded(.up)) / slowest

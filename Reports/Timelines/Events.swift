@@ -92,9 +92,8 @@ extension Report {
             let timelines = content.timelines.filter {
                 $0.video.system == count.variant && $0.events?.isEmpty == false
             }
-            let hasSeeds = content.systems.contains { $0.id == count.variant && $0.seeds.count > 1 }
             let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
-                "\(hasSeeds ? $0.video.name : $0.video.sample) (\(($0.events ?? []).text))"
+                "\(content.name(of: $0.video)) (\(($0.events ?? []).text))"
             }
             let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
             let model = content.systems.count > 1 ? " of \(content.title(of: count.variant))" : ""

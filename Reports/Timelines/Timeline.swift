@@ -24,6 +24,17 @@ extension ReportContent {
         var motion: FrameSeries? { series[FrameSeries.motionMetric] }
     }
 
+    /// Without those of real videos.
+    var timelinesOfModels: [Timeline] {
+        let models = Set(systems.filter { $0.isReal != true }.map(\.id))
+        return timelines.filter { models.contains($0.video.system) }
+    }
+
+    /// The sample of a video, with its seed if the model has several.
+    func name(of video: VideoKey) -> String {
+        systems.contains { $0.id == video.system && $0.seeds.count > 1 } ? video.name : video.sample
+    }
+
     /// The timelines of several runs. A video that is in more than one has the series of all.
     static func joinedTimelines(of contents: [ReportContent]) -> [Timeline] {
         contents.flatMap(\.timelines).grouped(by: \.video).map { alike in

@@ -50,8 +50,7 @@ struct WorstCases: Sendable {
         for metric in content.metrics where metric.direction != .neither {
             addLosses(in: metric, scores[metric.id] ?? [])
         }
-        let real = Set(content.systems.filter { $0.isReal == true }.map(\.id))
-        cases = chosen(among: content.timelines.filter { !real.contains($0.video.system) })
+        cases = chosen(among: content.timelinesOfModels)
     }
 
     /// The full model of an ablation, or a model called “baseline”, or else the first. Either of two other models may be the
