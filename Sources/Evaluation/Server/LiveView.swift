@@ -118,7 +118,8 @@ public final class LiveView: Sendable {
         let numbers = page.dropFirst("video-".count).prefix { $0 != "." }.split(separator: "-")
         guard numbers.count == 3, let place = try place("\(numbers[0]):\(numbers[1])"),
             let id = Int64(numbers[2]), let path = try place.store.path(ofVideo: id, run: place.run),
-            let type = Self.mediaType(of: path), FileManager.default.fileExists(atPath: path)
+            let type = Self.mediaType(of: path), FileManager.default.fileExists(atPath: path),
+            let file = try place.store.outcome(video: id).file, try !place.store.isOverwritten(file)
         else { return .notFound }
         return .file(URL(fileURLWithPath: path), type: type)
     }

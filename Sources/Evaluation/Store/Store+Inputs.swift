@@ -88,6 +88,31 @@ extension Store {
         }
     }
 
+    /// A video file that got another name, because a different file had its own.
+    package struct RenamedFile: Sendable {
+        package var sha256: String
+        /// Both are relative to the store's folder.
+        package var path: String
+        package var newPath: String
+
+        package init(sha256: String, path: String, newPath: String) {
+            self.sha256 = sha256
+            self.path = path
+            self.newPath = newPath
+        }
+    }
+
+    package func record(_ renamed: [RenamedFile]) throws {
+        guard !renamed.isEmpty else { return }
+        try write { database in
+            for file in renamed {
+                try database.run(
+                    "UPDATE video SET path = ? WHERE sha256 = ? AND path = ?",
+                    [file.newPath, file.sha256, file.path])
+            }
+        }
+    }
+
     /// Records that the same file is now at another path.
     package func move(video: Int64, to path: String) throws {
         try write { try $0.run("UPDATE video SET path = ? WHERE id = ?", [path, video]) }

@@ -89,8 +89,12 @@ extension Store {
             let known = try String.fetchOne(
                 database, sql: "SELECT sha256 FROM video WHERE id = ?", arguments: [video])
             if known == file.sha256 {
+                // Ended runs may have rows of their own for the lost file.
                 try database.execute(
-                    sql: "UPDATE video SET path = ? WHERE id = ?", arguments: [file.path, video])
+                    sql: """
+                        UPDATE video SET path = :path
+                        WHERE sha256 = :sha256 AND path = (SELECT path FROM video WHERE id = :video)
+                        """, arguments: ["path": file.path, "sha256": file.sha256, "video": video])
             } else {
                 answer = try Self.renew(video, for: origin.run, in: database)
                 try Self.update(answer, file: file, origin, in: database)

@@ -154,6 +154,11 @@ package struct GenerationKey: Sendable, Hashable {
         image = sample.imageHash
         self.encoding = encoding
     }
+
+    /// Tells the videos of samples with the same id apart. A file's folder and name have the other fields.
+    package var inputsDigest: String {
+        SHA256.hex(of: [image ?? "", encoding, prompt ?? ""].joined(separator: "\n").utf8)
+    }
 }
 
 /// A file as it was when a result was computed from it.

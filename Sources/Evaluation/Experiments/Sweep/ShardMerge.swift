@@ -50,7 +50,7 @@ public struct ShardMerge {
             // The rows come first: a shard that contradicts the store is rejected before any file has moved.
             try store.join(folder.store)
             // A link where the disk is the same, else a copy.
-            try folder.placeVideos(in: target, linking: true, comparing: .contents)
+            try store.record(folder.placeVideos(in: target, linking: true))
         }
         return store
     }

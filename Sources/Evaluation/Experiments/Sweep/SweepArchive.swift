@@ -24,6 +24,8 @@ package final class SweepArchive: Sendable {
         var lastSave = ProcessInfo.processInfo.systemUptime
         /// The backup's store as this process last read or wrote it.
         var known: FileStamp?
+        /// The local videos that this process has put into the backup or found there. They are not read again.
+        var savedVideos: Set<FileStamp> = []
     }
 
     private let work: SweepFolder
@@ -88,26 +90,46 @@ package final class SweepArchive: Sendable {
         guard let stamp = FileStamp(path: saved.store), stamp != state.withLock(\.known) else { return nil }
         try check(beside: store)
         let note = try merge(into: store)
-        state.withLock { $0.known = stamp }
+        state.withLock {
+            $0.known = stamp
+            // Another process may have changed the backup's videos, too.
+            $0.savedVideos = []
+        }
         return note
     }
 
     private func merge(into store: Store) throws -> String? {
         guard try !store.runs().isEmpty else {
-            // The videos come first, because a store stands for the videos that it names.
-            try saved.placeVideos(in: work, linking: false, comparing: .contents)
-            try store.replaceContents(with: saved.store)
+            try replaceContents(of: store)
             return "resuming from \(saved.path)"
         }
         let before = try Self.progress(of: store)
         do {
-            guard !saved.hasVideos(unlikeThoseOf: work) else { return try keepBoth(store) }
-            try saved.placeVideos(in: work, linking: false, comparing: .sizes)
             if try !store.merge(backup: saved.store) { _ = try saved.setStoreAside() }
         } catch StoreError.differs {
             return try keepBoth(store)
         }
+        try store.record(saved.placeVideos(in: work, linking: false))
         return try Self.progress(of: store) > before ? "resuming from \(saved.path)" : nil
+    }
+
+    private func replaceContents(of store: Store) throws {
+        // The videos come first, because a store stands for the videos that it names.
+        let renamed = try saved.placeVideos(in: work, linking: false)
+        try store.replaceContents(with: saved.store)
+        try store.record(renamed)
+    }
+
+    private func saveVideos(of store: Store) throws {
+        let known = state.withLock(\.savedVideos)
+        let stamps = Dictionary(
+            uniqueKeysWithValues: work.videoFiles.map { ($0, FileStamp(path: "\(work.videos)/\($0)")) })
+        let fresh = stamps.filter { $0.value.map(known.contains) != true }.keys.sorted()
+        let renamed = try work.placeVideos(fresh, in: saved, linking: false)
+        // The backup gets a copy of this store, so a video needs the same name on both sides.
+        try work.addNames(of: renamed)
+        try store.record(renamed)
+        state.withLock { $0.savedVideos = Set(stamps.values.compactMap(\.self)) }
     }
 
     /// Both sides have generated the same video with different bytes, as two GPUs may. One set of numbers cannot have both, so the
@@ -120,12 +142,12 @@ package final class SweepArchive: Sendable {
         let mayReplace = state.withLock { $0.known == nil }
         guard mayReplace, try Self.progress(of: backup) > Self.progress(of: store) else {
             let kept = try saved.setStoreAside()
-            try work.placeVideos(in: saved, linking: false, comparing: .contents)
+            try saved.setVideosAside(unlikeThoseOf: work)
             return "\(start); continuing with the local results and keeping the backup as \(kept)"
         }
         let kept = try work.setStoreAside()
-        try saved.placeVideos(in: work, linking: false, comparing: .contents)
-        try store.replaceContents(with: saved.store)
+        try work.setVideosAside(unlikeThoseOf: saved)
+        try replaceContents(of: store)
         return "\(start); resuming from the backup, which has more, and keeping the local results as \(kept)"
     }
 
@@ -141,7 +163,7 @@ package final class SweepArchive: Sendable {
             $0.known = $0.known ?? FileStamp(path: saved.store, text: "")
         }
         try restore(into: store)
-        try work.placeVideos(in: saved, linking: false, comparing: .sizes)
+        try saveVideos(of: store)
         try store.copy(to: saved.store)
         state.withLock { $0.known = FileStamp.current(saved.store) }
     }

@@ -55,11 +55,8 @@ extension Shard {
 }
 
 extension SweepFolder {
-    /// How a file that is already there is recognised as the same one. Sizes are enough between a folder and its own backup.
-    enum Comparison { case sizes, contents }
-
     /// Paths of the video files, from `videos`. Those that are being written are left out.
-    private var videoFiles: [String] {
+    var videoFiles: [String] {
         let names = FileManager.default.enumerator(atPath: videos)?.compactMap { $0 as? String } ?? []
         return names.filter { name in
             !name.split(separator: "/").contains { $0.hasPrefix(".") }
@@ -67,38 +64,66 @@ extension SweepFolder {
         }
     }
 
-    /// Whether another folder has a different file under the name of one of these videos.
-    func hasVideos(unlikeThoseOf other: SweepFolder) -> Bool {
-        videoFiles.contains { name in
-            let theirs = "\(other.videos)/\(name)"
-            return PathKind(at: theirs) != nil && !Self.isSame("\(videos)/\(name)", theirs, by: .contents)
+    /// Makes its videos also be in another folder. No file there is replaced: if one has the same name and other contents, the
+    /// video gets a name with its hash.
+    ///
+    /// - Parameters:
+    ///   - names: some of `videoFiles`; nil for all.
+    ///   - linking: whether both may be one file.
+    /// - Returns: the videos that got another name, which the other folder's store has to record.
+    func placeVideos(_ names: [String]? = nil, in goal: SweepFolder, linking: Bool) throws
+        -> [Store.RenamedFile]
+    {
+        try RunnerError.makeFolder(goal.videos)
+        return try (names ?? videoFiles).compactMap { name in
+            let source = "\(videos)/\(name)"
+            guard Self.differ(source, "\(goal.videos)/\(name)") else {
+                try Self.place(source, at: "\(goal.videos)/\(name)", linking: linking)
+                return nil
+            }
+            let hash = try SHA256.hex(ofFile: source)
+            let ending = name.dropFirst(name.withoutEnding.count)
+            var newName = "\(name.withoutEnding)-\(hash.prefix(8))\(ending)"
+            while Self.differ(source, "\(goal.videos)/\(newName)") {
+                newName = "\(newName.withoutEnding)-\(hash.prefix(8))\(ending)"
+            }
+            try Self.place(source, at: "\(goal.videos)/\(newName)", linking: linking)
+            return Store.RenamedFile(sha256: hash, path: "videos/\(name)", newPath: "videos/\(newName)")
         }
     }
 
-    /// Makes its videos also be in another folder. A different file of the same name there is moved to `replaced/`, not deleted.
-    ///
-    /// - Parameter linking: whether both may be one file.
-    func placeVideos(in goal: SweepFolder, linking: Bool, comparing comparison: Comparison) throws {
-        try RunnerError.makeFolder(goal.videos)
-        for name in videoFiles {
-            let source = "\(videos)/\(name)"
-            let target = "\(goal.videos)/\(name)"
+    /// Gives some of its videos their new names as well.
+    func addNames(of renamed: [Store.RenamedFile]) throws {
+        for file in renamed {
+            try Self.place("\(path)/\(file.path)", at: "\(path)/\(file.newPath)", linking: true)
+        }
+    }
+
+    /// Does nothing if the target exists.
+    private static func place(_ source: String, at target: String, linking: Bool) throws {
+        guard PathKind(at: target) == nil else { return }
+        try RunnerError.makeFolder(target.parentFolder)
+        if linking, link(source, target) == 0 { return }
+        do {
+            let copy = try PartialFile(for: target)
+            try Data(contentsOf: URL(fileURLWithPath: source), options: .alwaysMapped).withUnsafeBytes(
+                copy.write)
+            try copy.commit(replacing: false)
+        } catch let failure as PartialFile.Failure {
+            throw RunnerError.unwritable(path: target, found: failure.reason)
+        } catch {
+            throw RunnerError.unwritable(path: target, found: error.systemReason)
+        }
+    }
+
+    /// Moves the videos to `replaced/` that another folder has with other contents. They belong to the store that is set aside.
+    func setVideosAside(unlikeThoseOf other: SweepFolder) throws {
+        for name in videoFiles where Self.differ("\(videos)/\(name)", "\(other.videos)/\(name)") {
+            let place = try freePlace(for: "videos/\(name)")
             do {
-                if PathKind(at: target) != nil {
-                    if Self.isSame(source, target, by: comparison) { continue }
-                    try FileManager.default.moveItem(
-                        atPath: target, toPath: goal.freePlace(for: "videos/\(name)"))
-                }
-                try RunnerError.makeFolder(target.parentFolder)
-                if linking, link(source, target) == 0 { continue }
-                let copy = try PartialFile(for: target)
-                try Data(contentsOf: URL(fileURLWithPath: source), options: .alwaysMapped).withUnsafeBytes(
-                    copy.write)
-                try copy.commit(replacing: false)
-            } catch let failure as PartialFile.Failure {
-                throw RunnerError.unwritable(path: target, found: failure.reason)
-            } catch let error where !(error is RunnerError) {
-                throw RunnerError.unwritable(path: target, found: error.systemReason)
+                try FileManager.default.moveItem(atPath: "\(videos)/\(name)", toPath: place)
+            } catch {
+                throw RunnerError.unwritable(path: place, found: error.systemReason)
             }
         }
     }
@@ -121,8 +146,8 @@ extension SweepFolder {
         return place
     }
 
-    private static func isSame(_ one: String, _ other: String, by comparison: Comparison) -> Bool {
-        guard FileStamp(path: one)?.size == FileStamp(path: other)?.size else { return false }
-        return comparison == .sizes || FileManager.default.contentsEqual(atPath: one, andPath: other)
+    /// Whether the other file exists and has other contents.
+    private static func differ(_ file: String, _ other: String) -> Bool {
+        PathKind(at: other) != nil && !FileManager.default.contentsEqual(atPath: file, andPath: other)
     }
 }

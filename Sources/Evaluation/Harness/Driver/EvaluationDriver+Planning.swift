@@ -123,6 +123,7 @@ extension EvaluationDriver {
         }
         warnings += PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).lines
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
+        warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)
         try earlier.add(complete)
         return PlanPreview(

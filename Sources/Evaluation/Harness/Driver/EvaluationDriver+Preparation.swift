@@ -23,8 +23,11 @@ extension EvaluationDriver {
             let estimate = try PlanEstimate(
                 plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan))
             if requests.count > 1 { try earlier.add(plan) }
+            let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
+            let overwritten = try OverwrittenVideos(of: plan, in: store)
+            if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
+            GalleryFiles.removePreviews(of: overwritten.units, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
-                let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
                 for line in PlanWarnings(plan, decoder: try GuardedDecoder(store)).lines {
                     observer.note("warning: \(name)\(line)")
                 }

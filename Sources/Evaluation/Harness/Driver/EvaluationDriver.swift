@@ -70,6 +70,8 @@ package struct EvaluationDriver: Sendable {
                 plans[index].relatedStores = context.folder.relatedStores
             }
             for plan in plans { try plan.plan.checkStoppingWeights() }
+            let names = try Self.firstNames(in: plans.map(\.plan))
+            for index in plans.indices { plans[index].firstNames = names }
             let store = try openStore(for: plans.map(\.plan), observer)
             defer { try? store.close() }
             let results: Results
@@ -84,6 +86,14 @@ package struct EvaluationDriver: Sendable {
             try storage?.finish(store)
             return results
         }
+    }
+
+    /// Suites may share a generator and call it differently. Whichever of them generates a video, it gets the same path.
+    private static func firstNames(in plans: [RunPlan]) throws -> [String: String] {
+        let names = try plans.flatMap { plan in
+            try plan.systems.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
+        }
+        return Dictionary(names) { first, _ in first }
     }
 
     private func openStore(for plans: [RunPlan], _ observer: any RunObserver) throws -> Store {
@@ -132,11 +142,15 @@ package struct EvaluationDriver: Sendable {
 
     var home: URL { URL(fileURLWithPath: context.folder.path, isDirectory: true) }
 
+    func reportFolder(of plan: RunPlan) -> URL {
+        plan.reportFolder.map { home.appendingPathComponent($0, isDirectory: true) } ?? home
+    }
+
     private func report(
         _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
-        let folder = plan.plan.reportFolder.map { home.appendingPathComponent($0, isDirectory: true) } ?? home
+        let folder = reportFolder(of: plan.plan)
         try RunnerError.makeFolder(folder.path)
         let run = try RunReport(store: store, run: outcome.run)
         let written = try run.written(in: folder, withPublished: withPublished)

@@ -59,11 +59,15 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         scores = videos * resolved.metrics.count
         memory = Self.memory(resolved)
         let request = try resolved.request(RunEnvironment())
-        if try store?.hasFinished(request) == true {
+        let overwritten = Set(try OverwrittenVideos(of: resolved, in: store).units.map(\.video))
+        if overwritten.isEmpty, try store?.hasFinished(request) == true {
             (missingVideos, missingScores, disk, generationSeconds, scoringSeconds) = (0, 0, 0, 0, 0)
             return
         }
-        let stored = try store?.units(of: request) ?? []
+        var stored = try store?.units(of: request) ?? []
+        for index in stored.indices where overwritten.contains(stored[index].video) {
+            stored[index].status = .planned
+        }
         let finished = stored.filter { $0.status == .finished }
         let reusable = try store.map { try Self.reusable(resolved, $0, besides: finished) } ?? []
         let known = (finished + reusable + shared.units + stored).uniqued(by: VideoAddress.init)

@@ -9,21 +9,13 @@ struct PlannedVideos {
         var scores: [Int64: Set<String>] = [:]
     }
 
-    /// What makes two videos the same in a store.
-    private struct Key: Hashable {
-        var generator: String
-        var sample: String
-        var seed: UInt64
-        var encoding: String
-    }
-
     private struct Video {
-        var key: Key
+        var key: GenerationKey
         var system: Int
         var sample: String
     }
 
-    private var scores: [Key: Set<String>] = [:]
+    private var scores: [GenerationKey: Set<String>] = [:]
 
     mutating func add(_ resolved: ResolvedPlan) throws {
         let columns = Set(resolved.metrics.map { resolved.planned($0).column })
@@ -38,7 +30,7 @@ struct PlannedVideos {
             let number = Int64(-1 - shared.units.count)
             shared.units.append(
                 RunUnit(
-                    expected: video.sample, system: video.system, seed: Int(video.key.seed), video: number))
+                    expected: video.sample, system: video.system, seed: video.key.seed, video: number))
             shared.scores[number] = columns
         }
         return shared
@@ -50,8 +42,10 @@ struct PlannedVideos {
             let generator = try system.generatorHash(arithmetic: plan.arithmetic)
             return resolved.members.flatMap { member in
                 (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
-                    let key = Key(
-                        generator: generator, sample: member.hash, seed: seed, encoding: plan.encoding)
+                    // The suite's own clips are written for each sample; only generated videos are found by their keys.
+                    let key = GenerationKey(
+                        generator: system.kind == .generated ? generator : generator + member.hash,
+                        sample: member, seed: Int(seed), encoding: plan.encoding)
                     return Video(key: key, system: index, sample: member.id)
                 }
             }

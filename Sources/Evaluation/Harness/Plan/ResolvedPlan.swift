@@ -166,6 +166,8 @@ public struct ResolvedPlan: Sendable {
     var excludesImages = false
     /// Paths of the stores of other results folders that have some of the same systems.
     var relatedStores: [String] = []
+    /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
+    var firstNames: [String: String] = [:]
     /// See `RunRequest.movesToEnd`.
     var movesToEnd = true
 

@@ -59,6 +59,13 @@ struct GalleryFiles {
         return isPlayable(file.path) ? "\(videos)/\(name).\(ending)" : "\(previews)/\(name).mp4"
     }
 
+    /// Removes the copies that were made from the wrong files of overwritten videos.
+    static func removePreviews(of units: [RunUnit], in folder: URL) {
+        for file in units.compactMap(\.file) where !isPlayable(file.path) {
+            unlink(folder.appendingPathComponent(copyName(of: file)).path)
+        }
+    }
+
     /// The contact sheets of the run's own report, brought beside this one. They show video files as the run itself knew them,
     /// so a report that is made from the store alone takes them over.
     ///
@@ -105,7 +112,7 @@ struct GalleryFiles {
         guard let file = unit.file else { return "" }
         let original = URL(fileURLWithPath: report.store.absolute(file.path))
         if bundles, Self.isPlayable(original.path) {
-            return reference(try bundled(original, as: Self.copyName(of: file)))
+            return reference(try bundled(original, as: freeCopyName(of: file)))
         }
         guard makesCopy || bundles, !Self.isPlayable(original.path) else {
             return reference(original)
@@ -130,6 +137,14 @@ struct GalleryFiles {
             }
         }
         return reference(copy)
+    }
+
+    /// A bundle of a damaged folder may have another video under the usual name. That file is neither shown nor replaced.
+    private func freeCopyName(of file: VideoFile) -> String {
+        let name = Self.copyName(of: file)
+        guard let found = try? FileHash.of(folder.appendingPathComponent(name).path), found != file.sha256
+        else { return name }
+        return name.replacing(file.sha256.prefix(16), with: file.sha256)
     }
 
     /// A copy beside the page; the file's own place where it is gone.
@@ -171,7 +186,7 @@ extension RunReport {
     func gallery(
         input: (SampleRecord) throws -> String?, path: (RunUnit, Int) throws -> String
     ) rethrows -> Gallery {
-        let units = Dictionary(grouping: units.filter { $0.status == .finished }, by: \.sample)
+        let units = Dictionary(grouping: units.filter { $0.file != nil }, by: \.sample)
         return Gallery(
             items: try samples.enumerated().map { place, sample in
                 Gallery.Item(

@@ -79,6 +79,10 @@ package struct JoinedReport {
         note: (String) -> Void = { _ in }
     ) throws -> URL {
         var (content, gallery) = (content, Gallery(items: []))
+        var runs = runs
+        for index in runs.indices {
+            if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
+        }
         for (run, home) in runs {
             let files = GalleryFiles(
                 report: run, decoder: try GuardedDecoder(run.store), folder: folder, bundles: bundles)

@@ -98,6 +98,16 @@ package struct RunReport {
         samplesByID = Dictionary(known) { first, _ in first }
     }
 
+    /// Forgets the files that hold other videos, so that no page or export shows these.
+    ///
+    /// - Returns: what to tell the user; nil if there are none.
+    mutating func forgetOverwrittenFiles() throws -> String? {
+        let overwritten = try OverwrittenVideos(among: units, of: plan, in: store)
+        let videos = Set(overwritten.units.map(\.video))
+        for index in units.indices where videos.contains(units[index].video) { units[index].file = nil }
+        return overwritten.warning(consequence: "cannot be shown until the run's command is repeated")
+    }
+
     /// The report, without new pictures of videos.
     ///
     /// - Parameters:

@@ -35,7 +35,7 @@ struct VideoMaker {
 
     /// The videos that the store lacks.
     func missing() throws -> [RunUnit] {
-        try run.units().filter { !run.isImported($0) && lacksFile($0) }
+        try run.units().filter { try !run.isImported($0) && lacksFile($0) }
     }
 
     /// How many videos the generator of a system makes together.
@@ -46,7 +46,7 @@ struct VideoMaker {
         guard !wanted.isEmpty else { return [] }
         let units = try run.units().filter { !run.isImported($0) }
         let addresses = Set(wanted.map(VideoAddress.init))
-        let done = units.count { !lacksFile($0) && !addresses.contains(VideoAddress($0)) }
+        let done = units.count { $0.status == .finished && !addresses.contains(VideoAddress($0)) }
         return try share.work(
             .generate, units.filter { addresses.contains(VideoAddress($0)) }, done: done, total: units.count,
             waits: waits,
@@ -54,7 +54,7 @@ struct VideoMaker {
                 guard let system = left.first?.system else { return 1 }
                 return min(try batchSize(of: system), left.prefix { $0.system == system }.count)
             },
-            remaining: { lacksFile($0) ? () : nil },
+            remaining: { try lacksFile($0) ? () : nil },
             attempt: { open in
                 try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.system))
             })
@@ -69,10 +69,11 @@ struct VideoMaker {
         if mayNeedGPU, loaded.isProgram { loaded.rest() }
     }
 
-    /// A finished video whose file was deleted counts as missing.
-    private func lacksFile(_ unit: RunUnit) -> Bool {
+    /// A finished video counts as missing if its file was deleted, or overwritten with another video.
+    private func lacksFile(_ unit: RunUnit) throws -> Bool {
         guard unit.status == .finished, let file = unit.file else { return true }
-        return !FileManager.default.fileExists(atPath: store.absolute(file.path))
+        return try !FileManager.default.fileExists(atPath: store.absolute(file.path))
+            || store.isOverwritten(file)
     }
 
     /// Makes videos of one system.
@@ -134,17 +135,17 @@ struct VideoMaker {
             seed: SampleSeed.derive(planSeed: UInt64(unit.seed), sampleID: unit.sample))
     }
 
+    /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
     private func path(of unit: RunUnit) throws -> String {
-        let system = resolved.plan.systems[unit.system]
-        let hash = try system.generatorHash(arithmetic: resolved.plan.arithmetic)
+        let plan = resolved.plan
+        let system = plan.systems[unit.system]
+        let hash = try system.generatorHash(arithmetic: plan.arithmetic)
+        let name = VideoFolder.name(of: resolved.firstNames[hash] ?? system.id)
         let folder = try VideoFolder(
-            "\(videoRoot)/\(VideoFolder.name(of: system.id))-\(hash.prefix(8))",
-            fileExtension: resolved.encoding.fileExtension)
-        let plain = folder.path(of: unit.sample, seed: unit.seed)
-        guard try store.holds(plain, forOtherThan: unit.video) else { return plain }
-        // An earlier run made the file from another image or prompt, or stored it in another encoding.
-        let content = SHA256.hex(of: "\(run.member(unit).hash) \(resolved.plan.encoding)".utf8)
-        return folder.path(of: "\(unit.sample)-\(content.prefix(8))", seed: unit.seed)
+            "\(videoRoot)/\(name)-\(hash.prefix(8))", fileExtension: resolved.encoding.fileExtension)
+        let sample = run.member(unit)
+        let key = GenerationKey(generator: hash, sample: sample, seed: unit.seed, encoding: plan.encoding)
+        return folder.path(of: key)
     }
 
     private func comment(_ unit: RunUnit) -> String? {
@@ -296,7 +297,7 @@ private final class LoadedGenerator {
     }
 }
 
-/// Where the videos of a system lie: `videos/<system>-<hash>/<sample>-seed<seed>.<extension>`.
+/// Where the videos of a system lie: `videos/<system>-<hash>/<sample>-<hash of its inputs>-seed<seed>.<extension>`.
 struct VideoFolder {
     private let path: String
     private let fileExtension: String
@@ -307,8 +308,8 @@ struct VideoFolder {
         try RunnerError.makeFolder(path)
     }
 
-    func path(of sample: String, seed: Int) -> String {
-        let name = "\(path)/\(Self.safe(sample))-seed\(seed)"
+    func path(of key: GenerationKey) -> String {
+        let name = "\(path)/\(Self.safe(key.sample))-\(key.inputsDigest.prefix(8))-seed\(key.seed)"
         return fileExtension.isEmpty ? name : "\(name).\(fileExtension)"
     }
 

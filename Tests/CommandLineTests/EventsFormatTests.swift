@@ -1,0 +1,102 @@
+import Foundation
+import GRDB
+import Hashing
+import TestSupport
+import Testing
+
+/// `Fixtures/stores-b520f533.tar.gz` holds a project in the store format `13-events`, made by commit b520f533 with demo weights.
+/// Its test sets `A` and `B` both have a sample `2`, with different images.
+///
+/// - `sweep`: `ablation.yaml` over both test sets.
+/// - `grid`: τ × D₀ and the variant without FrameInit, on `A`.
+/// - `stopped`: `score calm noisy --until-decided flicker`, stopped after 8 of 40 samples.
+/// - `shards`: the two shards of `plan.yaml`, not merged. Each has another video under the name `2-seed0.mp4`.
+/// - `damaged`: the same shards as that commit merged them, with the video of `A` in place of that of `B`.
+@Suite("Stores in the format 13-events", .slow)
+struct EventsFormatTests {
+    private let workspace: Workspace
+    private var project: String { workspace.path("b520f533") }
+
+    init() throws {
+        workspace = try Workspace()
+        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-b520f533.tar.gz").path
+        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", workspace.folder])
+        try #require(unpacked.status == 0)
+    }
+
+    @discardableResult
+    private func run(_ command: String) throws -> ChildProcess {
+        let result = try Tool.run(command.components(separatedBy: " "), in: project)
+        try #require(result.status == 0, "\(command): \(result.errors)")
+        return result
+    }
+
+    private func text(_ file: String) throws -> String {
+        try String(contentsOfFile: "\(project)/\(file)", encoding: .utf8)
+    }
+
+    private func rows(_ sql: String, in folder: String) throws -> [Row] {
+        try DatabaseQueue(path: "\(project)/\(folder)/store.sqlite").read { try Row.fetchAll($0, sql: sql) }
+    }
+
+    /// The recorded paths of a folder's videos whose files have other contents than were recorded.
+    private func wrongFiles(in folder: String) throws -> [String] {
+        try rows("SELECT path, sha256 FROM video WHERE path IS NOT NULL", in: folder).filter {
+            try SHA256.hex(ofFile: "\(project)/\(folder)/\($0["path"] as String)") != $0["sha256"]
+        }.map { $0["path"] }
+    }
+
+    @Test func mergingKeepsBothVideosOfOneName() throws {
+        for _ in 1...2 {
+            try run("merge plan.yaml --out shards")
+            #expect(try wrongFiles(in: "shards") == [])
+            #expect(try rows("SELECT DISTINCT path FROM video", in: "shards").count == 4)
+        }
+        #expect(!FileManager.default.fileExists(atPath: project + "/shards/replaced"))
+    }
+
+    @Test func anOverwrittenVideoIsNamedAndGeneratedAgain() throws {
+        #expect(try wrongFiles(in: "damaged").count == 1)
+        let name = "1 video was overwritten with another video"
+        let bundle = try run("report damaged:2 --bundle --out sent")
+        #expect(bundle.errors.contains(name))
+        #expect(
+            try FileManager.default.contentsOfDirectory(atPath: project + "/sent/assets/videos").count == 1)
+        let dryRun = try run("sweep plan.yaml --out damaged --dry-run")
+        #expect(dryRun.output.contains("\(name) and will be generated again: 2 (ConsistI2V, seed 0"))
+        #expect(dryRun.output.contains("4, 1 still to do"))
+
+        let repaired = try run("sweep plan.yaml --out damaged --verbose")
+        #expect(repaired.errors.contains(name))
+        #expect(repaired.errors.contains("1 videos generated"))
+        #expect(try wrongFiles(in: "damaged") == [])
+        #expect(try !run("sweep plan.yaml --out damaged").errors.contains("overwritten"))
+    }
+
+    @Test func aBackupKeepsAnotherVideoOfTheSameName() throws {
+        let stranger = "backup/videos/ConsistI2V-18fcc42b/2-seed0.mp4"
+        try FileManager.default.createDirectory(
+            atPath: "\(project)/backup/videos/ConsistI2V-18fcc42b", withIntermediateDirectories: true)
+        try FileManager.default.copyItem(
+            atPath: "\(project)/shards/shards/2-of-2/videos/ConsistI2V-18fcc42b/2-seed0.mp4",
+            toPath: "\(project)/\(stranger)")
+        let before = try SHA256.hex(ofFile: "\(project)/\(stranger)")
+        try run("sweep plan.yaml --shard 1/2 --out shards/shards/1-of-2 --save-to backup")
+        #expect(try SHA256.hex(ofFile: "\(project)/\(stranger)") == before)
+        #expect(try wrongFiles(in: "backup") == [])
+        #expect(try wrongFiles(in: "shards/shards/1-of-2") == [])
+    }
+
+    @Test func pathsDependNeitherOnShardsNorOnTheOrderOfSuites() throws {
+        try run("sweep plan.yaml --out whole")
+        for shard in 1...2 { try run("sweep plan.yaml --shard \(shard)/2") }
+        try run("merge plan.yaml")
+        for suite in ["B", "A"] { try run("sweep plan.yaml --suite \(suite) --out reversed") }
+        let files = "SELECT path, sha256 FROM video ORDER BY path"
+        let expected = try rows(files, in: "whole")
+        #expect(Set(expected.map { $0["path"] as String }).count == 4)
+        #expect(try rows(files, in: "runs/plan") == expected)
+        #expect(try rows(files, in: "reversed") == expected)
+        #expect(try wrongFiles(in: "runs/plan") == [])
+    }
+}
