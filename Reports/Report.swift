@@ -10,6 +10,8 @@ public struct Report: Sendable {
     public let curves: [MeanCurve]
     /// Makes the intervals.
     public let bootstrap: ClusterBootstrap
+    /// What the systems differ in.
+    package let design: Design
     /// nil for a single system.
     package let ranking: Ranking?
     package let totals: [VBenchTotals]
@@ -45,15 +47,19 @@ public struct Report: Sendable {
     /// Throws: ``ReportError`` when the content contradicts itself.
     public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
         try content.validate()
-        (self.content, self.bootstrap) = (content, bootstrap)
-        ranking = Ranking(content, bootstrap)
+        var content = content
+        content.systems = content.systems.withCheckpointsInOrder(\.self)
+        self.content = content
+        self.bootstrap = bootstrap
+        design = Design(content.systems)
+        ranking = Ranking(content, design, bootstrap)
         // A system that is alone stands against no other: its means are over all that it has.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
         events = EventSummary(content)
         frameMeasures = FrameMeasure.all(in: content)
         drifts = DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)
-        worstCases = WorstCases(content, measures: frameMeasures)
+        worstCases = WorstCases(content, design, measures: frameMeasures)
         totals = VBenchTotals.all(in: content, aggregates)
         vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
         seedScatter = SeedScatter.all(in: content, aggregates)
@@ -75,7 +81,7 @@ public struct Report: Sendable {
     }
 
     /// The same with those names, and with the one rounding that all its tables and sentences use for each metric.
-    private var titled: Report {
+    var titled: Report {
         var report = self
         report.content = shown
         for (place, metric) in content.metrics.enumerated() {

@@ -1,24 +1,26 @@
 import Statistics
 
-/// All pairwise comparisons of a report. Only systems with the same protocol and kind of weights are compared.
+/// The pairwise comparisons of a report. Only systems with the same protocol and kind of weights are compared.
 ///
 /// Scores of single videos are compared by permutation, distribution metrics by a jackknife of the difference. Ranked
 /// systems are compared on the samples that their means are about, others on those that both have. Every metric is a
-/// question of its own: p values are corrected over the pairs of systems in one metric. In an ablation, the planned
-/// contrasts are corrected separately from all other pairs. A run with a stopping rule has sequential tests instead.
+/// question of its own: p values are corrected over the pairs of systems in one metric. The comparisons that the factors
+/// plan are corrected separately from the others, which are all remaining pairs or, among many variants, the best against
+/// the rest. A run with a stopping rule has sequential tests instead.
 public struct Comparisons: Sendable {
     /// Sorted by pair of systems, then by metric. Empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
-    /// Every row with each comparable row above it, real videos left out.
+    /// The pairs that are tested in some metric: a row, and one above it.
     private(set) var pairs: [Pair] = []
-    /// The ablations among the systems.
-    package private(set) var designs: [AblationDesign] = []
-    /// Their planned contrasts between ranked variants, by metric.
+    /// The planned comparisons between ranked variants, by metric.
     package private(set) var contrasts: [Contrast] = []
-    /// The main effects and interactions of the factorial ones, by metric.
+    /// The main effects and interactions of factorial ablations, by metric.
     package private(set) var effects: [FactorialEffect] = []
     /// By metric. A pair is there in one of its two orders.
     private var assessments: [String: [Pair: Assessment]] = [:]
+    private var tested: Set<Pair> = []
+    /// Those of them that do not depend on which system is best in a metric.
+    private var alwaysTested: Set<Pair> = []
 
     /// Ids of two systems.
     struct Pair: Hashable {
@@ -32,26 +34,37 @@ public struct Comparisons: Sendable {
     init() {}
 
     public init(_ content: ReportContent, test: PairedPermutationTest = PairedPermutationTest()) {
-        self.init(content.metrics, in: nil, content, Aggregates(content), ClusterBootstrap(), test)
+        self.init(
+            content.metrics, in: nil, content, Design(content.systems), Aggregates(content),
+            ClusterBootstrap(), test)
     }
 
     /// - Parameter category: nil for all videos. Within a category, only ranked systems are compared.
     init(
-        _ metrics: [MetricInfo], in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
+        _ metrics: [MetricInfo], in category: String?, _ content: ReportContent, _ design: Design,
+        _ aggregates: Aggregates,
         _ bootstrap: ClusterBootstrap, _ test: PairedPermutationTest = PairedPermutationTest()
     ) {
-        let rows = content.systems.filter { $0.isReal != true }
-        pairs = Pair.all(in: rows)
-        designs = AblationDesign.all(in: rows)
+        let rows = RowPairs(content.systems)
+        let awaited = content.stopping?.pairs.map(Pair.init) ?? []
+        let common = design.testsAllPairs ? rows.all : rows.ordered(design.steps.map(Pair.init) + awaited)
+        alwaysTested = Set(common)
+        // A model with another kind of weights than the ranked ones still has its own planned comparisons.
+        let apart = Set(
+            category == nil ? RankedSystems(content).apart.filter { !$0.isShort }.map(\.system) : [])
         for metric in metrics {
             var method = Assessment.Method(metric, content.margins, bootstrap)
             method.test = test
-            let ranked = aggregates.common[metric.id]?.systems ?? []
+            let ranked = Set(aggregates.common[metric.id]?.systems ?? [])
+            let pairs =
+                design.testsAllPairs
+                ? common : rows.ordered(common + Self.againstBest(in: metric, category, aggregates))
+            tested.formUnion(pairs)
             func isRanked(_ pair: Pair) -> Bool {
                 ranked.contains(pair.system) && ranked.contains(pair.baseline)
             }
             let rule = content.stopping
-            for family in families(of: rule == nil ? pairs.filter(isRanked) : pairs, rule) {
+            for family in families(of: rule == nil ? pairs.filter(isRanked) : pairs, design, awaited) {
                 method.sequence = rule.map { Assessment.Sequence(order: $0.order, comparisons: family.count) }
                 assess(family, in: metric.id, method) {
                     MeanSource(
@@ -61,31 +74,52 @@ public struct Comparisons: Sendable {
             }
             guard category == nil else { continue }
             // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
-            assess(pairs.filter { rule == nil && !isRanked($0) }, in: metric.id, method) {
-                MeanSource($0, metric.id, content, scores: aggregates.all($0, metric.id))
+            for family in families(of: pairs.filter { rule == nil && !isRanked($0) }, design, []) {
+                assess(family, in: metric.id, method) {
+                    MeanSource($0, metric.id, content, scores: aggregates.all($0, metric.id))
+                }
             }
-            for step in designs.flatMap(\.steps) where isRanked(Pair(step)) {
+            for step in design.steps
+            where isRanked(Pair(step)) || apart.isSuperset(of: [step.baseline, step.variant]) {
                 guard let found = assessments[metric.id]?[Pair(step)] else { continue }
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
             guard rule == nil else { continue }
-            effects += designs.flatMap {
+            effects += design.factorials.flatMap {
                 FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
         }
+        pairs = rows.ordered(Array(tested))
         all = pairs.flatMap { pair in
             metrics.compactMap { comparison(pair.system, with: pair.baseline, in: $0.id) }
         }
     }
 
-    /// Divides pairs into the planned contrasts of each ablation, and the rest. The baseline of a contrast is the variant
-    /// that has the component, whatever the order of the rows.
+    /// The system with the best mean against every other ranked one.
     ///
-    /// - Parameter rule: if it has comparisons, they are the one planned family.
-    private func families(of pairs: [Pair], _ rule: StoppingRule?) -> [[Pair]] {
+    /// A correction over these alone is enough to say who is worse than the best: the truly best system is excluded only if
+    /// one of its own comparisons goes wrong. Source: Hsu (1996), Multiple Comparisons, chapter 4.
+    private static func againstBest(in metric: MetricInfo, _ category: String?, _ aggregates: Aggregates)
+        -> [Pair]
+    {
+        guard metric.direction != .neither else { return [] }
+        let sign = metric.direction == .higher ? 1.0 : -1.0
+        let groups = (aggregates.common[metric.id]?.systems ?? []).compactMap {
+            aggregates.group(system: $0, metric: metric.id, category: category)
+        }
+        guard let best = groups.max(by: { sign * $0.summary.mean < sign * $1.summary.mean }) else {
+            return []
+        }
+        return groups.map { Pair(system: $0.system, baseline: best.system) }
+    }
+
+    /// Divides pairs into the families of the planned comparisons, and the rest. A planned comparison keeps its baseline,
+    /// whatever the order of the rows.
+    ///
+    /// - Parameter awaited: the comparisons of a stopping rule, which are the one planned family.
+    private func families(of pairs: [Pair], _ design: Design, _ awaited: [Pair]) -> [[Pair]] {
         let available = Set(pairs + pairs.map(\.reversed))
-        let awaited = rule?.pairs.map(Pair.init) ?? []
-        let contrasts = designs.flatMap(\.families).map { $0.map(Pair.init).filter(available.contains) }
+        let contrasts = design.families.map { $0.map(Pair.init).filter(available.contains) }
         let planned = awaited.isEmpty ? contrasts : [awaited]
         let taken = Set(planned.joined())
         return planned + [pairs.filter { !taken.contains($0) && !taken.contains($0.reversed) }]
@@ -105,7 +139,7 @@ public struct Comparisons: Sendable {
     /// The comparison of two systems in one metric, if any.
     public func comparison(_ system: String, with baseline: String, in metric: String) -> Comparison? {
         let pair = Pair(system: system, baseline: baseline)
-        guard pairs.contains(pair) else { return nil }
+        guard tested.contains(pair) else { return nil }
         return assessment(of: system, against: baseline, in: metric).flatMap { Comparison(metric, pair, $0) }
     }
 
@@ -115,17 +149,24 @@ public struct Comparisons: Sendable {
         return assessments[metric]?[pair] ?? assessments[metric]?[pair.reversed]?.reversed
     }
 
-    /// Of all pairs of some systems.
+    /// Whether two systems were tested against each other in every metric that has tests.
+    func hasTested(_ system: String, _ other: String) -> Bool {
+        let pair = Pair(system: system, baseline: other)
+        return alwaysTested.contains(pair) || alwaysTested.contains(pair.reversed)
+    }
+
+    /// Of all tested pairs of some systems.
     func assessments(among systems: [String], in metric: String) -> [Assessment] {
-        pairs.filter { systems.contains($0.system) && systems.contains($0.baseline) }
+        let systems = Set(systems)
+        return pairs.filter { systems.contains($0.system) && systems.contains($0.baseline) }
             .compactMap { assessment(of: $0.system, against: $0.baseline, in: metric) }
     }
 
     /// A main effect or an interaction; nil unless the design is factorial.
-    func effect(_ components: [Ablation.Component], of design: AblationDesign, in metric: String)
+    func effect(_ components: [Ablation.Component], of design: Factorial, in metric: String)
         -> Assessment?
     {
-        effects.first { $0.metric == metric && $0.model == design.model && $0.components == components }?
+        effects.first { $0.metric == metric && $0.model == design.title && $0.components == components }?
             .assessment
     }
 
@@ -139,20 +180,38 @@ public struct Comparisons: Sendable {
 }
 
 extension Comparisons.Pair {
-    init(_ step: AblationDesign.Step) { self.init(system: step.without, baseline: step.with) }
+    init(_ step: Design.Step) { self.init(system: step.variant, baseline: step.baseline) }
 
-    /// Whether both are variants of one ablation, whose planned contrasts stand for this pair.
-    func isCovered(by designs: [AblationDesign]) -> Bool {
-        designs.contains { $0.covers([system, baseline]) }
+    /// Whether planned comparisons stand for this pair.
+    func isCovered(by design: Design) -> Bool { design.covers([system, baseline]) }
+}
+
+/// The pairs of a report's rows that may be compared: each a row and one above it.
+struct RowPairs {
+    private let rows: [System]
+    private let places: [String: Int]
+
+    init(_ systems: [System]) {
+        rows = systems.filter(\.competes)
+        places = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
     }
 
-    /// Every row with each comparable row above it.
-    static func all(in rows: [System]) -> [Self] {
-        rows.enumerated().flatMap { index, row in
-            rows[..<index].filter { Mismatch.all($0, row).isEmpty }.map {
-                Self(system: row.id, baseline: $0.id)
-            }
+    var all: [Comparisons.Pair] {
+        rows.indices.flatMap { row in (0..<row).compactMap { pair(row, above: $0) } }
+    }
+
+    /// Those of some pairs that are among `all`, once each and in its order.
+    func ordered(_ pairs: [Comparisons.Pair]) -> [Comparisons.Pair] {
+        let indices = pairs.map { [places[$0.system], places[$0.baseline]].compactMap(\.self).sorted(by: >) }
+        return Set(indices.filter { $0.count == 2 && $0[0] != $0[1] }).sorted {
+            $0.lexicographicallyPrecedes($1)
         }
+        .compactMap { pair($0[0], above: $0[1]) }
+    }
+
+    private func pair(_ row: Int, above: Int) -> Comparisons.Pair? {
+        guard Mismatch.all(rows[above], rows[row]).isEmpty else { return nil }
+        return Comparisons.Pair(system: rows[row].id, baseline: rows[above].id)
     }
 }
 

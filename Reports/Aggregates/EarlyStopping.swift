@@ -32,7 +32,7 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         let attempted = Set(
             content.scores.lazy.filter { [.scored, .failed].contains($0.status) }.map(\.video))
         let videos = Dictionary(grouping: attempted, by: \.system)
-        let models = content.systems.filter { $0.isReal != true }
+        let models = content.systems.filter(\.competes)
         totalSamples = rule.order.count
         totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
         variants = models.map { model in

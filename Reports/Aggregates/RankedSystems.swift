@@ -26,8 +26,9 @@ public struct RankedSystems: Sendable, Codable, Equatable {
 
     public init(_ content: ReportContent) {
         // Where several groups are as large, the systems that belong to all of them; never a single one.
-        let groups = Self.largestGroups(content.systems.filter { $0.isReal != true })
-        let shared = (groups.first ?? []).filter { id in groups.allSatisfy { $0.contains(id) } }
+        let groups = Self.largestGroups(content.systems.filter(\.competes))
+        let members = groups.map(Set.init)
+        let shared = (groups.first ?? []).filter { id in members.allSatisfy { $0.contains(id) } }
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
         // Of a system with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
@@ -40,19 +41,21 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let example = content.systems.first { $0.id == ranked.first }
         self.ranked = ranked
         pooled = Self.largestGroups(content.systems).first ?? []
-        apart = content.systems.filter { !ranked.contains($0.id) }.map {
+        let rankedIDs = Set(ranked)
+        apart = content.systems.filter { !rankedIDs.contains($0.id) }.map {
             Apart(
                 system: $0.id, reason: short[$0.id]?.text ?? Mismatch.reason($0, unlike: example),
                 isShort: short[$0.id] != nil)
         }
     }
 
-    /// Ids of systems that share a protocol and have no mismatch, real videos apart; in the order of their first rows.
+    /// Ids of systems that share a protocol and have no mismatch, real videos and controls apart; in the order of their first rows.
     private static func largestGroups(_ systems: [System]) -> [[String]] {
-        let groups = systems.flatMap { system in
-            let alike = systems.filter {
-                ($0.isReal == true) == (system.isReal == true) && Mismatch.all($0, system).isEmpty
-            }
+        let kinds = systems.uniqued {
+            ["\($0.competes)", Provenance.warning([$0.weights])?.rawValue] + $0.protocolNames
+        }
+        let groups = kinds.flatMap { system in
+            let alike = systems.filter { $0.competes == system.competes && Mismatch.all($0, system).isEmpty }
             return system.protocolNames.sorted().map { name in
                 alike.filter { $0.protocolNames.contains(name) }.map(\.id)
             }
@@ -70,7 +73,10 @@ enum Mismatch: CaseIterable {
     static func all(_ one: System, _ other: System) -> [Mismatch] {
         allCases.filter {
             switch $0 {
-            case .weights: Provenance.warning([one.weights]) != Provenance.warning([other.weights])
+            // A control has no weights, and is meant to stand beside any.
+            case .weights:
+                one.isControl != true && other.isControl != true
+                    && Provenance.warning([one.weights]) != Provenance.warning([other.weights])
             case .protocols: !one.protocolNames.contains(where: other.protocolNames.contains)
             }
         }
@@ -89,6 +95,7 @@ enum Mismatch: CaseIterable {
     /// The weights and protocol of a system, as far as they differ from another one's.
     static func reason(_ system: System, unlike other: System?) -> String {
         guard system.isReal != true else { return "real videos" }
+        guard system.isControl != true else { return "repeats the input image" }
         let found = other.map { all(system, $0) } ?? allCases
         return (found.isEmpty ? [.protocols] : found).map { $0.text(of: system) }.joined(separator: ", ")
     }
@@ -155,9 +162,16 @@ public struct CommonSamples: Sendable {
     /// Systems that are ranked in other metrics and have too few samples in this one.
     private(set) var short: [String: Shortage]
     private var categories: Set<String> = []
+    private let members: Set<String>
+
+    private init(systems: [String], short: [String: Shortage]) {
+        self.systems = systems
+        self.short = short
+        members = Set(systems)
+    }
 
     /// Whether the mean of a system is limited to the common samples.
-    package func limits(_ system: String) -> Bool { isPartial && systems.contains(system) }
+    package func limits(_ system: String) -> Bool { isPartial && members.contains(system) }
 
     /// Whether a video counts in a mean.
     ///
@@ -169,10 +183,13 @@ public struct CommonSamples: Sendable {
 
     static func all(in content: ReportContent, ranked: [String]) -> [String: CommonSamples] {
         func common(_ systems: some Collection<String>, _ short: [String: Shortage]) -> CommonSamples {
-            CommonSamples(systems: ranked.filter { systems.contains($0) && short[$0] == nil }, short: short)
+            let systems = Set(systems)
+            return CommonSamples(
+                systems: ranked.filter { systems.contains($0) && short[$0] == nil }, short: short)
         }
         var found: [String: CommonSamples] = [:]
-        let scores = content.scores.filter { $0.value != nil && ranked.contains($0.video.system) }
+        let rankedIDs = Set(ranked)
+        let scores = content.scores.filter { $0.value != nil && rankedIDs.contains($0.video.system) }
         for (metric, scores) in Dictionary(grouping: scores, by: \.metric) {
             let samples = Dictionary(grouping: scores, by: \.video.system)
                 .mapValues { Set($0.map(\.video.sample)) }
@@ -191,7 +208,7 @@ public struct CommonSamples: Sendable {
         }
         for (metric, values) in Dictionary(grouping: content.setValues, by: \.metric) {
             let sizes = Dictionary(
-                values.filter { ranked.contains($0.system) }.map { ($0.system, $0.videos) }
+                values.filter { rankedIDs.contains($0.system) }.map { ($0.system, $0.videos) }
             ) { first, _ in first }
             found[metric] = common(sizes.keys, Shortage.all(sizes: sizes))
         }

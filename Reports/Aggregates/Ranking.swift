@@ -13,16 +13,18 @@ package struct Ranking: Sendable {
     /// What to do where samples are too few for a leader in any metric.
     package private(set) var shortage: String?
     private let content: ReportContent
+    private let design: Design
     private let bootstrap: ClusterBootstrap
 
     /// - Returns: nil where there is nothing to compare.
-    init?(_ content: ReportContent, _ bootstrap: ClusterBootstrap) {
+    init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
         guard content.systems.count > 1 else { return nil }
         self.content = content
+        self.design = design
         self.bootstrap = bootstrap
         systems = RankedSystems(content)
         aggregates = Aggregates(content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
-        comparisons = Comparisons(content.metrics, in: nil, content, aggregates, bootstrap)
+        comparisons = Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
         for metric in content.metrics {
             leaders[metric.id] = Leaders(metric, in: nil, content, aggregates, comparisons)
         }
@@ -49,7 +51,7 @@ package struct Ranking: Sendable {
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
     func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
-        let comparisons = Comparisons([metric], in: category, content, aggregates, bootstrap)
+        let comparisons = Comparisons([metric], in: category, content, design, aggregates, bootstrap)
         return Leaders(metric, in: category, content, aggregates, comparisons)
     }
 }

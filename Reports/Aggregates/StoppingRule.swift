@@ -10,7 +10,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
 
     /// Ids of the metrics that have to be decided.
     package var metrics: [String]
-    /// The comparisons that have to be decided: the contrasts of ablations, and all pairs that no ablation covers.
+    /// The comparisons that have to be decided: the planned ones, and all pairs that these do not cover.
     package var pairs: [Pair]
     /// The seed of the order.
     package var seed: UInt64
@@ -18,13 +18,18 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     package var order: [String]
 
     package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
-        let rows = systems.filter { $0.isReal != true }
-        let designs = AblationDesign.all(in: rows)
-        let others = Comparisons.Pair.all(in: rows).filter { !$0.isCovered(by: designs) }
+        let design = Design(systems)
+        let rows = RowPairs(systems)
+        let comparable = Set(rows.ordered(design.steps.map(Comparisons.Pair.init)))
+        let planned = design.steps.map(Comparisons.Pair.init).filter {
+            comparable.contains($0) || comparable.contains($0.reversed)
+        }
+        let others =
+            design.covers(design.variants.map(\.id)) ? [] : rows.all.filter { !$0.isCovered(by: design) }
         self.metrics = metrics
         self.seed = seed
         self.order = order
-        pairs = (designs.flatMap(\.steps).map(Comparisons.Pair.init) + others).map {
+        pairs = (planned + others).map {
             Pair(variant: $0.system, baseline: $0.baseline)
         }
     }

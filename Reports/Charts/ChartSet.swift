@@ -19,16 +19,13 @@ struct ChartSet {
     private(set) var drifts: [Chart] = []
     /// By metric id.
     private(set) var extrapolations: [String: Chart] = [:]
-    /// Motion against consistency.
-    private(set) var grids: [Chart] = []
-    let gridViews: [GridView]
-    /// Each metric over the steps of a training run.
-    private(set) var checkpoints: [Chart] = []
-    let checkpointSeries: CheckpointSeries?
+    /// Each metric over the factors, then motion against consistency.
+    private(set) var factors: [Chart] = []
+    let tradeOffs: [TradeOff]
 
     /// In the order of the report.
     var all: [Chart] {
-        [overview].compactMap(\.self) + checkpoints + grids + metrics.compactMap { extrapolations[$0.id] }
+        [overview].compactMap(\.self) + factors + metrics.compactMap { extrapolations[$0.id] }
             + drifts + curves
             + metrics.compactMap { bars[$0.id] }
     }
@@ -39,16 +36,15 @@ struct ChartSet {
 
     init(_ report: Report) {
         (self.report, metrics) = (report, report.content.metrics)
-        gridViews = GridView.all(report.content, report.aggregates)
-        checkpointSeries = CheckpointSeries(report)
+        tradeOffs = TradeOff.all(in: report)
         overview = OverviewChart(report).map {
             Chart(path: names.path("overview"), svg: $0.svg, description: $0.description, caption: "")
         }
-        grids = gridViews.map { $0.chart(&names) }
+        factors = metrics.compactMap { overFactors($0) }
+        factors += tradeOffs.map { $0.chart(&names, report) }
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         curves = report.curves.grouped(by: \.id).map { lines($0) }
-        checkpoints = metrics.compactMap { overSteps($0) }
         let measures = report.frameMeasures.filter { measure in
             metrics.contains { $0.id == measure.metric.id }
         }
@@ -66,12 +62,23 @@ struct ChartSet {
             caption: "")
     }
 
-    private mutating func overSteps(_ metric: MetricInfo) -> Chart? {
-        guard let series = checkpointSeries else { return nil }
-        let label = Self.label([metric.weights] + series.checkpoints.map(\.system.weights))
-        guard let chart = CheckpointChart(metric, series, report, label: label) else { return nil }
+    /// A heat map if two settings vary, and a curve if one ordered setting does.
+    private mutating func overFactors(_ metric: MetricInfo) -> Chart? {
+        let varied = report.design.variedSettings
+        let label = Self.label([metric.weights] + report.content.systems.map(\.weights))
+        if varied.count > 1,
+            let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, label: label)
+        {
+            return Chart(
+                path: names.path("heat-map-" + metric.id), svg: map.svg, description: map.description,
+                caption: "")
+        }
+        guard let factor = varied.first(where: \.isOrdered),
+            let curve = FactorCurve(metric, over: factor, report, label: label)
+        else { return nil }
+        let prefix = factor.kind == .checkpoint ? "checkpoints" : "by-\(factor.name)"
         return Chart(
-            path: names.path("checkpoints-" + metric.id), svg: chart.svg, description: chart.description,
+            path: names.path("\(prefix)-\(metric.id)"), svg: curve.svg, description: curve.description,
             caption: "")
     }
 

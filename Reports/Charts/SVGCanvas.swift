@@ -51,9 +51,12 @@ struct SVGCanvas {
                 + "x2=\"\(Self.number(end.x))\" y2=\"\(Self.number(end.y))\"/>")
     }
 
-    mutating func rectangle(x: Double, y: Double, width: Double, height: Double, style: String) {
+    mutating func rectangle(
+        x: Double, y: Double, width: Double, height: Double, style: String, opacity: Double? = nil
+    ) {
+        let shade = opacity.map { " opacity=\"\(NumberFormat.fixed($0, decimals: 2))\"" } ?? ""
         elements.append(
-            "<rect class=\"\(style)\" x=\"\(Self.number(x))\" y=\"\(Self.number(y))\" "
+            "<rect class=\"\(style)\"\(shade) x=\"\(Self.number(x))\" y=\"\(Self.number(y))\" "
                 + "width=\"\(Self.number(width))\" height=\"\(Self.number(height))\"/>")
     }
 

@@ -169,18 +169,6 @@ extension Assessment {
     }
 }
 
-extension RegressionGate: Encodable {
-    private enum CodingKeys: String, CodingKey { case outcome, samplesNeeded, checks, unchecked }
-
-    package func encode(to encoder: any Encoder) throws {
-        var fields = encoder.container(keyedBy: CodingKeys.self)
-        try fields.encode(outcome, forKey: .outcome)
-        try fields.encodeIfPresent(samplesNeeded, forKey: .samplesNeeded)
-        try fields.encode(checks, forKey: .checks)
-        try fields.encode(unchecked.map(\.id), forKey: .unchecked)
-    }
-}
-
 extension RegressionGate.Check: Encodable {
     private enum CodingKeys: String, CodingKey {
         case metric, variant, baseline, outcome, reason, samplesNeeded

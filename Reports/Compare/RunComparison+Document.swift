@@ -155,24 +155,3 @@ extension RunComparison.Pair {
         Table.Names(latex: system == baseline ? system : "\(system)-and-\(baseline)", csv: csv)
     }
 }
-
-extension RunComparison {
-    /// `compare.json`.
-    package func json(gate: RegressionGate? = nil) throws -> String {
-        func facts(_ content: ReportContent) -> JSONObject {
-            [
-                "run": content.provenance.run, "suite": content.suite.id,
-                "suite_version": content.suite.version, "code_version": content.provenance.codeVersion,
-                "command": content.provenance.command,
-            ]
-        }
-        let record: JSONObject = [
-            // The version is raised when a field is removed or changes its meaning.
-            "format": "i2vbench.comparison", "format_version": 1, "run": facts(run.content),
-            "baseline_run": facts(baselineRun.content), "findings": findings,
-            "totals": totals.isEmpty ? nil : totals, "gaps": gaps, "apart": apart.isEmpty ? nil : apart,
-            "notices": notices, "margins": margins, "gate": gate,
-        ]
-        return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
-    }
-}

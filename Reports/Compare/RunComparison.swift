@@ -78,8 +78,9 @@ package struct RunComparison: Sendable {
             try named.isEmpty
             ? Self.pairs(one, other)
             : named.map { (try system($0.system, one), try system($0.baseline, other)) }
-        // A system can be compared with itself, for which a report has no test.
-        let isOneRun = !isPlanned && one == other && candidates.allSatisfy { $0.id != $1.id }
+        // A report has no test for a system against itself or a control, nor for most pairs of many variants.
+        let isOneRun =
+            !isPlanned && one == other && candidates.allSatisfy { run.comparisons.hasTested($0.id, $1.id) }
         let margins = margins ?? one.margins ?? Margins()
         self.margins = margins
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
@@ -138,9 +139,14 @@ package struct RunComparison: Sendable {
 
 extension RunComparison {
     private static func pairs(_ one: ReportContent, _ other: ReportContent) throws -> [(System, System)] {
-        // Real videos are the same in every run.
-        let systems = one.systems.filter { $0.isReal != true }
-        let others = other.systems.filter { $0.isReal != true }
+        // Real videos and controls are the same in every run.
+        func models(_ content: ReportContent) -> [System] {
+            content.systems.filter {
+                content.systems.contains(where: \.competes) ? $0.competes : $0.isReal != true
+            }
+        }
+        let systems = models(one)
+        let others = models(other)
         let common = systems.compactMap { system in
             others.first { $0.title == system.title }.map { (system, $0) }
         }

@@ -51,7 +51,14 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
         var content = self
-        for place in systems.indices { content.systems[place].folder = systems[place].folderName }
+        for place in systems.indices {
+            content.systems[place].folder = systems[place].folderName
+            content.systems[place].settings = systems[place].settings?.map { setting in
+                var short = setting
+                short.value = setting.value.replacing(#/(^|,)/[^,]*\//#) { $0.1 }
+                return short
+            }
+        }
         return content
     }
 
@@ -296,16 +303,18 @@ extension ReportContent {
 }
 
 extension [System] {
-    /// Variants of an ablation under what they lack: `w/o FrameInit` beside `ConsistI2V`, not `ConsistI2V w/o FrameInit`.
+    /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
+    /// and a control is labelled.
     package var withShortTitles: [System] {
         let full = filter { $0.toggles == Ablation() }
-        guard full.count == 1 else { return self }
         return map { system in
-            guard let toggles = system.toggles, let label = toggles.label,
-                system.title == toggles.title(of: full[0].title)
-            else { return system }
             var short = system
-            short.title = label
+            if system.isControl == true, !system.title.hasSuffix(" (control)") { short.title += " (control)" }
+            if full.count == 1, let toggles = system.toggles, let label = toggles.label,
+                system.title == toggles.title(of: full[0].title)
+            {
+                short.title = label
+            }
             return short
         }
     }

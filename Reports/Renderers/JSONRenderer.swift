@@ -32,7 +32,10 @@ package struct JSONRenderer: Sendable {
         package var vbenchTotals: [VBenchTotals]?
         /// The Quality, Semantic and Total scores of VBench's leaderboard; omitted without most of their dimensions.
         package var vbenchScores: [VBenchScores]?
-        /// The planned contrasts of an ablation, and the effects of a factorial one; omitted if there are none.
+        /// What the variants differ in, and the comparisons that follow from it; omitted if there are none.
+        package var factors: [FactorRecord]?
+        package var plannedComparisons: [Contrast]?
+        /// Those of them that remove a component, and the effects of a factorial ablation; omitted if there are none.
         package var contrasts: [Contrast]?
         package var effects: [FactorialEffect]?
     }
@@ -47,6 +50,8 @@ package struct JSONRenderer: Sendable {
     /// Everything but the values of single videos.
     package func summary(of report: Report) -> Record {
         let ranking = report.ranking?.systems
+        let planned = report.comparisons.contrasts
+        let removals = planned.filter { $0.step.component != nil }
         var short = report.content
         (short.scores, short.curves) = ([], [])
         short.timelines = []
@@ -62,7 +67,8 @@ package struct JSONRenderer: Sendable {
             ranking: ranking?.apart.isEmpty == false ? ranking : nil,
             vbenchTotals: report.totals.isEmpty ? nil : report.totals,
             vbenchScores: report.vbenchScores.isEmpty ? nil : report.vbenchScores,
-            contrasts: report.comparisons.contrasts.isEmpty ? nil : report.comparisons.contrasts,
+            factors: report.design.factors.isEmpty ? nil : report.design.records,
+            plannedComparisons: planned.isEmpty ? nil : planned, contrasts: removals.isEmpty ? nil : removals,
             effects: report.comparisons.effects.isEmpty ? nil : report.comparisons.effects)
     }
 

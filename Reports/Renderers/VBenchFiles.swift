@@ -55,15 +55,19 @@ package struct VBenchFiles: Sendable {
     }
 
     private var exports: [Export] {
-        report.content.systems.enumerated().flatMap { place, system in
-            VBenchDimension.Mode.allCases.compactMap { mode -> Export? in
-                let values = Self.dimensions.compactMap { name, shortMetric in
-                    let dimension = VBenchDimension.all.first { $0.name == name }
-                    let metric =
-                        dimension.map { report.content.metric(for: $0, mode, report.aggregates) }
-                        ?? (mode == .short ? shortMetric : nil)
+        let modes = VBenchDimension.Mode.allCases
+        let metrics = modes.map { mode in
+            Self.dimensions.map { name, shortMetric in
+                let dimension = VBenchDimension.all.first { $0.name == name }
+                let metric = dimension.map { report.content.metric(for: $0, mode, report.aggregates) }
+                return (name, metric ?? (mode == .short ? shortMetric : nil))
+            }
+        }
+        return report.content.systems.enumerated().flatMap { place, system in
+            zip(modes, metrics).compactMap { mode, metrics -> Export? in
+                let values = metrics.compactMap { name, metric in
                     // Of all videos, also where tables leave out samples that other systems lack.
-                    return metric.flatMap { VBenchValues(report.aggregates.all(system.id, $0)) }.map {
+                    metric.flatMap { VBenchValues(report.aggregates.all(system.id, $0)) }.map {
                         (name, $0)
                     }
                 }

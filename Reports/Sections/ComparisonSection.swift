@@ -1,7 +1,8 @@
 import Statistics
 
 extension ReportSections {
-    /// Most pairs of systems that get a column each, apart from planned contrasts; `report.json` has all.
+    /// Most pairs of systems that get a column each, planned or not; `report.json` has all.
+    private static let printedPlannedPairs = 48
     private static let printedPairs = 10
 
     /// Whether systems differ: one column for each pair, one row for each metric.
@@ -12,13 +13,16 @@ extension ReportSections {
         }
         let metrics = scoredMetrics.filter { assessments($0).contains { $0 != nil } }
         guard !metrics.isEmpty else { return [] }
-        let compared = content.systems.filter { $0.isReal != true }
+        let compared = content.systems.filter(\.competes)
         /// A, B, C … for the systems that are compared.
         func letter(_ id: String) -> String {
             let index = compared.firstIndex { $0.id == id } ?? 0
             return String(UnicodeScalar(UInt8(65 + index % 26))) + (index < 26 ? "" : "\(index / 26)")
         }
-        let names = compared.map { "\(letter($0.id)): “\($0.title)”" }.joined(separator: "; ")
+        let used = Set(pairs.flatMap { [$0.system, $0.baseline] })
+        let names = compared.filter { design.testsAllPairs || used.contains($0.id) }.map {
+            "\(letter($0.id)): “\($0.title)”"
+        }.joined(separator: "; ")
         let shown = metrics.flatMap(assessments).compactMap(\.self)
         let omitted = comparisons.pairs.count - pairs.count
         let sentences =
@@ -39,12 +43,14 @@ extension ReportSections {
         return [.heading(2, "Differences between \(noun)s"), .table(table)]
     }
 
-    /// The planned contrasts, and the pairs that no ablation covers.
+    /// The planned comparisons, and the pairs that these do not cover.
     var shownPairs: [Comparisons.Pair] {
-        let planned = comparisons.designs.flatMap(\.steps).map(Comparisons.Pair.init)
-        let others = comparisons.pairs.filter { !$0.isCovered(by: comparisons.designs) }
+        let planned = design.steps.map(Comparisons.Pair.init)
+            .filter { comparisons.hasTested($0.system, $0.baseline) }.prefix(Self.printedPlannedPairs)
+        let others = comparisons.pairs.filter { !$0.isCovered(by: design) }
         let isLong = others.count > Self.printedPairs
-        return planned + (isLong ? others.filter { $0.baseline == others[0].baseline } : others)
+        let first = others.filter { $0.baseline == others[0].baseline }.prefix(Self.printedPlannedPairs)
+        return Array(planned) + (isLong ? Array(first) : others)
     }
 
     private func methods(of assessments: [Assessment]) -> String {

@@ -19,7 +19,7 @@ extension ReportSections {
         let weights = Provenance.warnings.compactMap { weights -> String? in
             let titles = content.systems.filter { $0.weights == weights }.map(\.title)
             // The top of the report says what holds for all.
-            return titles.isEmpty || titles.count == content.systems.count { $0.isReal != true }
+            return titles.isEmpty || titles.count == content.systems.count(where: \.competes)
                 ? nil : "Made with \(weights.words): \(Self.listed(titles))."
         }
         return [.heading(2, Self.samplesTitle)]

@@ -58,12 +58,21 @@ extension Headline {
         let values = "\(value(metric, best)), next: \(title(next)) \(value(metric, next))"
         return Standing(
             lead: Lead(metric: metric, winner: best, others: worse),
-            equivalent: equivalent, open: rivals.filter { !(worse + equivalent).contains($0) },
+            equivalent: equivalent,
+            open: rivals.filter { ![.better, .equivalent].contains(test($0)?.verdict) },
             tests: comparisons.assessments(among: ranked, in: metric.id),
             text: "\(Self.name(metric)) (\(values))", size: test(next)?.relativeSize ?? 0)
     }
 
-    private func title(_ system: String) -> String { sections.content.title(of: system) }
+    private func title(_ system: String) -> String { sections.titles[system] ?? system }
+
+    /// `a, b, c, d and 40 more`
+    private func titles(_ systems: [String]) -> String {
+        let named =
+            systems.count > 8
+            ? systems.prefix(4).map(title) + ["\(systems.count - 4) more"] : systems.map(title)
+        return Self.list(named)
+    }
 
     /// The clearest lead first.
     private func listed(_ standings: [Standing]) -> String {
@@ -86,11 +95,11 @@ extension Headline {
             ]
             if !first.equivalent.isEmpty {
                 let margin = withinMargin(alike.map(\.lead.metric))
-                clauses.append("it is equivalent to \(Self.list(first.equivalent.map(title))) \(margin)")
+                clauses.append("it is equivalent to \(titles(first.equivalent)) \(margin)")
             }
             if !first.open.isEmpty {
                 clauses.append(
-                    "there is not enough data to rank it above \(Self.list(first.open.map(title)))")
+                    "there is not enough data to rank it above \(titles(first.open))")
             }
             return [.strong(title(first.lead.winner)), .text(clauses.joined(separator: "; ") + ".")]
         }

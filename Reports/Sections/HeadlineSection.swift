@@ -1,10 +1,13 @@
 import Statistics
 
 extension ReportSections {
-    /// The result in a few paragraphs: what each component of an ablation does, or which model is best.
+    /// The result in a few paragraphs: what each factor does, or which model is best.
     var headline: [Block] {
-        ([stoppingConclusion, checkpointConclusion].compactMap(\.self) + Headline(self).paragraphs).map(
-            Block.paragraph)
+        let headline = Headline(self)
+        return
+            ([stoppingConclusion, bestConclusion].compactMap(\.self) + headline.paragraphs
+            + headline.controlParagraphs)
+            .map(Block.paragraph)
     }
 }
 
@@ -13,7 +16,7 @@ struct Headline {
     let sections: ReportSections
     /// The ranked systems.
     let systems: [System]
-    /// The metrics that have a direction, and values for several of these systems.
+    /// The metrics that have a direction, and values for several systems that are compared.
     let metrics: [MetricInfo]
 
     /// One system is significantly better than others in a metric.
@@ -25,11 +28,14 @@ struct Headline {
     }
 
     init(_ sections: ReportSections) {
-        let systems = sections.content.systems.filter { sections.report.ranked.contains($0.id) }
+        let ranked = Set(sections.report.ranked)
+        let compared = ranked.union(
+            sections.comparisons.contrasts.flatMap { [$0.step.baseline, $0.step.variant] })
+        let tested = sections.content.systems.filter { compared.contains($0.id) }
         self.sections = sections
-        self.systems = systems
+        systems = tested.filter { ranked.contains($0.id) }
         metrics = sections.scoredMetrics.filter { metric in
-            metric.direction != .neither && systems.count { sections.group($0, metric) != nil } > 1
+            metric.direction != .neither && tested.count { sections.group($0, metric) != nil } > 1
         }
     }
 
@@ -37,18 +43,42 @@ struct Headline {
 
     var paragraphs: [[Span]] {
         guard !metrics.isEmpty else { return keyValues }
+        let hasContrasts = comparisons.contrasts.contains { !$0.step.changesModel }
         guard sections.content.stopping == nil else {
-            return (comparisons.contrasts.isEmpty ? [] : ablationParagraphs) + pairParagraphs
+            return (hasContrasts ? factorParagraphs : []) + pairParagraphs
         }
-        guard !comparisons.contrasts.isEmpty else { return [modelParagraph] }
-        // Contrasts say nothing about other models, nor about variants that lack several components at once.
-        let isOneAblation = comparisons.designs.contains { $0.covers(systems.map(\.id)) }
-        return ablationParagraphs + (isOneAblation ? [] : [modelParagraph])
+        guard hasContrasts else { return [modelParagraph] }
+        // Factors say nothing about other models, nor about variants that lack several components at once.
+        let ids = systems.map(\.id)
+        let isOneModel =
+            sections.design.covers(ids) && Set(ids.map { sections.design.variant($0)?.model }).count == 1
+        return factorParagraphs + (isOneModel || systems.count < 2 ? [] : [modelParagraph])
+    }
+
+    /// Says in which metrics doing nothing scores best.
+    var controlParagraphs: [[Span]] {
+        let systems = sections.content.systems
+        guard let control = systems.first(where: { $0.isControl == true }) else { return [] }
+        let won = sections.scoredMetrics.filter { metric in
+            let sign = metric.direction == .higher ? 1.0 : -1.0
+            guard metric.direction != .neither, let own = mean(metric, control.id),
+                let best = systems.filter(\.competes).compactMap({ mean(metric, $0.id) }).map({ sign * $0 })
+                    .max()
+            else { return false }
+            return sign * own > best
+        }
+        guard !won.isEmpty else { return [] }
+        return [
+            [
+                .strong("A still image scores better than every \(sections.noun)"),
+                .text(" in \(Self.names(won)), so a better value there need not mean better videos."),
+            ]
+        ]
     }
 
     /// For a single system: the first metric of each family.
     private var keyValues: [[Span]] {
-        guard let system = sections.content.systems.first(where: { $0.isReal != true }) else { return [] }
+        guard let system = sections.content.systems.first(where: \.competes) else { return [] }
         let values = MetricFamily.allCases.compactMap { family in
             sections.scoredMetrics.first { $0.family == family && mean($0, system.id) != nil }
                 .map { "\(Self.name($0)) \(value($0, system.id))\(sections.margin($0, system)?.text ?? "")" }

@@ -8,11 +8,27 @@ struct ReportSections {
     let charts: ChartSet
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
+    /// Whether the report is about an ablation or a sweep of settings.
+    let comparesVariants: Bool
+    /// By the ids of the systems.
+    let titles: [String: String]
     /// By system: the N of captions.
     private var videoCounts: [String: Int] = [:]
+    /// By the ids of the metrics.
+    private var columnFacts: [String: ColumnFacts] = [:]
+
+    /// What each cell of a metric needs to know about the others.
+    private struct ColumnFacts {
+        /// Whether the ranked systems have different values as they are printed.
+        var differs: Bool
+        var rangeEnd: RangeEnd?
+        /// The size of the largest set; nil for a metric of single videos.
+        var mostVideos: Int?
+    }
 
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
+    var design: Design { report.design }
     var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
     /// - Parameter report: with the names that tables show.
@@ -23,31 +39,46 @@ struct ReportSections {
                 report.aggregates.group(system: $0.id, metric: metric.id) != nil
             }
         }
-        for system in content.systems { videoCounts[system.id] = videos(of: system) }
+        let toggles = Set(report.content.systems.compactMap(\.toggles))
+        comparesVariants = toggles.count > 1 || !report.design.variedSettings.isEmpty
+        titles = Dictionary(report.content.systems.map { ($0.id, $0.title) }) { first, _ in first }
+        let scored = Dictionary(
+            grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
+        for system in content.systems {
+            videoCounts[system.id] = videos(of: system, scored: scored[system.id]?.count ?? 0)
+        }
+        for metric in scoredMetrics {
+            let ranked = aggregates.common[metric.id]?.systems ?? []
+            columnFacts[metric.id] = ColumnFacts(
+                differs: Set(ranked.map { printedMean($0, metric) }).count > 1, rangeEnd: rangeEnd(metric),
+                mostVideos: content.setValues.filter { $0.metric == metric.id }.map(\.videos).max())
+        }
     }
 
     /// The result, the details, then folded sections.
     var document: Document {
-        let (ablation, intervals) = (ablation, intervals)
+        let factors = factors
+        let intervals = intervals
+        let settings = SettingsSummary(content.systems, design)
         let opening = opening + stopping
-        let overview = checkpoints + summary + totals + subject + worstCases + people + samples
-        let results = (hasLongVideos ? drift : []) + grid + publishedTables
+        let overview = summary + totals + subject + settings.paragraph + worstCases + people + samples
+        let results = (hasLongVideos ? drift : []) + publishedTables
         let problems = notComputed + failures + Self.folded(differences)
         let means =
             intervals
-            + termWeightedMeans(continuing: intervals.isEmpty ? overview + ablation + results + problems : [])
+            + termWeightedMeans(continuing: intervals.isEmpty ? overview + factors + results + problems : [])
         let details = [
             means, distributions, categories, hasLongVideos ? [] : drift, curveFigures, seedScatter,
             correlations, videos, runtime,
-            metricNotes,
+            metricNotes, settings.section,
             provenance,
         ].flatMap(Self.folded)
         var document = Document(
-            opening + (comparesVariants ? ablation + overview : overview + ablation) + results + problems
+            opening + (comparesVariants ? factors + overview : overview + factors) + results + problems
                 + details)
         document.source = source
         document.csvOrder =
-            Self.csvNames(overview + ablation + results) + withheldCSVNames
+            Self.csvNames(overview + factors + results) + withheldCSVNames
             + Self.csvNames(problems + details)
         document.removeWeightsNotes()
         return document
@@ -57,9 +88,6 @@ struct ReportSections {
     private static func csvNames(_ blocks: [Block]) -> [String] {
         Document(blocks).tables.compactMap(\.names.csv)
     }
-
-    /// Whether the report is about an ablation.
-    var comparesVariants: Bool { isAblation(content.systems.filter { $0.toggles != nil }) }
 
     /// What the report calls the things that it compares.
     var noun: String { comparesVariants ? "variant" : "model" }
@@ -90,22 +118,19 @@ extension ReportSections {
     }
 
     /// Imported videos: the number scored; generated ones: the number planned.
-    private func videos(of system: System) -> Int {
+    private func videos(of system: System, scored: Int) -> Int {
         if comparesCommonSamples(system) {
             return scoredMetrics.compactMap { group(system, $0)?.summary.count }.max() ?? 0
         }
-        let scored = Set(
-            content.scores.filter { $0.video.system == system.id && $0.value != nil }.map(\.video))
         let isImported = system.generator == nil && system.weights == nil
-        return (isImported || content.stopping != nil) && !scored.isEmpty
-            ? scored.count : content.suite.videos(of: system)
+        return (isImported || content.stopping != nil) && scored > 0
+            ? scored : content.suite.videos(of: system)
     }
 
     /// Whether a mean is over fewer videos than `countPhrase` says.
     func lacksVideos(_ system: System, _ metric: MetricInfo, category: String? = nil) -> Bool {
         guard let group = group(system, metric, category) else { return false }
-        let sets = content.setValues.filter { $0.metric == metric.id }.map(\.videos)
-        if let most = sets.max() { return group.summary.count < most }
+        if let most = columnFacts[metric.id]?.mostVideos { return group.summary.count < most }
         return category == nil && comparesCommonSamples(system)
             ? group.summary.count < videoCounts[system.id] ?? 0 : !group.isComplete
     }
@@ -136,23 +161,25 @@ extension ReportSections {
     /// The mean of a model, with the marks of its rank.
     func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
         guard let group = group(system, metric, category) else { return Table.Cell(NumberFormat.missing) }
-        func text(_ system: String) -> String {
-            let mean = aggregates.group(system: system, metric: metric.id, category: category)?.summary.mean
-            return NumberFormat.cell(mean, of: metric)
+        var cell = number(
+            printedMean(system.id, metric, category: category), metric, system, category: category)
+        let facts = category == nil ? columnFacts[metric.id] : nil
+        if facts?.differs == true, let leaders = leaders[metric.id] {
+            cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }
         }
-        var cell = number(text(system.id), metric, system, category: category)
-        let printed = Set((aggregates.common[metric.id]?.systems ?? []).map(text))
-        if category == nil, printed.count > 1, let leaders = leaders[metric.id] {
-            cell.emphasis = leaders.emphasis(system.id, report.bold, printed: text)
-        }
-        if category == nil, let end = rangeEnd(metric) {
+        if let end = facts?.rangeEnd {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
         }
         if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
         return cell
     }
 
-    /// The same over all videos, with its confidence interval.
+    private func printedMean(_ system: String, _ metric: MetricInfo, category: String? = nil) -> String {
+        NumberFormat.cell(
+            aggregates.group(system: system, metric: metric.id, category: category)?.summary.mean, of: metric)
+    }
+
+    /// The cell of a mean over all videos, with its confidence interval.
     func cellWithInterval(_ metric: MetricInfo, _ system: System) -> Table.Cell {
         var cell = cell(metric, system)
         cell.remarks.margin = margin(metric, system)
@@ -236,7 +263,9 @@ extension ReportSections {
         guard shown.count > 1, !apart.isEmpty else { return [] }
         let listed = apart.map { "“\(content.title(of: $0.system))” (\($0.reason))" }.joined(separator: "; ")
         let start = ranking.ranked.isEmpty ? "Not ranked: " : "Not ranked with the others: "
-        let rule = apart.allSatisfy(\.isShort) ? "" : " " + Self.rankingRule
+        let controls = Set(content.systems.filter { $0.isControl == true }.map(\.id))
+        let rule =
+            apart.allSatisfy { $0.isShort || controls.contains($0.system) } ? "" : " " + Self.rankingRule
         let scope =
             explainsScope && apart.contains(where: \.isShort)
             ? " Its mean is over its own samples; differences are over the samples that both \(noun)s have."

@@ -82,7 +82,7 @@ extension ReportSections {
 extension Headline {
     /// Models that stopped after different numbers of samples have no ranking, so each pair gets a paragraph.
     var pairParagraphs: [[Span]] {
-        let steps = comparisons.designs.flatMap(\.steps).map(Comparisons.Pair.init)
+        let steps = Set(sections.design.steps.filter { !$0.changesModel }.map(Comparisons.Pair.init))
         return sections.shownPairs.filter { !steps.contains($0) }.compactMap(paragraph)
     }
 

@@ -7,9 +7,16 @@ extension ReportSections {
 
     /// The report's own title, or the suite's with the names of the systems.
     private var title: String {
-        let systems = content.systems.filter { $0.isReal != true }
+        let systems = content.systems.filter(\.competes)
         let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
         guard !isNamed, let first = systems.first else { return content.title }
+        let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
+        if !varied.isEmpty, first.gridPoint == nil {
+            let models = design.variants.map(\.model).uniqued()
+            let swept = (varied + (isAblation(systems) ? ["ablation"] : [])).joined(separator: " × ")
+            return
+                "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Headline.list(models))"
+        }
         if isAblation(systems) {
             return "\(content.title): ablation of \(first.title)"
         }

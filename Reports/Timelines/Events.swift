@@ -84,14 +84,15 @@ extension Report {
     /// A notice for each model with events. Together they are short enough for the first screen.
     package var eventNotices: [EventNotice] {
         let content = shown
-        let affected = content.systems.filter { $0.isReal != true }.compactMap { system in
-            events?.counts.first { $0.variant == system.id && ($0.affected ?? 0) > 0 }
+        let counts = Dictionary(grouping: events?.counts ?? [], by: \.variant)
+        let affected = content.systems.filter(\.competes).compactMap {
+            counts[$0.id]?.first { ($0.affected ?? 0) > 0 }
         }
+        let withEvents = Dictionary(
+            grouping: content.timelines.filter { $0.events?.isEmpty == false }, by: \.video.system)
         let limit = max(1, min(8, 12 / max(1, affected.count)))
         return affected.map { count in
-            let timelines = content.timelines.filter {
-                $0.video.system == count.variant && $0.events?.isEmpty == false
-            }
+            let timelines = withEvents[count.variant] ?? []
             let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
                 "\(content.name(of: $0.video)) (\(($0.events ?? []).text))"
             }
@@ -114,13 +115,18 @@ extension [VideoEvent] {
 /// `frames.csv`: one row for each per-frame value.
 package enum FramesCSV {
     package static let fileName = "frames.csv"
-    package static let header = CSVText.lines([
-        ["variant", "category", "sample", "seed", "metric", "part", "frame", "seconds", "value"]
-    ])
+    private static let columns = [
+        "variant", "category", "sample", "seed", "metric", "part", "frame", "seconds", "value",
+    ]
+    package static let header = CSVText.lines([columns])
+    package static let headerWithSuite = CSVText.lines([columns + ["suite"]])
 
-    /// - Parameter rate: nil if it is unknown.
+    /// - Parameters:
+    ///   - rate: nil if it is unknown.
+    ///   - suite: the last column, under ``headerWithSuite``.
     package static func lines(
-        _ series: FrameSeries, of metric: String, in video: ReportContent.VideoKey, rate: Double?
+        _ series: FrameSeries, of metric: String, in video: ReportContent.VideoKey, rate: Double?,
+        suite: String? = nil
     ) -> String {
         let names = [
             video.system, video.category, video.sample, video.seed.map(String.init) ?? "", metric,
@@ -128,9 +134,10 @@ package enum FramesCSV {
         ]
         // The names are quoted once for all rows.
         let start = String(CSVText.lines([names]).dropLast())
+        let end = suite.map { "," + CSVText.lines([[$0]]) } ?? "\r\n"
         return zip(series.frames, series.values).reduce(into: "") { text, entry in
             let seconds = rate.map { NumberFormat.exact(Double(entry.0) / $0) } ?? ""
-            text += "\(start),\(entry.0),\(seconds),\(NumberFormat.exact(entry.1))\r\n"
+            text += "\(start),\(entry.0),\(seconds),\(NumberFormat.exact(entry.1))\(end)"
         }
     }
 }

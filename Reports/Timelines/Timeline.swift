@@ -24,9 +24,9 @@ extension ReportContent {
         var motion: FrameSeries? { series[FrameSeries.motionMetric] }
     }
 
-    /// Without those of real videos.
+    /// Without those of real videos and controls.
     var timelinesOfModels: [Timeline] {
-        let models = Set(systems.filter { $0.isReal != true }.map(\.id))
+        let models = Set(systems.filter(\.competes).map(\.id))
         return timelines.filter { models.contains($0.video.system) }
     }
 

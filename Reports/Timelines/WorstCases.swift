@@ -40,9 +40,9 @@ struct WorstCases: Sendable {
     private static let lossLimit = 12
     private static let eventLimit = 4
 
-    init(_ content: ReportContent, measures: [FrameMeasure]) {
+    init(_ content: ReportContent, _ design: Design, measures: [FrameMeasure]) {
         self.measures = measures
-        baselines = Self.baselines(of: content.systems.filter { $0.isReal != true })
+        baselines = Self.baselines(of: content.systems.filter(\.competes), design)
         // Without videos there is nothing to look at.
         guard !content.timelines.isEmpty else { return }
         timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
@@ -55,26 +55,25 @@ struct WorstCases: Sendable {
 
     /// The full model of an ablation, or a model called “baseline”, or else the first. Either of two other models may be the
     /// new one, so each is compared with the other.
-    private static func baselines(of systems: [System]) -> [String: String] {
-        let designs = AblationDesign.all(in: systems)
+    private static func baselines(of systems: [System], _ design: Design) -> [String: String] {
+        let byID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
+        let withComponent = Dictionary(
+            design.steps.filter { $0.component != nil }.map { ($0.variant, $0.baseline) }
+        ) { first, _ in first }
         let named = systems.first {
             $0.title.lowercased().contains("baseline") || $0.title.lowercased() == "base"
         }
+        let isPair = systems.count == 2 && withComponent.isEmpty
         var baselines: [String: String] = [:]
         for system in systems {
-            let full = designs.first { $0.variants.values.contains(system.id) }?.variants[Ablation()]
-            let isPair = systems.count == 2 && designs.isEmpty
+            let full = Array(sequence(first: system.id) { withComponent[$0] }).dropFirst().last
             let other = isPair ? systems.first { $0.id != system.id } : systems.first
-            let id = (full == system.id ? nil : full) ?? (named ?? other)?.id
-            guard let baseline = systems.first(where: { $0.id == id }), baseline.id != system.id,
+            guard let baseline = (full ?? (named ?? other)?.id).flatMap({ byID[$0] }),
+                baseline.id != system.id,
                 Mismatch.all(system, baseline).isEmpty, baselines[baseline.id] != system.id || isPair
             else { continue }
             // The full model is no case against its own variants.
-            if full == system.id,
-                designs.contains(where: { Set($0.variants.values).isSuperset(of: [system.id, baseline.id]) })
-            {
-                continue
-            }
+            if sequence(first: baseline.id, next: { withComponent[$0] }).contains(system.id) { continue }
             baselines[system.id] = baseline.id
         }
         return baselines

@@ -46,6 +46,42 @@ struct EventsFormatTests {
         }.map { $0["path"] }
     }
 
+    private static let scores = """
+        SELECT suite, variant, sample, seed, metric, value, path FROM current_scores ORDER BY 1, 2, 3, 4, 5
+        """
+
+    @Test(arguments: [
+        ["sweep", "sweep ablation.yaml"],
+        [
+            "grid",
+            "grid A --tau 1000,850 --d0 0.25,0.5 --baseline --weights demo --metrics flicker --steps 1 --frames 4 --width 32 --height 32",
+        ],
+        ["stopped", "score calm noisy --metrics flicker --until-decided flicker"],
+    ])
+    func aRepeatedCommandKeepsEveryScoreAndComputesNothing(_ folderAndCommand: [String]) throws {
+        let folder = folderAndCommand[0]
+        let before = try rows(Self.scores, in: folder)
+        #expect(!before.isEmpty)
+        try run("show \(folder)")
+        let repeated = try run("\(folderAndCommand[1]) --out \(folder) --verbose")
+        #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
+        #expect(try rows(Self.scores, in: folder) == before)
+        #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 15)
+    }
+
+    @Test func earlierRunsHaveTheirSettingsAndAnOverallReport() throws {
+        try run("report sweep")
+        #expect(try text("sweep/report.md").contains("[**A**](A/report.md)"))
+        #expect(try text("sweep/report.md").contains("[**B**](B/report.md)"))
+
+        // Another run brings today's views, and leaves the grid as it was recorded.
+        try run("score calm --metrics flicker --out grid")
+        let levels = try rows(
+            "SELECT DISTINCT number FROM variant_settings WHERE run = 1 AND setting = 'tau' AND is_factor ORDER BY 1",
+            in: "grid")
+        #expect(levels.map { $0[0] as Double } == [850, 999])
+    }
+
     @Test func mergingKeepsBothVideosOfOneName() throws {
         for _ in 1...2 {
             try run("merge plan.yaml --out shards")

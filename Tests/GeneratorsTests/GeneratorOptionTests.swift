@@ -54,7 +54,7 @@ import Testing
             #expect(option.help.hasSuffix(".") && !generators.isEmpty, "\(option.name)")
         }
         let steps = try #require(GeneratorRegistry.options.first { $0.option.name == "steps" })
-        #expect(Set(steps.generators) == Set(GeneratorRegistry.ids))
+        #expect(Set(steps.generators) == ["consisti2v", "lookback"])
     }
 
     @Test func strangersAndMisfitsAreRefused() throws {

@@ -146,6 +146,12 @@ import Testing
                 content.metrics.append(SampleContent.metric("clipsim", "CLIPSIM", .higher, weights: nil))
             })
         try Golden.expect(MarkdownRenderer().render(found.document), equals: "compare.md")
-        try Golden.expect(try found.json(), equals: "compare.json")
+        try Golden.expect(try found.json, equals: "compare.json")
+    }
+}
+
+extension RunComparison {
+    var json: String {
+        get throws { try SuiteComparisons([.init(suite: nil, comparison: self, gate: nil)], gaps: []).json() }
     }
 }

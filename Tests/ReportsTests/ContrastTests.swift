@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    private func verdicts(_ content: ReportContent) throws -> [AblationDesign.Step: Verdict] {
+    private func verdicts(_ content: ReportContent) throws -> [Design.Step: Verdict] {
         let contrasts = try Report(content).comparisons.contrasts
         return Dictionary(uniqueKeysWithValues: contrasts.map { ($0.step, $0.assessment.verdict) })
     }
@@ -26,7 +26,7 @@ import Testing
     @Test func eightSamplesShowALargeLossAmongFiveVariants() throws {
         let report = try Report(content())
         let contrasts = report.comparisons.contrasts
-        #expect(contrasts.map(\.step.component.rawValue) == ["FrameInit", "T.Cond", "S.Cond", "S.Cond"])
+        #expect(contrasts.map(\.step.factor) == ["FrameInit", "T.Cond", "S.Cond", "S.Cond"])
         #expect(contrasts.map(\.assessment.verdict) == [.notEnoughData, .equivalent, .worse, .worse])
         #expect(contrasts.map(\.assessment.tests) == [4, 4, 4, 4])
         #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
@@ -100,10 +100,10 @@ import Testing
     @Test func variantsOfDifferentModelsAreNoContrast() {
         let rows = [Ablation(), Ablation(frameInit: false)]
         let systems = VerdictContent.variants(rows, of: "slow") + VerdictContent.variants(rows, of: "quick")
-        let designs = AblationDesign.all(in: systems)
-        #expect(designs.map(\.model) == ["slow", "quick"])
-        #expect(designs.flatMap(\.steps).map(\.without) == ["slow w/o FrameInit", "quick w/o FrameInit"])
-        #expect(AblationDesign.all(in: [systems[0], systems[3]]).isEmpty)
+        let steps = Design(systems).steps.filter { $0.component != nil }
+        #expect(steps.map(\.baseline) == ["slow", "quick"])
+        #expect(steps.map(\.variant) == ["slow w/o FrameInit", "quick w/o FrameInit"])
+        #expect(Design([systems[0], systems[3]]).steps.isEmpty)
     }
 
     @Test func theAblationTableComesFirstAndHasNoCosts() throws {
@@ -129,7 +129,7 @@ import Testing
         #expect(comparison.findings.first?.verdict == .better)
         #expect(comparison.legend.contains { $0.contains("Holm's correction over 4 tests") })
         let record =
-            try JSONSerialization.jsonObject(with: Data(try comparison.json().utf8)) as? [String: Any]
+            try JSONSerialization.jsonObject(with: Data(try comparison.json.utf8)) as? [String: Any]
         let finding = try #require((record?["findings"] as? [[String: Any]])?.first)
         #expect(finding["verdict"] as? String == "better")
         #expect(finding["direction"] as? String == "higher")

@@ -147,7 +147,7 @@ import Testing
         let some = try RunComparison(try run([ours, one]), with: try run([demo, one]))
         #expect(some.pairs == [.init(system: "SEINE", baseline: "SEINE")])
         #expect(some.apart.map(\.reason) == ["made with official weights here, made with demo weights there"])
-        #expect(try some.json().contains("\"apart\""))
+        #expect(try some.json.contains("\"apart\""))
         #expect(MarkdownRenderer().render(some.document).contains("“Ours”: made with official weights here"))
         var bare = ours
         bare.protocols = nil

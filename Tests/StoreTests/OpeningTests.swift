@@ -22,8 +22,8 @@ struct OpeningTests {
         }
         let before = try Data(contentsOf: URL(fileURLWithPath: scratch.store))
         let error: StoreError =
-            number > 14
-            ? .newerVersion(path: scratch.store, supported: 14, found: number)
+            number > 15
+            ? .newerVersion(path: scratch.store, supported: 15, found: number)
             : .notAStore(path: scratch.store, found: "a store from before version 0.1.0")
         #expect(throws: error) { _ = try Store(path: scratch.store) }
         #expect(try Data(contentsOf: URL(fileURLWithPath: scratch.store)) == before)

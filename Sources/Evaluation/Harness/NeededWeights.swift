@@ -28,10 +28,13 @@ package struct NeededWeights: Sendable {
             let definition = try suites.definition(configuration.task.suite)
             let weights = configuration.weights ?? definition.weights.rawValue
             if configuration.task.isGenerating {
+                let settings = SettingResolver(configuration)
                 for generator in configuration.generators {
-                    add(
-                        generator.id, weights: generator.weights ?? configuration.generatorWeights ?? weights,
-                        options: generator.options ?? configuration.generatorOptions)
+                    for options in settings.firstFrameOptions(of: generator) {
+                        for choice in settings.weights(of: generator, otherwise: weights) {
+                            add(generator.id, weights: choice, options: options)
+                        }
+                    }
                 }
             }
             guard WeightChoice(weights).includesOfficial else { continue }

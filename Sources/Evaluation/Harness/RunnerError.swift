@@ -111,7 +111,8 @@ extension RunnerError: UserFacingError {
                 "nothing to score on “\(suite)”: there is no generator and no imported model. Name "
                 + "imported models, as in `i2vbench run \(suite) --generator none --systems NAME`."
         case .sameLabel(let label):
-            return "two models are named “\(label)”; import one of them under another name."
+            return
+                "two models are named “\(label)”; give one of them another “name” in a plan, or import it under another name."
         case .plan, .badShard, .otherShard, .unlike, .shards, .slurm: return sweepDescription
         }
     }

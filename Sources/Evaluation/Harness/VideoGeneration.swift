@@ -68,6 +68,7 @@ public struct VideoGeneration {
         let provenances = Provenance.allCases.filter { provenance in
             weights.contains { $0.provenance == provenance }
         }
+        guard !provenances.isEmpty else { return "no weights" }
         return provenances.map { "\($0.rawValue) weights" }.joined(separator: " and ")
     }
 

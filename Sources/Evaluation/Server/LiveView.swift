@@ -90,6 +90,7 @@ public final class LiveView: Sendable {
         case "": try overview()
         case "run": try place(query["run"]).map(run)
         case "report": try place(query["run"]).map(report)
+        case "sweep": try place(query["run"]).flatMap(sweep)
         case "compare": try comparison(query["first"], query["second"])
         default: nil
         }
@@ -140,8 +141,15 @@ extension LiveView {
     private func overview() throws -> String {
         var rows: [String] = []
         var options: [String] = []
+        var sweeps: [String] = []
         for (number, path) in stores.enumerated() {
             let store = try Store(path: path, access: .readOnly)
+            let current = try store.currentRuns()
+            if let latest = current.latest, !current.suites.isEmpty {
+                let title = HTMLText.escaped(SweepResults.title(of: current, in: store))
+                let suites = HTMLText.escaped(current.suites.map(\.name).joined(separator: ", "))
+                sweeps.append("<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(suites)</li>")
+            }
             for run in try store.runs().reversed() {
                 let units = try store.units(run: run.id)
                 let done = units.count { $0.status != .planned }
@@ -150,7 +158,7 @@ extension LiveView {
                 rows.append(
                     """
                     <tr><td><a href="run?run=\(name)">\(HTMLText.escaped(title))</a></td>\
-                    <td>\(HTMLText.escaped(run.suite.title))</td><td>\(run.state.rawValue)</td>\
+                    <td>\(HTMLText.escaped(Self.suiteTitle(of: run)))</td><td>\(run.state.rawValue)</td>\
                     <td>\(Self.bar(done, units.count))</td><td>\(HTMLText.escaped(run.started))</td></tr>
                     """)
                 options.append("<option value=\"\(name)\">\(HTMLText.escaped(title))</option>")
@@ -161,7 +169,7 @@ extension LiveView {
         return Self.page(
             "Runs",
             """
-            <h1>Runs</h1>
+            <h1>Runs</h1>\(sweeps.isEmpty ? "" : "<ul>\(sweeps.joined())</ul>")
             <div class="table" data-live><table><thead><tr><th>Run</th><th>Suite</th><th>State</th><th>Videos</th>\
             <th>Started</th></tr></thead><tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
             <h2>Compare two runs</h2>
@@ -203,9 +211,9 @@ extension LiveView {
         let summary = renderer.part(status.report.overview)
         let record = status.record
         return Self.page(
-            record.suite.title,
+            Self.suiteTitle(of: record),
             """
-            <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(record.suite.title))</h1>
+            <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(Self.suiteTitle(of: record)))</h1>
             <p>\(HTMLText.escaped(Self.reference(place)))</p>
             <div data-live><p>\(record.state.rawValue), started \(HTMLText.escaped(record.started))\
             \(record.finished.map { ", ended " + HTMLText.escaped($0) } ?? "").</p>
@@ -226,6 +234,24 @@ extension LiveView {
         return try HTMLRenderer(
             title: document.title, gallery: status.gallery, report: status.report
         ) { charts[$0] }.render(document)
+    }
+
+    /// All suites of the sweep that a store holds; nil if it holds none.
+    private func sweep(_ place: Place) throws -> String? {
+        guard let results = try SweepResults(in: place.store) else { return nil }
+        let suites = try place.store.currentRuns().suites
+        let store = place.name.prefix { $0 != ":" }
+        let document = results.document.document { name in
+            "report?run=\(store):\(suites.first { $0.name == name }?.run ?? place.run)"
+        }
+        let body = try HTMLRenderer(title: "").part(document.blocks)
+        return Self.page(results.title, "<p><a href=\"./\">All runs</a></p><div data-live>\(body)</div>")
+    }
+
+    /// Custom test sets, and suites that a plan has named, go by their names.
+    private static func suiteTitle(of run: RunRecord) -> String {
+        let name = (try? run.decodedPlan())?.suiteName ?? run.suite.name
+        return name == run.suite.name ? run.suite.title : name
     }
 
     private func comparison(_ first: String?, _ second: String?) throws -> String? {
@@ -254,7 +280,7 @@ extension LiveView {
 
     /// Systems to compare: none for those that belong together by name, or for the only one of each run.
     private static func pairs(_ runs: [Report]) -> [RunComparison.Pair] {
-        let titles = runs.map { $0.content.systems.filter { $0.isReal != true }.map(\.title) }
+        let titles = runs.map { $0.content.systems.filter(\.competes).map(\.title) }
         guard titles.contains(where: { $0.count > 1 }), Set(titles[0]).isDisjoint(with: titles[1]) else {
             return []
         }

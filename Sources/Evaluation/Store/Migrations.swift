@@ -12,7 +12,7 @@ enum Migrations {
     private static let steps = [
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
-        ("13-events", events),
+        ("13-events", events), ("14-settings", settings),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -42,6 +42,9 @@ enum Migrations {
 }
 
 extension Migrations {
+    /// No table changes. The views that are made anew know the settings of variants and the suites of a sweep.
+    static let settings = ""
+
     /// What made a number, what files were like, and results of ended runs that stay as they are.
     static let history = """
         -- A version of this program with the kernels that it computed with.

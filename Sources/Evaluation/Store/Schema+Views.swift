@@ -1,6 +1,8 @@
 // The views are the stable SQL interface that `docs/database.md` describes: their names and columns stay as they are.
 extension Schema {
-    static let views = olderViews + "\n\n" + runViews + "\n\n" + resultViews + "\n\n" + frameViews
+    static let views =
+        olderViews + "\n\n" + runViews + "\n\n" + resultViews + "\n\n" + frameViews
+        + "\n\n" + settingsView
 
     /// The views that a store with this `user_version` has from this program. Any other is the user's.
     static func viewNames(inVersion version: Int) -> [String] {
@@ -13,6 +15,7 @@ extension Schema {
             "current_summary",
         ]
         return older + (version < 13 ? [] : newer) + (version < 14 ? [] : frameViewNames)
+            + (version < 15 ? [] : ["variant_settings"])
     }
 
     private static let olderViews = """
@@ -97,25 +100,31 @@ extension Schema {
 
     /// What runs consist of. `IF NOT EXISTS` keeps a table or view of the user's that has had such a name before.
     private static let runViews = """
-        -- A run is current if it was the last one requested. If that one belongs to a sweep, so is the last run of each other suite.
+        -- A run is current if it was the last one requested. If that one belongs to a sweep, so is the last run of each other suite
+        -- of its plan.
         CREATE VIEW IF NOT EXISTS runs AS
         WITH listed AS MATERIALIZED (
-            SELECT run.id, requested, json_extract(plan, '$.reportFolder') AS folder, suite.name, suite.title, state,
+            SELECT run.id, requested, json_extract(plan, '$.reportFolder') AS folder, suite.name,
+                coalesce(json_extract(plan, '$.suite.dataName'), suite.title) AS title, state,
                 started, finished, json_extract(plan, '$.command') AS command
             FROM run JOIN suite ON suite.id = run.suite
+        ), latest AS MATERIALIZED (
+            SELECT json_extract(plan, '$.sweep.suites') AS suites FROM run ORDER BY requested DESC, id DESC LIMIT 1
         )
         SELECT id AS run, coalesce(folder, name) AS suite, title,
             row_number() OVER (PARTITION BY folder ORDER BY requested DESC, id DESC) = 1
-                AND (folder IS NULL) = first_value(folder IS NULL) OVER (ORDER BY requested DESC, id DESC) AS is_current,
+                AND (folder IS NULL) = first_value(folder IS NULL) OVER (ORDER BY requested DESC, id DESC)
+                AND (suites IS NULL OR folder IN (SELECT value FROM json_each(suites))) AS is_current,
             state, started, finished, command
-        FROM listed;
+        FROM listed, latest;
 
         -- The models and ablation variants of a run. `short_name` leaves out the model's name where there is only one.
         CREATE VIEW IF NOT EXISTS variants AS
         WITH planned AS MATERIALIZED (
             SELECT run.id AS run, entry.key AS position, json_extract(entry.value, '$.toggles.frameInit') AS frameinit,
                 json_extract(entry.value, '$.toggles.temporalConditioning') AS tcond,
-                json_extract(entry.value, '$.toggles.spatialConditioning') AS scond
+                json_extract(entry.value, '$.toggles.spatialConditioning') AS scond,
+                coalesce(json_extract(entry.value, '$.isControl'), 0) AS is_control
             FROM run, json_each(run.plan, '$.variants') AS entry
         ), complete AS (
             SELECT run, min(label) AS label FROM planned JOIN variant USING (run, position)
@@ -124,7 +133,7 @@ extension Schema {
         SELECT variant.run, variant.label AS variant,
             CASE WHEN instr(variant.label, complete.label || ' w/o ') = 1
                 THEN substr(variant.label, length(complete.label) + 2) ELSE variant.label END AS short_name,
-            variant.position, frameinit, tcond, scond, generator.provenance AS generator_weights
+            variant.position, frameinit, tcond, scond, generator.provenance AS generator_weights, is_control
         FROM variant
         JOIN generator ON generator.id = variant.generator
         LEFT JOIN planned ON planned.run = variant.run AND planned.position = variant.position

@@ -35,6 +35,11 @@ package final class ExternalGenerator: VideoGenerator {
         }
         optionFiles = try OptionFiles(of: first)
         var settings = optionFiles.settings
+        // An option such as `weights` has the name of a key below, and must not be lost under it.
+        for name in GeneratorIdentity.internalCustomKeys {
+            let isDefault = first.options[name] == description.options?[name]?.default
+            if !isDefault || optionFiles.paths[name] != nil { settings["option \(name)"] = settings[name] }
+        }
         settings["program"] = program.sha256
         settings["name"] = description.name
         settings["version"] = description.version?.text
@@ -47,6 +52,9 @@ package final class ExternalGenerator: VideoGenerator {
     package static let defaultTimeLimit = 3600.0
 
     package var optionNames: [String] { (description.options ?? [:]).keys.sorted() }
+
+    /// The values of all its options, with the defaults.
+    package var options: [String: OptionValue] { workers[0].options }
 
     private var title: String { description.name }
 

@@ -14,8 +14,8 @@ public struct GeneratorAbilities: Sendable {
     package var stream: (any StreamingGenerator)?
     /// The parts of the paper's ablation; nil for a generator without them.
     package var ablation: Variants<Ablation>?
-    /// FrameInit takes the layout of the initial noise from the first frame; nil for a generator that cannot use it.
-    package var frameInit: Variants<FrameInit?>?
+    /// The same networks with the options of another setup, whose weights are not looked at; nil if there are none to share.
+    package var withOptions: (@Sendable (GeneratorSetup) throws -> any VideoGenerator)?
     /// A video that guides the layout; nil if there is none.
     package var layout: LayoutSource?
 

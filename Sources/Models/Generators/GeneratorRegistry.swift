@@ -6,6 +6,7 @@ public enum GeneratorRegistry {
     public static let all: [any BundledGenerator.Type] = [
         ConsistI2VGenerator.self,
         LookBackGenerator.self,
+        StillGenerator.self,
     ]
 
     /// Ids of all generators, sorted.
@@ -39,7 +40,8 @@ public enum GeneratorRegistry {
         -> [NeededModel]
     {
         let video = NeededModel(networks: try generator(id).descriptor.networks, weights: weights)
-        guard let firstFrame = GeneratedFirstFrame(options, videoWeights: weights) else { return [video] }
+        guard !video.networks.isEmpty, let firstFrame = GeneratedFirstFrame(options, videoWeights: weights)
+        else { return [video] }
         return [video, NeededModel(networks: GeneratedFirstFrame.networks, weights: firstFrame.weights)]
     }
 
@@ -86,6 +88,8 @@ public struct GeneratorDescriptor: Sendable, Hashable {
     public private(set) var needsPrompt = true
     /// Whether parts of it can be switched off.
     package private(set) var isAblatable = false
+    /// Whether it is no model, but shows what a metric gives for doing nothing.
+    package private(set) var isControl = false
 }
 
 /// A generator of this package: one folder, and one line in `GeneratorRegistry`.
@@ -111,7 +115,7 @@ extension BundledGenerator {
 
     /// All options of the generator.
     public static var options: [GeneratorOption] {
-        Settings.options.map(\.declaration) + GeneratedFirstFrame.options
+        Settings.options.map(\.declaration) + (descriptor.isControl ? [] : GeneratedFirstFrame.options)
     }
 
     /// This generator with first frames that are generated from the prompt.

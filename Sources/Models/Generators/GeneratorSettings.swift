@@ -172,6 +172,18 @@ public struct GeneratorOption: Sendable, Hashable {
         (self.name, self.kind, self.help, self.defaultValue) = (name, kind, help, defaultValue)
     }
 
+    /// The value that a text stands for; nil if the option does not take it.
+    package func value(of text: String) -> OptionValue? {
+        switch kind {
+        case .integer: Int(text).map { .integer($0) }
+        case .number: Double(text).flatMap { $0.isFinite ? .number($0) : nil }
+        case .flag:
+            ["true": true, "yes": true, "false": false, "no": false][text.lowercased()].map { .flag($0) }
+        case .choice(let choices): choices.contains(text) ? .text(text) : nil
+        case .text, .path: .text(text)
+        }
+    }
+
     func accepts(_ value: OptionValue) -> Bool {
         switch (kind, value) {
         case (.integer, .integer), (.number, .integer), (.number, .number), (.flag, .flag),
@@ -221,11 +233,6 @@ extension GeneratorOptionValues {
     /// The values of those options that are in `known`.
     package func among(_ known: [GeneratorOption]) -> GeneratorOptionValues {
         filter { name, _ in known.contains { $0.name == name } }
-    }
-
-    /// These values with others over them. A flag that is off is one that is not given.
-    package func merging(_ others: [(name: String, value: OptionValue)]) -> GeneratorOptionValues {
-        others.reduce(into: self) { $0[$1.name] = $1.value == .flag(false) ? nil : $1.value }
     }
 }
 

@@ -5,7 +5,7 @@ import Tensor
 
 /// The options that replace the input image by one that Stable Diffusion generates from the prompt.
 ///
-/// Every bundled generator has these options in addition to those of its settings.
+/// Every bundled generator but the control has these options in addition to those of its settings.
 package struct GeneratedFirstFrame: Sendable {
     package static let option = "first-frame"
     /// The value of `option` that asks for a generated first frame.
@@ -14,6 +14,9 @@ package struct GeneratedFirstFrame: Sendable {
     private static let weightsOption = "first-frame-weights"
     private static let stepsOption = "first-frame-steps"
     private static let guidanceOption = "first-frame-guidance"
+
+    /// The options that decide which networks are needed.
+    package static let networkOptions = [option, weightsOption]
 
     static let options = [
         GeneratorOption(
@@ -156,8 +159,8 @@ struct TextToVideoGenerator<Base: BundledGenerator>: BundledGenerator {
         abilities.title = title
         abilities.cost = cost
         abilities.stream = abilities.stream.map { Streaming(generator: self, base: $0) }
-        abilities.ablation = abilities.ablation.map(fromText)
-        abilities.frameInit = abilities.frameInit.map(fromText)
+        if let make = abilities.ablation?.make { abilities.ablation?.make = { try fromText(make($0)) } }
+        if let make = abilities.withOptions { abilities.withOptions = { try fromText(make($0)) } }
         return abilities
     }
 
@@ -197,16 +200,12 @@ struct TextToVideoGenerator<Base: BundledGenerator>: BundledGenerator {
         }
     }
 
-    /// The variants of the base generator, each with generated first frames.
-    private func fromText<Setting>(_ variants: GeneratorAbilities.Variants<Setting>)
-        -> GeneratorAbilities.Variants<Setting>
-    {
-        GeneratorAbilities.Variants(current: variants.current) { [images] setting in
-            guard let variant = try variants.make(setting) as? Base else {
-                preconditionFailure("a variant of \(Base.id) has another type")
-            }
-            return try TextToVideoGenerator(variant, images: images)
+    /// A variant of the base generator, with the same generated first frames.
+    private func fromText(_ variant: any VideoGenerator) throws -> TextToVideoGenerator {
+        guard let variant = variant as? Base else {
+            preconditionFailure("a variant of \(Base.id) has another type")
         }
+        return try TextToVideoGenerator(variant, images: images)
     }
 
     private func start(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws -> Start {

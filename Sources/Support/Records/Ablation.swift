@@ -34,6 +34,47 @@ public struct Ablation: Sendable, Hashable, Codable {
     ]
 }
 
+extension Ablation {
+    /// One of the three switches.
+    package enum Component: String, Sendable, Codable, CaseIterable {
+        case frameInit = "FrameInit"
+        case temporalConditioning = "T.Cond"
+        case spatialConditioning = "S.Cond"
+    }
+
+    /// The levels of a component.
+    package static func level(isOn: Bool) -> String { isOn ? "on" : "off" }
+
+    package subscript(component: Component) -> Bool {
+        get {
+            switch component {
+            case .frameInit: frameInit
+            case .temporalConditioning: temporalConditioning
+            case .spatialConditioning: spatialConditioning
+            }
+        }
+        set {
+            switch component {
+            case .frameInit: frameInit = newValue
+            case .temporalConditioning: temporalConditioning = newValue
+            case .spatialConditioning: spatialConditioning = newValue
+            }
+        }
+    }
+
+    /// The seven ways to choose at least one component: single ones, pairs, then all three.
+    package static let combinations: [[Component]] = [
+        [.frameInit], [.temporalConditioning], [.spatialConditioning],
+        [.frameInit, .temporalConditioning], [.frameInit, .spatialConditioning],
+        [.temporalConditioning, .spatialConditioning], Component.allCases,
+    ]
+
+    /// The eight variants of the full 2×2×2 design, the full model first.
+    package static let factorialRows = ([[]] + combinations).map { removed in
+        removed.reduce(into: Ablation()) { $0[$1] = false }
+    }
+}
+
 /// FrameInit settings in a grid search. Both are nil without FrameInit.
 public struct GridPoint: Sendable, Codable, Hashable {
     /// Number of noise steps τ on the static video of the first frame.

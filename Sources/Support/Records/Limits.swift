@@ -2,7 +2,8 @@
 package enum Limits {
     /// Of a prompt or negative prompt, in UTF-8. Prompts that a language model has rewritten take a few thousand.
     package static let promptBytes = 50_000
-    package static let gridPoints = 2_500
+    /// Of one run, over all models, factors and ablations.
+    package static let variants = 2_500
     package static let seeds = 100_000
     /// Of one run, over all systems and seeds.
     package static let videos = 5_000_000

@@ -32,8 +32,10 @@ public struct Sample: Sendable, Hashable, Codable {
     public var motion: [String]
     /// The frame rate of `video` according to a manifest.
     public var framesPerSecond: Double?
+    /// The cells of a manifest that set something for the generator, such as a negative prompt or a seed, by column.
+    package var generatorColumns: [String: String] = [:]
 
-    /// Without the frame rate, which plans record only where it changes a score.
+    /// Without the frame rate, which plans record only where it changes a score, and the generator's columns.
     private enum CodingKeys: String, CodingKey {
         case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
             objects,
@@ -156,9 +158,16 @@ public struct System: Sendable, Codable, Hashable {
     public var contents: String?
     /// In reports: the folder that contains all videos.
     public var folder: String?
+    /// What its videos are generated with, the factors first; nil for finished videos.
+    package var settings: [VariantSetting]?
+    /// The name without the levels of settings that vary; nil if none does.
+    package var model: String?
+    /// Whether it only repeats the input image, to show what a score is worth; nil for no.
+    package var isControl: Bool?
 
     private enum CodingKeys: String, CodingKey {
-        case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder
+        case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
+            settings, model, isControl
     }
 
     /// Videos in their original size, length and frame rate.
@@ -197,6 +206,9 @@ extension System {
         if isReal == true { return .reference }
         return generator == nil || generator?.id == GeneratorIdentity.externalID ? .imported : .generated
     }
+
+    /// Whether it is tested and ranked. Real videos and controls are shown for orientation only.
+    package var competes: Bool { isReal != true && isControl != true }
 
     /// The last part of the folder's path.
     public var folderName: String? { folder?.split(separator: "/").last.map(String.init) }

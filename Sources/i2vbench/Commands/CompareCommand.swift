@@ -14,7 +14,7 @@ struct CompareCommand: ExampleCommand {
             runs have the same samples, seeds and reference videos. --out and --json add the results by category.
 
             Models with the same name are compared. To compare others, name them with --system and \
-            --baseline.
+            --baseline. Sweeps are compared suite by suite.
 
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
@@ -75,41 +75,64 @@ struct CompareCommand: ExampleCommand {
     }
 
     func run() throws {
-        let runs = try [first, second ?? first].map { reference in
-            let found = try reference.open(store: store)
-            return try found.report()
+        let pairing = try SuitePairing(
+            first.openAll(store: store), baseline: (second ?? first).openAll(store: store))
+        let united = try pairing.pairs.map {
+            try JoinedReport.united([$0.run.report(), $0.baseline.report()])
         }
-        let (reports, matching) = try JoinedReport.united(runs)
-        let pair = system.flatMap { system in
-            baseline.map { RunComparison.Pair(system: system, baseline: $0) }
-        }
-        try margin.margins?.check(against: reports[0].content.metrics)
-        let comparison = try RunComparison(
-            reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
-            isPlanned: failIfWorse)
-        let gate = failIfWorse ? RegressionGate(comparison, metrics: try checkedMetrics(in: reports)) : nil
-        let record = try comparison.json(gate: gate)
+        let result = try compare(united.map(\.reports), of: pairing)
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)
-            var blocks = comparison.document.blocks
-            blocks.insert(contentsOf: gate?.document.blocks ?? [], at: 1)
-            try Report.write(Document(blocks), to: folder, formats: ReportFormat.text)
-            try Report.write(record, to: folder.appendingPathComponent("compare.json"))
+            try Report.write(result.document, to: folder, formats: ReportFormat.text)
+            try Report.write(result.json(), to: folder.appendingPathComponent("compare.json"))
         }
         if json {
-            print(record, terminator: "")
+            print(try result.json(), terminator: "")
         } else if markdown {
-            print(MarkdownRenderer().render(gate?.document ?? comparison.document), terminator: "")
+            print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {
-            print(gate.map(Self.text) ?? Self.text(comparison))
-            if let matching { print("samples of the runs were matched \(matching)") }
+            print(Self.text(result))
+            for matching in united.compactMap(\.matching).uniqued() {
+                print("samples of the runs were matched \(matching)")
+            }
             if let out { print("comparison: \(out)/report.md") }
         }
-        switch gate?.outcome {
+        switch result.outcome {
         case .failed: throw ExitStatus.worse.exit
         case .undecided: throw ExitStatus.undecided.exit
         case .passed, nil: break
         }
+    }
+
+    /// A suite that cannot be compared is named. If none can, the reason of the first is thrown.
+    ///
+    /// - Parameter reports: the new run's and the baseline's, for each pair of runs.
+    private func compare(_ reports: [[Report]], of pairing: SuitePairing) throws -> SuiteComparisons {
+        let pair = system.flatMap { system in
+            baseline.map { RunComparison.Pair(system: system, baseline: $0) }
+        }
+        try margin.margins?.check(against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
+        let checked = try checkedMetrics(in: reports.flatMap(\.self))
+        var parts: [SuiteComparisons.Part] = []
+        var gaps = pairing.gaps
+        var firstError: ReportError?
+        for (runs, reports) in zip(pairing.pairs, reports) {
+            let isChecked =
+                checked.map { ids in reports.flatMap(\.content.metrics).contains { ids.contains($0.id) } }
+                ?? true
+            do {
+                let comparison = try RunComparison(
+                    reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
+                    isPlanned: failIfWorse)
+                let gate = failIfWorse && isChecked ? RegressionGate(comparison, metrics: checked) : nil
+                parts.append(.init(suite: runs.suite, comparison: comparison, gate: gate))
+            } catch let error as ReportError {
+                firstError = firstError ?? error
+                gaps.append(.init(suite: runs.suite ?? "", reason: error.description, isRequired: isChecked))
+            }
+        }
+        if let firstError, parts.allSatisfy({ failIfWorse && $0.gate == nil }) { throw firstError }
+        return SuiteComparisons(parts, gaps: gaps)
     }
 
     /// - Throws: `RunnerError.unknown` for a name that is no metric of either run.
@@ -120,6 +143,15 @@ struct CompareCommand: ExampleCommand {
             guard !ids.isEmpty else { throw RunnerError.unknownName(kind: "metric", name, known) }
             return ids
         }
+    }
+
+    private static func text(_ result: SuiteComparisons) -> String {
+        let suites = result.parts.map { part in
+            (part.suite.map { $0.withoutControlCharacters + "\n\n" } ?? "")
+                + (part.gate.map(text) ?? text(part.comparison))
+        }
+        let overall = result.gaps.map { "not compared: \($0.text)" } + [result.conclusion].compactMap(\.self)
+        return (suites + overall.map(\.withoutControlCharacters)).joined(separator: "\n\n")
     }
 
     /// A table for every pair of models, then the conclusion.

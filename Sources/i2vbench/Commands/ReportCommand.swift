@@ -7,7 +7,7 @@ struct ReportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "report", abstract: "Regenerate or combine the reports of finished runs.",
         discussion: """
-            Several runs over the same samples are combined into one report. Runs on different suites, such \
+            The folder of a sweep gets the report of each suite and one for all. Several runs over the same samples are combined into one report. Runs on different suites, such \
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
             Every table is also a Markdown file in the report's tables folder. --table prints one of them, and \
@@ -72,29 +72,54 @@ struct ReportCommand: ExampleCommand {
 
     func run() throws {
         let formats = try chosenFormats()
-        let runs = try runs.map { run in
-            let found = try run.open(store: store)
+        let results = try runs.map { try $0.openAll(store: store) }
+        let found = results.flatMap(\.runs)
+        let runs = try found.map { found in
             var report = try found.report()
             if let margins = margin.margins { try report.judge(with: margins) }
             return (report: report, home: found.home)
         }
+        if !paper, try areOfSeveralSuites(results) {
+            let names = results.flatMap { $0.sweep?.suites.map(\.name) ?? $0.runs.map(\.name) }.uniqued()
+            let suites = names.map { name in
+                SuiteRuns(name: name, runs: zip(found, runs).filter { $0.0.name == name }.map(\.1))
+            }
+            guard single.table == nil else { return print(try table(of: suites), terminator: "") }
+            return try write(suites, of: results, formats: formats)
+        }
         if single.table != nil { return print(try table(of: runs), terminator: "") }
-        let own = runs.count == 1 && !paper ? runs[0].home : nil
+        let folder = try folder(otherwise: runs.count == 1 && !paper ? runs[0].home : nil)
+        if !paper, let joined = try JoinedReport(runs, withPublished: withPublished) {
+            let report = try write(joined, to: folder, formats: formats)
+            if out == nil, results[0].sweep != nil {
+                try SweepDocument(title: title(of: results), [.init(found[0].name, report)])
+                    .write(to: found[0].folder, formats: formats)
+            }
+            return printPlace(folder, formats)
+        }
+        try Report.write(
+            try paperDocument(runs), to: folder, formats: formats.intersection(ReportFormat.text))
+        print("tables: \(folder.relativePath)")
+    }
+
+    private func folder(otherwise own: URL?) throws -> URL {
         guard let folder = out.map({ URL(fileURLWithPath: $0, isDirectory: true) }) ?? own else {
             throw RunnerError.option(
                 "--out", expected: "an output folder for these tables", found: "nothing",
                 advice: "Add --out FOLDER.")
         }
-        if !paper,
-            let page = try JoinedReport(runs, withPublished: withPublished)?
-                .write(
-                    to: folder, formats: formats, bundles: bundle, bold: bold, note: printToStandardError)
-        {
-            return print("report: \(formats.contains(.markdown) ? page.relativePath : folder.relativePath)")
-        }
-        try Report.write(
-            try paperDocument(runs), to: folder, formats: formats.intersection(ReportFormat.text))
-        print("tables: \(folder.relativePath)")
+        return folder
+    }
+
+    private func write(_ joined: JoinedReport, to folder: URL, formats: Set<ReportFormat>) throws -> Report {
+        try joined.write(
+            to: folder, formats: formats, bundles: bundle, bold: bold, note: printToStandardError)
+    }
+
+    private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {
+        print(
+            "report: \((formats.contains(.markdown) ? folder.appendingPathComponent("report.md") : folder).relativePath)"
+        )
     }
 
     private func table(of runs: [(report: RunReport, home: URL)]) throws -> String {
@@ -156,6 +181,74 @@ struct ReportCommand: ExampleCommand {
                 }
                 return format
             })
+    }
+}
+
+// Sweeps with several suites.
+extension ReportCommand {
+    /// The runs on one suite; none if it has not been run yet.
+    private struct SuiteRuns {
+        var name: String
+        var runs: [(report: RunReport, home: URL)]
+    }
+
+    /// Whether a whole sweep with several suites was named, or different test sets of the user's from sweeps.
+    private func areOfSeveralSuites(_ results: [RunReference.Results]) throws -> Bool {
+        if results.contains(where: \.hasSeveralSuites) { return true }
+        let found = results.flatMap(\.runs)
+        let records = try found.map { try $0.store.run($0.run) }
+        return Set(found.map(\.name)).count > 1 && Set(records.map(\.suite.hash)).count > 1
+            && records.allSatisfy { $0.suite.name == "folder" && SweepFolder.reportName(of: $0) != nil }
+    }
+
+    private func title(of results: [RunReference.Results]) -> String {
+        guard results.count == 1, let sweep = results[0].sweep else { return "Results by suite" }
+        return SweepResults.title(of: sweep, in: results[0].runs[0].store)
+    }
+
+    /// nil for a suite that has not been run yet.
+    private func joined(_ suite: SuiteRuns) throws -> JoinedReport? {
+        guard !suite.runs.isEmpty else { return nil }
+        guard let joined = try JoinedReport(suite.runs, withPublished: withPublished) else {
+            throw RunnerError.option(
+                "runs", expected: "runs over the same samples", found: "others in the suite \(suite.name)",
+                advice: "Report the sweeps one by one.")
+        }
+        return joined
+    }
+
+    private func write(_ suites: [SuiteRuns], of results: [RunReference.Results], formats: Set<ReportFormat>)
+        throws
+    {
+        let folder = try folder(otherwise: results.count == 1 ? results[0].runs[0].folder : nil)
+        let written = try suites.map { suite in
+            let place = folder.appendingPathComponent(suite.name, isDirectory: true)
+            return SweepDocument.Suite(
+                suite.name, try joined(suite).map { try write($0, to: place, formats: formats) })
+        }
+        try SweepDocument(title: title(of: results), written).write(to: folder, formats: formats)
+        print(
+            "suites: \(suites.map { $0.name + ($0.runs.isEmpty ? " (not run yet)" : "") }.joined(separator: ", "))"
+                .withoutControlCharacters)
+        printPlace(folder, formats)
+    }
+
+    /// The table of every suite that has it, under the suite's name.
+    private func table(of suites: [SuiteRuns]) throws -> String {
+        var texts: [String] = []
+        var failures: [RunnerError] = []
+        for suite in suites where !suite.runs.isEmpty {
+            do {
+                texts.append(
+                    MarkdownRenderer().render(Document([.heading(2, suite.name)])) + "\n"
+                        + (try table(of: suite.runs)))
+            } catch let error as RunnerError {
+                failures.append(error)
+                printToStandardError("note: \(suite.name): \(error)")
+            }
+        }
+        if texts.isEmpty, let failure = failures.first { throw failure }
+        return texts.joined(separator: "\n")
     }
 }
 

@@ -48,13 +48,15 @@ struct ReproduceCommand: ExampleCommand {
         guard let reference = cell?.run ?? RunReference(argument: target) else {
             throw ValidationError("expected a run or RUN:TABLE:CELL, found “\(target)”.")
         }
-        let found = try reference.open(store: store)
-        let groups =
-            try cell.map { try Self.parts(of: $0, found).map { [$0] } }
-            ?? [Reproduction.all(store: found.store, run: found.run)]
-        let checks = try groups.compactMap { try reproduce($0, of: found, isAlone: groups.count == 1) }
+        let runs = try cell == nil ? reference.openAll(store: store).runs : [reference.open(store: store)]
+        let checks = try runs.flatMap { found in
+            let groups =
+                try cell.map { try Self.parts(of: $0, found).map { [$0] } }
+                ?? [Reproduction.all(store: found.store, run: found.run)]
+            return try groups.compactMap { try reproduce($0, of: found, isAlone: groups.count == 1) }
+        }
         guard let first = checks.first else { return }
-        let check = checks.dropFirst().reduce(first) { $0.adding($1) }
+        let check = checks.dropFirst().reduce(first) { $0.adding($1, areOtherVideos: cell == nil) }
         print(json ? try jsonText(check) : Self.text(check))
         if !check.isIdentical { throw ExitStatus.failure.exit }
     }
@@ -87,7 +89,8 @@ struct ReproduceCommand: ExampleCommand {
             metrics = last.plan.metrics.map(\.id)
         }
         guard execute else { return nil }
-        let again = try RunReference(folder: folder.path).open(store: nil)
+        let all = try RunReference(folder: folder.path).openAll(store: nil).runs
+        let again = all.first { $0.name == found.name } ?? all[0]
         return try ReproductionCheck(
             of: last.run, in: found.store,
             against: last.repetition(in: again.store, by: arguments) ?? again.run,

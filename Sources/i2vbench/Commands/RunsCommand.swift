@@ -31,23 +31,28 @@ struct RunsCommand: ExampleCommand {
             let store = try Store(path: path, access: .readOnly)
             let folder = path.hasSuffix("/store.sqlite") ? String(path.dropLast("/store.sqlite".count)) : path
             let runs = try store.runs()
-            let current = try Self.current(runs, in: store)
+            let suites = try store.currentRuns().suites.map(\.name)
+            let current = try Self.current(runs, in: store, suites: suites)
             for run in runs {
                 let (reference, units) = ("\(folder):\(run.id)", try store.units(run: run.id))
                 let finished = units.count { $0.status == .finished }
                 let failed = units.count { $0.status == .failed }
                 let systems = Set(units.map(\.system)).count
-                let metrics = try RunPlan(stored: run.plan).metrics.count
+                let plan = try RunPlan(stored: run.plan)
+                let metrics = plan.metrics.count
+                let isNamed = plan.suiteName != run.suite.name
                 records.append([
                     "run": run.id, "reference": reference, "suite": run.suite.name,
                     "suite_version": run.suite.version, "state": run.state.rawValue, "started": run.started,
                     "finished": run.finished, "videos": units.count, "finished_videos": finished,
                     "failed_videos": failed, "variants": systems, "metrics": metrics,
-                    "plan_hash": run.planHash, "report_folder": SweepFolder.reportName(of: run),
-                    "current": current.contains(run.id),
+                    "plan_hash": run.planHash, "report_folder": plan.reportFolder,
+                    "current": current.contains(run.id), "name": plan.suiteName,
+                    "position": plan.reportFolder.flatMap(suites.firstIndex),
                 ])
                 table.rows.append([
-                    reference, "\(run.suite.name) \(run.suite.version)", run.state.rawValue, run.started,
+                    reference, isNamed ? plan.suiteName : "\(run.suite.name) \(run.suite.version)",
+                    run.state.rawValue, run.started,
                     "\(finished)/\(units.count)", "\(failed)", "\(systems)", "\(metrics)",
                 ])
             }
@@ -56,10 +61,14 @@ struct RunsCommand: ExampleCommand {
     }
 
     /// The runs that the reports show: the one requested last, or in a sweep the last one of each suite.
-    private static func current(_ runs: [RunRecord], in store: Store) throws -> [Int64] {
-        let suites = Dictionary(
+    ///
+    /// - Parameter suites: those of the last requested sweep; empty if the last run was none.
+    private static func current(_ runs: [RunRecord], in store: Store, suites: [String]) throws -> [Int64] {
+        let names = Dictionary(
             uniqueKeysWithValues: runs.map { ($0.id, SweepFolder.reportName(of: $0) ?? "") })
-        return try store.runsByRequest().uniqued { suites[$0] }
+        return try store.runsByRequest().uniqued { names[$0] }.filter {
+            suites.isEmpty || (suites + [""]).contains(names[$0] ?? "")
+        }
     }
 
     private func stores() throws -> [String] {
@@ -80,7 +89,7 @@ struct RunsCommand: ExampleCommand {
 
 struct ShowCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Print the results of a run.",
+        commandName: "show", abstract: "Print the results of a run, or of all suites of a sweep.",
         discussion: "`i2vbench runs` lists all runs.")
 
     static let examples = """
@@ -115,22 +124,44 @@ struct ShowCommand: ExampleCommand {
     }
 
     func run() throws {
-        let found = try reference.open(store: store)
-        if perFrame {
-            let run = try found.report()
-            print(FramesCSV.header, terminator: "")
-            return try run.writeFrameRows { print($0, terminator: "") }
+        let results = try reference.openAll(store: store)
+        if perFrame { return try printFrames(of: results) }
+        if json || summary { return try printJSON(of: results) }
+        var texts = try results.runs.map { found in
+            let tables = RunTables(report: try found.report().report())
+            let name = results.sweep == nil ? "" : found.name.withoutControlCharacters + "\n\n"
+            return name + (perVideo ? tables.perVideo + "\n\n" : "") + tables.summary
         }
-        let report = try found.report().report()
-        if summary {
-            var result = JSONResult(report, folder: found.home, perVideo: perVideo)
+        texts += results.missingSuites.map { "\($0.withoutControlCharacters): not run yet" }
+        print(texts.joined(separator: "\n\n"))
+    }
+
+    private func printFrames(of results: RunReference.Results) throws {
+        print(results.hasSeveralSuites ? FramesCSV.headerWithSuite : FramesCSV.header, terminator: "")
+        for found in results.runs {
+            try found.report().writeFrameRows(suite: results.hasSeveralSuites ? found.name : nil) {
+                print($0, terminator: "")
+            }
+        }
+    }
+
+    /// Programs rely on the keys of a single run. So a sweep has those of its last requested suite, and all under `suites`.
+    private func printJSON(of results: RunReference.Results) throws {
+        let reports = try results.runs.map { try $0.report().report() }
+        guard summary || results.hasSeveralSuites else { return print(try JSONRenderer().render(reports[0])) }
+        let records = try zip(results.runs, reports).map { found, report in
+            var result = JSONResult(report, folder: found.home, perVideo: perVideo || !summary)
+            if !summary { result.summary = [:] }
             result.summary["run"] = "\(found.store.path):\(found.run)"
             result.summary["state"] = try found.store.run(found.run).state.rawValue
-            return print(try jsonText(result))
+            result.summary["suite_name"] = found.name
+            return result
         }
-        if json { return print(try JSONRenderer().render(report)) }
-        let tables = RunTables(report: report)
-        if perVideo { print(tables.perVideo + "\n") }
-        print(tables.summary)
+        var record = records[results.runs.firstIndex { $0.run == results.sweep?.latest } ?? 0]
+        if results.hasSeveralSuites {
+            record.summary["suites"] = records
+            record.summary["missing_suites"] = results.missingSuites
+        }
+        print(try jsonText(record))
     }
 }

@@ -51,7 +51,8 @@ extension StudyCommand {
             let target =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? (runs.count == 1 ? runs[0].home : folder)
-            let page = try joined.write(to: target, formats: ReportFormat.standard)
+            try joined.write(to: target, formats: ReportFormat.standard)
+            let page = target.appendingPathComponent("report.md")
             if json { return print(try jsonText(people)) }
             print(text(people, results, joined.content))
             let here = FileManager.default.currentDirectoryPath + "/"

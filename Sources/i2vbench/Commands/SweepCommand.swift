@@ -5,7 +5,8 @@ import Tensor
 
 struct SweepCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sweep", abstract: "Run an experiment plan: models × suites × seeds × metrics.",
+        commandName: "sweep",
+        abstract: "Run an experiment plan: models × settings × suites × seeds × metrics.",
         discussion: """
             `i2vbench sweep paper --data FOLDER` fills Tables 1, 2, 3 and 5 of the ConsistI2V paper; --table \
             chooses some of them, and --print-plan prints the plan for editing. A plan is a YAML file:
@@ -13,12 +14,14 @@ struct SweepCommand: ExampleCommand {
               suites:
                 - my-test-set           # a folder or manifest of your own
                 - { suite: ucf-101, data: ../ucf101, limit: 64 }
-              systems: [consisti2v, systems/SEINE.json]  # generators and imported systems
+              systems: [consisti2v, still, systems/SEINE.json]  # a generator, a control, imported videos
               seeds: 0..2
               ablations: paper          # or factorial, or a list such as [full, FrameInit, T.Cond+S.Cond]
               metrics: [FVD, CLIPSIM]   # default: the suite's
               weights: official
-              options: { steps: 25 }    # generator options, as on the command line
+              options:                  # generator options, as on the command line
+                steps: 25
+                text-guidance: [1, 4]   # a list gives a variant for each value
               with_published: true      # add published results
 
             Further keys: name, margin, until_decided, generator_weights, protocol, negative_prompt, crf, lossless, device, \

@@ -33,6 +33,8 @@ struct DryRun {
             }
             let more: JSONObject = [
                 "name": preview.plan.reportFolder, "shared_videos": preview.sharedVideos, "downloads": files,
+                "factors": Design(preview.plan.systems).records,
+                "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
                 "warnings": PlanText(preview).problems + [diskWarning].compactMap(\.self),
             ]
             return Record(estimate: preview.estimate, more: more)
@@ -71,5 +73,11 @@ struct DryRun {
             .init("memory", ["about \(ByteText.text(estimates.map(\.memory).max() ?? 0))"]),
             .init("disk", ["about \(ByteText.text(sum(\.disk)))\(weights)"]),
         ])
+    }
+}
+
+extension ComparisonFamily {
+    fileprivate var record: JSONObject {
+        ["factors": factors, "comparisons": comparisons, "samples_needed": samplesNeeded]
     }
 }

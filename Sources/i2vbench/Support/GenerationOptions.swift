@@ -45,6 +45,8 @@ struct GenerationOptions: ParsableArguments {
         help: .value("name=value", "Option for a custom model in --generator; can be repeated."))
     var programOptions: [String] = []
 
+    @OptionGroup var factors: FactorOption
+
     @Option(help: "Processes per custom model in --generator, each with its own GPU.")
     var workers = 1
 
@@ -120,10 +122,29 @@ struct GenerationOptions: ParsableArguments {
         configuration.workers = workers
         for option in programOptions {
             let parts = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            configuration.workerOptions[String(parts[0])] = OptionValue(parsing: String(parts[1]))
+            var setting = GivenSetting(
+                String(parts[0]), .init(parsing: String(parts[1])), origin: .commandLine)
+            setting.isForCustomModels = true
+            configuration.settings.append(setting)
         }
+        let fixed = [
+            generatorWeights.map { _ in VariantSetting.weights },
+            negativePrompt.map { _ in VariantSetting.negativePrompt },
+        ]
+        configuration.settings += try GivenSetting.factors(
+            factors.vary,
+            besides: sampling.names + configuration.settings.map(\.name) + fixed.compactMap(\.self))
         return configuration
     }
+}
+
+struct FactorOption: ParsableArguments {
+    @Option(
+        help: .value(
+            "name=a,b",
+            "Run a variant for each value of a setting, such as text-guidance=1,4,7.5 or "
+                + "generator-weights=ckpt-500,ckpt-1000. Repeat it to combine several settings."))
+    var vary: [String] = []
 }
 
 /// The options of all bundled generators, as they declare them. What is not given keeps the generator's value.
@@ -178,7 +199,9 @@ private struct Field {
     init(_ option: GeneratorOption, generators: [String]) {
         (name, value) = (option.name, nil)
         let long = NameSpecification.customLong(option.name)
-        let isShared = generators.count == GeneratorRegistry.all.count
+        let isShared = GeneratorRegistry.all.allSatisfy {
+            $0.descriptor.isControl || generators.contains($0.id)
+        }
         let note = isShared ? "" : " (\(generators.joined(separator: ", ")))"
         let help = ArgumentHelp(option.help + note)
         wrapper =

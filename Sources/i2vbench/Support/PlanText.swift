@@ -50,12 +50,22 @@ struct PlanText {
         let shared = preview.flatMap {
             $0.sharedVideos > 0 ? " (\($0.sharedVideos) shared with an earlier suite)" : nil
         }
+        let settings = SettingsSummary(plan.systems, Design(plan.systems))
         let facts: [Fact] = [
             Fact("name", [isNamed ? plan.reportFolder : nil]),
-            Fact("suite", ["\(plan.suite.id) \(plan.suite.version): \(plan.suite.title)"]),
+            Fact(
+                "suite",
+                [
+                    plan.suite.dataName.map { "\($0) (custom test set)" }
+                        ?? "\(plan.suite.id) \(plan.suite.version): \(plan.suite.title)"
+                ]),
             Fact("samples", ["\(estimate.samples)"]),
             Fact("found", [plan.files?.summary]),
             Fact("models", plan.systems.map { $0.id + label($0) }),
+            Fact("factors", settings.varied),
+            Fact("differing", settings.differing),
+            Fact("fixed", [settings.fixed.isEmpty ? nil : settings.fixed.joined(separator: ", ")]),
+            Fact("tests", comparisons),
             Fact("seeds", [isGenerating ? SeedList.describe(plan.seeds) : nil]),
             Fact("encoding", [isGenerating ? plan.encoding : nil]),
             Fact("size", [sizes]),
@@ -71,6 +81,15 @@ struct PlanText {
             Fact("slowest", [slowest]),
         ]
         return Self.table(facts + problems.map { Fact("warning", [$0]) })
+    }
+
+    private var comparisons: [String] {
+        ComparisonFamily.all(of: plan).map { family in
+            let subject = family.factors.isEmpty ? "models" : family.factors.joined(separator: ", ")
+            let lack =
+                family.samplesNeeded > estimate.samples ? "; \(family.samplesNeeded) samples are needed" : ""
+            return "\(subject): \(CountText.text(family.comparisons, "comparison"))\(lack)"
+        }
     }
 
     private var stopping: String? {
@@ -168,6 +187,7 @@ struct PlanText {
 
     private func label(_ system: System) -> String {
         guard system.kind == .generated else { return "" }
+        if system.isControl == true { return " (control)" }
         if preview?.hasStandInGenerator == true, system.weights == .synthetic { return Self.awaited }
         return " (\(system.weights?.rawValue ?? "external") weights)"
     }

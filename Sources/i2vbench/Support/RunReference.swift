@@ -4,10 +4,10 @@ import Foundation
 import I2VBenchKit
 import Store
 
-/// A run as commands name it: its number in `--store`, or `FOLDER:NUMBER`, or a folder for the run that was last requested there.
+/// A run as commands name it: its number in `--store`, or `FOLDER:NUMBER`, or a folder for what was last requested there.
 struct RunReference: ExpressibleByArgument, Hashable {
     static let help =
-        "A results folder (its last requested run), FOLDER:NUMBER, or a run number with --store."
+        "A results folder (its last requested run, or all suites of a sweep), FOLDER:NUMBER, or a run number with --store."
 
     /// Folder of a run or file of a store; nil for the one that `--store` names.
     var path: String?
@@ -34,11 +34,39 @@ struct RunReference: ExpressibleByArgument, Hashable {
         var folder: URL
         /// Where the run wrote its report: a sweep has a folder for each of its suites.
         var home: URL
+        /// What its suite is called.
+        var name: String
 
         func report() throws -> RunReport { try RunReport(store: store, run: run) }
     }
 
+    /// One run, or the runs of all suites of a sweep.
+    struct Results {
+        /// In the order of the plan; never empty.
+        var runs: [Found]
+        /// nil unless the reference names the folder of a whole sweep.
+        var sweep: CurrentRuns?
+
+        /// The suites of the plan that have not been run yet.
+        var missingSuites: [String] { sweep?.suites.filter { $0.run == nil }.map(\.name) ?? [] }
+        var hasSeveralSuites: Bool { sweep?.suites.count ?? 0 > 1 }
+        var isOneSuiteOfSweep: Bool { sweep == nil && runs[0].home != runs[0].folder }
+    }
+
+    /// For commands that take a single run. Of a sweep with several suites, it takes the last and says so.
     func open(store option: String?) throws -> Found {
+        let results = try openAll(store: option)
+        let found = results.runs.first { $0.run == results.sweep?.latest } ?? results.runs[0]
+        if results.runs.count > 1 {
+            let names = results.runs.map(\.name).joined(separator: ", ")
+            printToStandardError(
+                "note: \(path ?? "") has the suites \(names); this is \(found.name). For another, name its folder."
+                    .withoutControlCharacters)
+        }
+        return found
+    }
+
+    func openAll(store option: String?) throws -> Results {
         guard let named = path ?? option else {
             throw RunnerError.option(
                 "run", expected: "FOLDER:NUMBER, or a number together with --store", found: "\(number ?? 0)",
@@ -56,17 +84,24 @@ struct RunReference: ExpressibleByArgument, Hashable {
             }
         }
         let store = try Store(path: file, access: .readOnly)
-        guard let run = try number ?? store.runsByRequest().first else {
+        let current = try number == nil ? store.currentRuns() : nil
+        guard let run = number ?? current?.latest else {
             throw RunnerError.option(
                 "run", expected: "a database that contains a run", found: file,
                 advice: "Create one with `i2vbench run` or `i2vbench score`.")
         }
-        // Asking for its record tells a number that is not there from one that is.
-        let name = SweepFolder.reportName(of: try store.run(run))
         let folder = URL(fileURLWithPath: file).deletingLastPathComponent()
-        return Found(
-            store: store, run: run, folder: folder,
-            home: reportFolder ?? name.map { folder.appendingPathComponent($0, isDirectory: true) } ?? folder)
+        func found(_ run: Int64) throws -> Found {
+            // Asking for its record tells a number that is not there from one that is.
+            let record = try store.run(run)
+            let plan = try? record.decodedPlan()
+            let home = plan?.reportFolder.map { folder.appendingPathComponent($0, isDirectory: true) }
+            return Found(
+                store: store, run: run, folder: folder, home: reportFolder ?? home ?? folder,
+                name: plan?.suiteName ?? record.suite.name)
+        }
+        guard let current, !current.suites.isEmpty else { return Results(runs: [try found(run)]) }
+        return Results(runs: try current.suites.compactMap(\.run).map(found), sweep: current)
     }
 
     /// The store of the results in a folder, and the run that the report there names if the store lies elsewhere.

@@ -16,10 +16,10 @@ struct RunTables {
         self.listsFailures = listsFailures
     }
 
-    /// The summary table with its notes. An ablation, or a run that stops early, ends with the conclusion that its report begins with.
+    /// The summary table with its notes. A run with factors, or one that stops early, ends with the conclusion that its report begins with.
     var summary: String {
         let table = SummaryTable(report)
-        let conclusion = (table.isAblation || content.stopping != nil) && pending == nil ? headline : []
+        let conclusion = (table.hasFactors || content.stopping != nil) && pending == nil ? headline : []
         let lines =
             [table.text] + totals + events + notes + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
         return lines.joined(separator: "\n").withoutControlCharacters

@@ -8,11 +8,12 @@ struct SummaryTable {
     private let report: Report
     private let content: ReportContent
     private let marks: WeightMarks
+    private let levels: [LevelColumn]
 
     /// What the table shows. The first layout that fits the line is used.
     private struct Layout {
         var hasIntervals = false
-        /// Whether variants are headed by their numbers; the rows of components then tell them apart.
+        /// Whether variants are headed by their numbers; the rows of factors then tell them apart.
         var isNumbered = false
     }
 
@@ -20,10 +21,11 @@ struct SummaryTable {
         self.report = report
         content = report.shown
         marks = WeightMarks(content)
+        levels = LevelColumn.all(content.systems, report.design)
     }
 
-    /// Whether the models are variants that differ in the generator's components.
-    var isAblation: Bool { Set(content.systems.compactMap(\.toggles)).count > 1 }
+    /// Whether the models are variants that differ in components or settings of the generator.
+    var hasFactors: Bool { !levels.isEmpty }
 
     var text: String {
         let layout = layouts.first { table($0).fitsLine } ?? layouts[layouts.count - 1]
@@ -34,7 +36,9 @@ struct SummaryTable {
     private var layouts: [Layout] {
         var layouts = [Layout()]
         if hasIntervals { layouts.insert(Layout(hasIntervals: true), at: 0) }
-        if isAblation, Set(content.systems.compactMap(\.toggles)).count == content.systems.count {
+        let variants = content.systems.filter { $0.isControl != true }
+        let keys = variants.map { system in levels.compactMap { $0.texts[system.id] } }
+        if hasFactors, !keys.contains([]), Set(keys).count == keys.count {
             layouts.append(Layout(isNumbered: true))
         }
         return layouts
@@ -45,31 +49,21 @@ struct SummaryTable {
     private func table(_ layout: Layout) -> ConsoleTable {
         let systems = content.systems
         var titles = systems.count == 1 ? ["value"] : systems.map(\.title)
-        if layout.isNumbered { titles = systems.indices.map { "\($0 + 1)" } }
+        if layout.isNumbered {
+            titles = systems.indices.map { systems[$0].isControl == true ? titles[$0] : "\($0 + 1)" }
+        }
         var table = ConsoleTable(["metric", "better"], numbers: titles + ["videos"])
-        let components = componentRows
+        let factors = levels.map { level in
+            [level.title, ""] + systems.map { level.texts[$0.id].map { $0 + " " } ?? "" } + [""]
+        }
         let columns = systems.map { column(of: $0, layout) }
-        table.descriptionRows = components.count
-        table.rows = components
+        table.descriptionRows = factors.count
+        table.rows = factors
         for (row, metric) in content.metrics.enumerated() {
             let arrow = metric.direction.arrow.trimmingCharacters(in: .whitespaces)
             table.rows.append([metric.id, arrow] + columns.map { $0[row] } + [videos(metric)])
         }
         return table
-    }
-
-    /// Which components each variant has; none unless this is an ablation.
-    private var componentRows: [[String]] {
-        guard isAblation else { return [] }
-        let components: KeyValuePairs<String, KeyPath<Ablation, Bool>> = [
-            "FrameInit": \.frameInit, "T.Cond": \.temporalConditioning, "S.Cond": \.spatialConditioning,
-        ]
-        return components.map { name, isOn in
-            let cells = content.systems.map { system in
-                system.toggles.map { $0[keyPath: isOn] ? "✓ " : "✗ " } ?? ""
-            }
-            return [name, ""] + cells + [""]
-        }
     }
 
     /// One model's cells. Marks and intervals are padded, so that the last digits of the values are aligned.
@@ -112,7 +106,7 @@ struct SummaryTable {
 
     /// The number of videos. If several models are ranked, only theirs count; the others show their own.
     private func videos(_ metric: MetricInfo) -> String {
-        let ranked = report.aggregates.common[metric.id]?.systems ?? []
+        let ranked = Set(report.aggregates.common[metric.id]?.systems ?? [])
         let systems = content.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
         let counts = Set(systems.compactMap { group($0, metric)?.summary.count }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")

@@ -13,6 +13,7 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .value("folder", "Results folder (default: runs/ and the plan's name)."))
     var out: String?
 
+    @OptionGroup var factors: FactorOption
     @OptionGroup var workers: ThreadOption
 
     @Option(help: .value("device", "Instead of the plan's. " + DeviceList.help))
@@ -25,6 +26,7 @@ struct SweepOptions: ParsableArguments {
     var source: PlanSource {
         var overrides = changes.overrides
         overrides.options = sampling.values
+        overrides.vary = factors.vary
         overrides.device = device?.name
         return PlanSource(plan, overrides: overrides)
     }
@@ -117,8 +119,11 @@ extension OutputOptions {
                 + text(of: run.report, in: run.folder, perVideo: perVideo)
         }
         let paper = sweep.paperTables.map { "\($0)\ntables: \(sweep.folder.path)/table-*.md" }
+        let overall =
+            sweep.runs.count > 1
+            ? "all suites: \(sweep.folder.appendingPathComponent("report.md").path)" : nil
         try show(
             sweep.runs.map { JSONResult($0.report, folder: $0.folder, perVideo: perVideo) },
-            (suites + [paper].compactMap(\.self)).joined(separator: "\n\n"))
+            (suites + [overall, paper].compactMap(\.self)).joined(separator: "\n\n"))
     }
 }

@@ -58,10 +58,13 @@ struct SweepPlanTests {
         #expect(run.seeds == [0, 1, 7])
         #expect(run.study == (try Study.ablation("full,frameinit+tcond")))
         #expect(run.metrics == ["fvd", "clipsim"] && run.weights == "synthetic:3")
-        #expect(run.generatorWeights == "demo" && run.negativePrompt == "blur")
-        let options = run.generatorOptions
-        #expect(options.names == ["eta", "steps", "text-guidance"])
-        #expect(options["steps"] == .integer(4) && options["text-guidance"] == .number(2))
+        let settings = Dictionary(uniqueKeysWithValues: run.settings.map { ($0.name, $0.values[0].text) })
+        #expect(
+            settings.keys.sorted() == [
+                "eta", "generator-weights", "negative-prompt", "steps", "text-guidance",
+            ])
+        #expect(settings["generator-weights"] == "demo" && settings["negative-prompt"] == "blur")
+        #expect(settings["steps"] == "4" && settings["text-guidance"] == "2")
         #expect(run.encoding == .ffv1 && plan.comparison == "native")
         let second = plan.configurations()[1]
         #expect(second.limit == 3 && second.systems == own.systems && second.seeds == run.seeds)

@@ -48,13 +48,18 @@ struct SystemOptionTests {
                 nil, "quick",
                 "ConsistI2V (text-guidance 3.0, tau 700, weights mine, avoiding “blur”)", nil,
             ])
+        let settings = generators.map { generator in
+            SettingResolver(plan.run).winners(for: generator).map { "\($0.name)=\($0.values[0].text)" }
+                .sorted()
+        }
+        #expect(settings[0] == ["no-temporal-conditioning=true", "steps=4"])
+        #expect(settings[1] == ["no-temporal-conditioning=false", "steps=2"])
         #expect(
-            generators.map(\.options?.names) == [
-                nil, ["steps"], ["no-temporal-conditioning", "steps", "tau", "text-guidance"], nil,
+            settings[2] == [
+                "generator-weights=\(folder.folder)/mine", "negative-prompt=blur",
+                "no-temporal-conditioning=true", "steps=4",
+                "tau=700", "text-guidance=3",
             ])
-        #expect(generators[1].options?["steps"] == .integer(2))
-        #expect(generators[2].weights == folder.folder + "/mine")
-        #expect(generators[2].negativePrompt == "blur")
         #expect(generators.map(\.place?.line) == [3, 4, 5, 9])
     }
 

@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func registryKnowsItsGenerators() throws {
-        #expect(GeneratorRegistry.ids == ["consisti2v", "lookback"])
+        #expect(GeneratorRegistry.ids == ["consisti2v", "lookback", "still"])
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: "/nowhere"))
         let setup = GeneratorSetup(weights: .demo, locator: locator)
         let made = try GeneratorRegistry.make("consisti2v", setup)

@@ -33,7 +33,7 @@ import Testing
         GenerationRequest(firstFrame: GeneratorTests.firstFrame, prompt: prompt, seed: seed)
     }
 
-    @Test(arguments: GeneratorRegistry.ids)
+    @Test(arguments: ["consisti2v", "lookback"])
     func theVideoIsThatOfTheGeneratedImage(id: String) throws {
         var settings = TextToImageSettings()
         settings.steps = 2
@@ -98,7 +98,11 @@ import Testing
         let ablated = try #require(abilities.ablation).make(Ablation(frameInit: false))
         #expect(ablated.identity == expected)
         #expect(ablated.abilities.title == "ConsistI2V w/o FrameInit (text-to-video)")
-        #expect(try #require(abilities.frameInit).make(nil).identity == expected)
+        let options = Self.short.merging(Self.fromText) { $1 }.merging(["no-frameinit": .flag(true)]) { $1 }
+        let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: "/nowhere"))
+        let other = try abilities.withOptions?(
+            GeneratorSetup(weights: .demo, locator: locator, options: options))
+        #expect(other?.identity == expected)
     }
 
     /// Stable Diffusion 2.1-base takes about 0.80 TFLOP per forward pass at 512×512, and 2.5 TFLOP to decode.

@@ -1,5 +1,6 @@
 import Benchmarks
 import Checkpoints
+import Files
 import Foundation
 import Generators
 import Harness
@@ -29,6 +30,8 @@ public struct PlanOverrides: Sendable {
     public var generatorWeights: String?
     /// Over the plan's common generator options. Those of a single suite or system still take precedence.
     public var options = GeneratorOptionValues()
+    /// Factors, each as `--vary` takes it: `text-guidance=1,4,7.5`. They replace the plan's values of the same settings.
+    public var vary: [String] = []
     public var device: String?
     public var match: SampleMatching.Choice?
     public var matchesSize = false
@@ -70,6 +73,7 @@ public struct PlanOverrides: Sendable {
                 add("--\(name)", [options[name]?.text])
             }
         }
+        add("--vary", vary)
         add("--match", [match?.rawValue])
         if matchesSize { words.append("--match-size") }
         if matchesLength { words.append("--match-length") }
@@ -97,16 +101,24 @@ public struct PlanOverrides: Sendable {
         fields.set("match_length", matchesLength ? "true" : nil)
         for option in FrameOptions.Option.allCases { fields.set(option.rawValue, frames.text(of: option)) }
         fields.set("time_limit", timeLimit.map { "\($0)" })
-        if !options.isEmpty {
-            var common = fields["options"]?.mapping ?? [:]
-            for name in options.names { common.set(name, options[name].map { text(of: name, $0) }) }
-            fields["options"] = .mapping(common)
-        }
+        try addSettings(to: &fields)
         if let listed = fields["suites"], changesSuites {
             let entries = listed.sequence.map(Array.init) ?? [listed]
             fields["suites"] = .sequence(Node.Sequence(try applied(to: entries, suites: suites)))
         }
         return .mapping(fields)
+    }
+
+    private func addSettings(to fields: inout Node.Mapping) throws {
+        let fixed = options.names + (generatorWeights == nil ? [] : [VariantSetting.weights])
+        let factors = try GivenSetting.factors(vary, besides: fixed)
+        guard !options.isEmpty || !factors.isEmpty else { return }
+        var common = fields["options"]?.mapping ?? [:]
+        for name in options.names { common.set(name, options[name].map { text(of: name, $0.text) }) }
+        for factor in factors {
+            common.set(factor.name, list: factor.values.map { text(of: factor.name, $0.text) })
+        }
+        fields["options"] = .mapping(common)
     }
 
     private var changesSuites: Bool {
@@ -155,9 +167,19 @@ public struct PlanOverrides: Sendable {
         }
     }
 
-    private func text(of name: String, _ value: OptionValue) -> String {
-        let isPath = GeneratorRegistry.options.contains { $0.option.name == name && $0.option.kind == .path }
-        return isPath ? Self.fullPath(value.text) : value.text
+    /// Paths become full ones, because those of a plan are relative to its file.
+    private func text(of name: String, _ value: String) -> String {
+        let option = GeneratorRegistry.options.first { Spelling($0.option.name) == Spelling(name) }?.option
+        if Spelling(name) == Spelling(VariantSetting.weights) { return Self.weights(value) }
+        // `weights` may be an option of a custom model, which takes more than paths.
+        let sources = name == "weights" ? WeightChoice(value).sources : []
+        if sources.contains(where: {
+            if case .path(let path) = $0 { PathKind(at: path) != nil } else { false }
+        }) {
+            return Self.weights(value)
+        }
+        let isPath = option.map { $0.kind == .path } ?? (value.contains("/") && PathKind(at: value) != nil)
+        return isPath ? Self.fullPath(value) : value
     }
 
     private static func weights(_ text: String) -> String {

@@ -2,6 +2,7 @@ import Benchmarks
 import Files
 import Foundation
 import Harness
+import Store
 import Yams
 
 /// A plan file, or the name of a plan that comes with the program, with the values that replace its own.
@@ -26,8 +27,14 @@ package struct PlanSource: Sendable {
     /// - Parameter allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
     package func read(suites: SuiteRegistry, allowsMissingDatasets: Bool = false) throws -> SweepPlan {
-        try SweepPlanReader(file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets)
-            .read(root(suites))
+        var plan = try SweepPlanReader(
+            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets
+        )
+        .read(root(suites))
+        // `--table` has removed suites that still belong to the results.
+        plan.run.sweep = SweepRecord(
+            name: plan.name, suites: overrides.tables.isEmpty ? plan.suites.map(\.name) : nil)
+        return plan
     }
 
     /// The plan as YAML, to be saved and edited.

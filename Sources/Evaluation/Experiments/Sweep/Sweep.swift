@@ -61,39 +61,34 @@ extension SweepPlan {
                     guard case .unknown(RunnerError.category, _, _, _) = error else { throw error }
                     throw problem("categories: \(error)", at: suite.line)
                 }
-                if part.systems.isEmpty { try checkRows(of: resolved) }
                 try checkProtocol(of: resolved, suite)
                 return resolved
             }
         }
     }
 
-    /// Rows of one table are told apart by their names, so they should not be the same videos.
-    fileprivate func checkRows(of resolved: ResolvedPlan) throws {
-        let made = resolved.plan.systems.filter { $0.kind == .generated }
-        for (index, row) in made.enumerated() {
-            guard let same = made[..<index].first(where: { $0.generator == row.generator }) else { continue }
-            // Every generator has the same number of rows.
-            let choice = run.generators[index * run.generators.count / made.count]
-            throw problem(
-                "systems: “\(row.id)” and “\(same.id)” are identical: same options and weights; change or "
-                    + "remove one", at: choice.place?.line ?? 1)
-        }
-    }
-
     /// Videos of one table are compared, so all of them have to have one size, length and rate where the plan fixes
-    /// these.
+    /// these. The variants of one model may differ in them if they are factors.
     fileprivate func checkProtocol(of resolved: ResolvedPlan, _ suite: SuiteEntry) throws {
         func refuse(_ text: String) -> RunnerError {
             problem("contradictory protocols: " + text, at: comparisonLine)
         }
+        struct Form {
+            var model: String
+            var label: String
+            var form: String
+        }
         let made = resolved.sources.compactMap { source in
             source.cost.map {
-                (label: source.system.id, form: "\($0.width)×\($0.height), \($0.frames) frames")
+                Form(
+                    model: source.system.model ?? source.system.id, label: source.system.id,
+                    form: "\($0.width)×\($0.height), \($0.frames) frames")
             }
         }
         guard let first = made.first else { return }
-        if let other = made.first(where: { $0.form != first.form }) {
+        let forms = Set(made.filter { $0.model == first.model }.map(\.form))
+        let models = made.grouped(by: \.model)
+        if let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
             throw refuse(
                 "in the suite “\(suite.id)”, “\(first.label)” generates videos of \(first.form), "
                     + "“\(other.label)” of \(other.form); set the same size and length under “options”")
@@ -103,7 +98,7 @@ extension SweepPlan {
         let rule = try ComparisonProtocol.named(named)
         let rate = resolved.plan.suite.settings.framesPerSecond
         let form = "\(rule.width)×\(rule.height), \(rule.frames) frames"
-        if first.form != form || rate != rule.framesPerSecond {
+        if let first = rate == rule.framesPerSecond ? made.first(where: { $0.form != form }) : first {
             throw refuse(
                 "\(rule.id) is \(form), \(rule.framesPerSecond) fps; in the suite “\(suite.id)”, "
                     + "“\(first.label)” generates videos of \(first.form), \(rate) fps; set that size and "

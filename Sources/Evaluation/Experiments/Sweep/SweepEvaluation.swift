@@ -89,7 +89,7 @@ public struct SweepEvaluation: Sendable {
         return driver
     }
 
-    /// Downloads missing weights, generates and scores what is missing, and writes a report for each suite.
+    /// Downloads missing weights, generates and scores what is missing, and writes a report for each suite and one for all.
     ///
     /// - Throws: ``Evaluation/Interrupted``, with everything finished kept, and what ``Evaluation`` throws.
     public func run(
@@ -126,8 +126,10 @@ public struct SweepEvaluation: Sendable {
 
     private func report(_ results: EvaluationDriver.Results) throws -> SweepReport {
         let entries = try filter.narrowed(plan).suites
-        let finished = zip(entries, results.reports).map {
-            PaperTables.Run(table: $0.table, report: $1.report)
+        // A table that this command touches is filled from all its suites.
+        let touched = Set(entries.compactMap(\.table))
+        let finished = plan.suites.filter { $0.table.map(touched.contains) == true }.compactMap { entry in
+            results.shown[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
         let tables = results.interrupted == nil ? PaperTables(finished) : nil
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)

@@ -3,7 +3,7 @@ import Generators
 import Harness
 import Tensor
 
-/// The content of a plan file: systems × suites × seeds × ablations × metrics.
+/// The content of a plan file: systems × settings × ablations × suites × seeds × metrics.
 public struct SweepPlan: Sendable {
     /// A suite of the plan, with its own run and report.
     public struct SuiteEntry: Sendable {
@@ -25,17 +25,12 @@ public struct SweepPlan: Sendable {
         package var annotations: String?
         /// Number of the ConsistI2V paper's table that its results fill.
         package var table: Int?
-        /// Its own metrics, ablations and generator options; nil for the plan's.
+        /// Its own metrics and ablations; nil for the plan's.
         var metrics: [String]?
         var study: Study?
-        var generation: Generation?
+        /// Over the plan's.
+        var settings: [GivenSetting] = []
         var input = InputOptions()
-    }
-
-    /// The generators of a plan with their options.
-    struct Generation: Sendable {
-        var generators: [ChosenGenerator]
-        var options: GeneratorOptionValues
     }
 
     /// Path of the file, as given.
@@ -84,8 +79,8 @@ extension SweepPlan {
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics
             run.onlySystems = part.systems
             run.study = suite.study ?? run.study
-            run.generators = suite.generation?.generators ?? run.generators
-            run.generatorOptions = suite.generation?.options ?? run.generatorOptions
+            if suite.study != nil { run.studyOrigin = .suite }
+            run.settings += suite.settings
             run.reportFolder = suite.name
             // A run is one suite's, and its command makes that one.
             let isPlain = isOfOneSuite && suite.name == suite.id

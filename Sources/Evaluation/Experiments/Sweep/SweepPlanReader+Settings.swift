@@ -13,17 +13,17 @@ import Yams
 extension SweepPlanReader {
     func settings(_ fields: PlanFields, _ generators: [NamedGenerator], device: Device) -> RunConfiguration {
         var run = RunConfiguration(.generate(suite: "", files: nil))
-        run.generatorOptions = options(fields, generators)
-        run.generators = generators.map {
-            choice($0, over: run.generatorOptions, line: fields.line(of: "options"))
-        }
+        run.generators = generators.map(\.choice)
+        run.settings = settings(
+            in: fields, weightsField: "generator_weights", origin: .plan, for: run.generators)
+        check(run, generators, line: fields.line(of: "options"))
+        run.studyOrigin = .plan
         run.study = study(fields, generators)
         run.seeds = seeds(fields)
         run.metrics = metrics(fields)
         run.untilDecided = fields.texts("until_decided")?.map { program($0.value) ?? $0.value } ?? []
-        run.weights = weights(fields, "weights")
-        run.generatorWeights = weights(fields, "generator_weights")
-        run.negativePrompt = fields.text("negative_prompt")?.value
+        run.weights = fields.text("weights").flatMap { weights($0, "weights") }
+        run.weightsOrigin = fields.line(of: "weights") == PlanProblem.commandLine ? .commandLine : .plan
         run.encoding = encoding(fields)
         run.compute = Compute(allowsWinograd: fields.flag("exact") != true, device: device)
         run.workers = fields.integer("workers", in: 1...1024) ?? run.workers
@@ -48,10 +48,10 @@ extension SweepPlanReader {
 
     /// What one suite does differently from the rest of the plan.
     ///
-    /// - Parameter common: the plan's generator options.
+    /// - Parameter common: what holds for all suites.
     func addSettings(
         _ fields: PlanFields, to entry: inout SweepPlan.SuiteEntry, _ generators: [NamedGenerator],
-        common: GeneratorOptionValues
+        common: RunConfiguration
     ) {
         entry.metrics = metrics(fields)
         entry.input.include = fields.texts("include")?.map(\.value) ?? []
@@ -60,9 +60,10 @@ extension SweepPlanReader {
         entry.input.promptColumn = fields.text("prompt_column")?.value
         if fields.node("ablations") != nil { entry.study = study(fields, generators) }
         guard let field = fields.node("options") else { return }
-        let options = common.merging(given(field, for: generators.map(\.choice.id)))
-        entry.generation = SweepPlan.Generation(
-            generators: generators.map { choice($0, over: options, line: field.line) }, options: options)
+        entry.settings = options(field, origin: .suite, for: common.generators)
+        var run = common
+        run.settings += entry.settings
+        check(run, generators, line: field.line)
     }
 
     /// Every seed once; a seed that stands there twice is a mistake.
@@ -103,12 +104,12 @@ extension SweepPlanReader {
         guard let names = fields.texts("ablations") else { return .single }
         for generator in generators {
             let type = try? GeneratorRegistry.generator(generator.choice.id)
-            guard type?.descriptor.isAblatable != true else { continue }
+            guard type?.descriptor.isAblatable != true, type?.descriptor.isControl != true else { continue }
             problems.add(
                 "systems: “\(generator.choice.id)” does not support ablations; remove it or “ablations”",
                 at: generator.line)
         }
-        if generators.isEmpty {
+        if generators.allSatisfy({ $0.choice.bundled?.descriptor.isControl == true }) {
             problems.add(
                 "ablations: no generator under “systems” supports them", at: fields.line(of: "ablations"))
         }
@@ -151,8 +152,7 @@ extension SweepPlanReader {
     }
 
     /// A word such as `demo`, or a path.
-    func weights(_ fields: PlanFields, _ name: String) -> String? {
-        guard let text = fields.text(name) else { return nil }
+    func weights(_ text: Placed<String>, _ name: String) -> String? {
         let choice = WeightChoice(text.value, resolvingPaths: path)
         let missing = choice.sources.compactMap { source -> String? in
             guard case .path(let path) = source, PathKind(at: path) == nil else { return nil }
@@ -193,94 +193,5 @@ extension SweepPlanReader {
             problems.add("device: \(error)", at: name.line)
             return .cpu
         }
-    }
-}
-
-extension SweepPlanReader {
-    /// An option that stands in a plan, also a flag that is off.
-    typealias GivenOption = (name: String, value: OptionValue)
-
-    /// Settings for all generators, by the names that they have on the command line.
-    private func options(_ fields: PlanFields, _ generators: [NamedGenerator]) -> GeneratorOptionValues {
-        let options = fields.node("options").map { given($0, for: generators.map(\.choice.id)) }
-        return GeneratorOptionValues().merging(options ?? [])
-    }
-
-    /// A generator with its own options over those that hold for all.
-    private func choice(_ generator: NamedGenerator, over common: GeneratorOptionValues, line: Int)
-        -> ChosenGenerator
-    {
-        var choice = generator.choice
-        guard let type = try? GeneratorRegistry.generator(choice.id) else { return choice }
-        let options = common.among(type.options).merging(generator.options?.value ?? [])
-        do {
-            try GeneratorRegistry.check(options, for: choice.id)
-        } catch {
-            let place = generator.options?.line ?? line
-            if !problems.list.contains(where: { $0.line == place }) {
-                problems.add("options: \(error)", at: place)
-            }
-        }
-        if generator.options != nil { choice.options = options }
-        return choice
-    }
-
-    /// The options under a field. Each has to be one of some of the generators.
-    func given(_ field: Placed<Node>, for generators: [String]) -> [GivenOption] {
-        let types = generators.compactMap { try? GeneratorRegistry.generator($0) }
-        // One generator alone has its own choices.
-        let known =
-            types.count == 1
-            ? types[0].options
-            : GeneratorRegistry.options.map(\.option)
-                .filter { option in types.contains { $0.options.contains { $0.name == option.name } } }
-        guard !known.isEmpty else {
-            problems.add("options: no generator under “systems” takes them", at: field.line)
-            return []
-        }
-        guard let fields = PlanFields(field.value, "options", known: known.map(\.name), problems: problems)
-        else { return [] }
-        return known.compactMap { option in
-            guard let node = fields.node(option.name) else { return nil }
-            if case .scalar(let scalar) = node.value, let value = value(scalar, option.kind) {
-                return (option.name, value)
-            }
-            let expected = option.kind == .flag ? "true or false" : "\(option.kind)"
-            problems.add(
-                "\(option.name): expected \(expected), found \(node.value.kind)",
-                at: node.value.mark?.line ?? node.line)
-            return nil
-        }
-    }
-
-    private func value(_ scalar: Node.Scalar, _ kind: GeneratorOption.Kind) -> OptionValue? {
-        switch kind {
-        case .integer: Int(scalar.string).map { .integer($0) }
-        case .number: Double(scalar.string).flatMap { $0.isFinite ? .number($0) : nil }
-        case .flag: scalar.flag.map { .flag($0) }
-        case .choice(let choices): choices.contains(scalar.string) ? .text(scalar.string) : nil
-        case .text: scalar.isNull ? nil : .text(scalar.string)
-        case .path: scalar.isNull ? nil : .text(path(scalar.string))
-        }
-    }
-
-    /// Options that only the program knows, which checks them.
-    func programOptions(_ field: Placed<Node>) -> [String: OptionValue] {
-        guard case .mapping(let mapping) = field.value else {
-            problems.add(
-                "options: expected fields such as “steps: 25”, found \(field.value.kind)", at: field.line)
-            return [:]
-        }
-        var options: [String: OptionValue] = [:]
-        for (key, value) in mapping {
-            if case .scalar(let name) = key, let option = OptionValue(value, in: file.parentFolder) {
-                options[name.string] = option
-            } else {
-                problems.add(
-                    "options: expected a number, a text, or true or false, found \(value.kind)",
-                    at: key.mark?.line ?? field.line)
-            }
-        }
-        return options
     }
 }

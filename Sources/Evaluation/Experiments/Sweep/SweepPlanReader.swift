@@ -37,7 +37,7 @@ struct SweepPlanReader {
             "protocol", of: [SweepPlan.nativeProtocol] + ComparisonProtocol.all.map(\.id))
         let devices = devices(fields)
         let run = settings(fields, generators, device: devices.first)
-        var entries = suiteEntries(fields, generators, common: run.generatorOptions)
+        var entries = suiteEntries(fields, generators, common: run)
         assign(imported, to: &entries, comparison: comparison)
         // A misspelt generator is told already.
         if generators.isEmpty, problems.list.isEmpty {
@@ -99,7 +99,7 @@ extension SweepPlanReader {
     ]
 
     private func suiteEntries(
-        _ fields: PlanFields, _ generators: [NamedGenerator], common: GeneratorOptionValues
+        _ fields: PlanFields, _ generators: [NamedGenerator], common: RunConfiguration
     ) -> [SweepPlan.SuiteEntry] {
         guard let nodes = fields.entries("suites", of: "suite") else {
             problems.add("suites: expected at least one suite, found none", at: fields.line)
@@ -190,8 +190,8 @@ extension SweepPlanReader {
     struct NamedGenerator {
         var choice: ChosenGenerator
         var line: Int
-        /// Its own options, also flags that are off, and where they stand.
-        var options: Placed<[GivenOption]>?
+        /// Where its own options are; nil if it has none.
+        var optionsLine: Int?
 
         var isProgram: Bool { !GeneratorRegistry.ids.contains(choice.id) }
 
@@ -251,15 +251,9 @@ extension SweepPlanReader {
         var generator = NamedGenerator(
             choice: ChosenGenerator(id, place: .init(file: file, line: line)), line: line)
         guard let own else { return generator }
-        if let field = own.node("options") {
-            if generator.isProgram {
-                generator.choice.workerOptions = programOptions(field)
-            } else {
-                generator.options = Placed(value: given(field, for: [id]), line: field.line)
-            }
-        }
-        generator.choice.weights = weights(own, "weights")
-        generator.choice.negativePrompt = own.text("negative_prompt")?.value
+        generator.optionsLine = own.node("options")?.line
+        generator.choice.settings = settings(
+            in: own, weightsField: "weights", origin: .system, for: [generator.choice])
         if let name = own.text("name") {
             if name.value.allSatisfy(\.isWhitespace) {
                 problems.add("name: expected a display name, found “\(name.value)”", at: name.line)
@@ -273,17 +267,19 @@ extension SweepPlanReader {
 
     /// What tells a generator from its usual form; nil for that.
     private static func difference(of generator: NamedGenerator) -> String? {
-        var parts = (generator.options?.value ?? []).map { option in
-            switch option.value {
+        let fixed = generator.choice.settings.filter { !$0.isFactor }
+        let parts = (generator.choice.bundled?.settings ?? []).compactMap { option -> String? in
+            guard let text = fixed.last(where: { $0.name == option.name })?.values[0].text else { return nil }
+            if option.name == VariantSetting.weights {
+                return "weights \(text.split(separator: "/").last ?? "")"
+            }
+            if option.name == VariantSetting.negativePrompt { return "avoiding “\(text)”" }
+            return switch option.value(of: text) {
             case .flag(true): option.name
             case .flag(false): "\(option.name) off"
-            default: "\(option.name) \(option.value.text)"
+            case let value: "\(option.name) \(value?.text ?? text)"
             }
         }
-        if let weights = generator.choice.weights {
-            parts.append("weights \(weights.split(separator: "/").last ?? "")")
-        }
-        if let prompt = generator.choice.negativePrompt { parts.append("avoiding “\(prompt)”") }
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
@@ -312,8 +308,10 @@ extension SweepPlanReader {
                 "systems: the name “\(name)” is also on line \(other); give one of them another “name”",
                 at: line)
         }
-        // A program tells its name when the plan is resolved.
-        let known = generators.filter { !$0.isProgram || $0.choice.name != nil }
+        // A program tells its name when the plan is resolved, and the levels of factors are part of names.
+        let known = generators.filter {
+            (!$0.isProgram || $0.choice.name != nil) && !$0.choice.settings.contains(where: \.isFactor)
+        }
         for (index, one) in known.enumerated() {
             guard let other = known[..<index].first(where: { $0.title == one.title }) else { continue }
             if one.choice.name == nil, other.choice.name == nil {

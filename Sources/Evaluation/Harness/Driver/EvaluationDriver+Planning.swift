@@ -55,35 +55,20 @@ extension EvaluationDriver {
             return Draft(resolved: resolved, downloads: needed.used(by: resolved), hasStandInGenerator: false)
         } catch is CheckpointError where !needed.ofGenerators.isEmpty {
             // Its weights identify a generator, so there is no plan without any.
-            let resolved = try request.resolve(withStandInGenerators(configuration), resolver)
+            var resolver = resolver
+            resolver.hasStandInGenerators = true
+            let resolved = try request.resolve(configuration, resolver)
             return Draft(resolved: resolved, downloads: needed.used(by: resolved), hasStandInGenerator: true)
         }
     }
 
-    /// Random weights have the shapes, and so the cost, of the official ones. The salt keeps them apart from a system that asks for
-    /// random weights itself.
-    private static let standIn = "synthetic:stand-in"
-
-    private func weights(of configuration: RunConfiguration) throws -> String {
-        try configuration.weights ?? context.suites.definition(configuration.task.suite).weights.rawValue
-    }
-
-    private func withStandInGenerators(_ configuration: RunConfiguration) throws -> RunConfiguration {
+    /// The configuration with random weights for the metrics whose own are still to be downloaded. They have the same cost.
+    private func withStandIns(_ configuration: RunConfiguration) throws -> RunConfiguration {
         var result = configuration
-        let common = try configuration.generatorWeights ?? weights(of: configuration)
-        for (index, generator) in configuration.generators.enumerated()
-        where WeightChoice(generator.weights ?? common).includesOfficial {
-            result.generators[index].weights = Self.standIn
-        }
-        return result
-    }
-
-    /// The configuration with stand-ins for all weights that are still to be downloaded.
-    private func withStandIns(_ configuration: RunConfiguration, _ draft: Draft) throws -> RunConfiguration {
-        var result = draft.hasStandInGenerator ? try withStandInGenerators(configuration) : configuration
-        let weights = try weights(of: configuration)
+        let weights =
+            try configuration.weights ?? context.suites.definition(configuration.task.suite).weights.rawValue
         result.generatorWeights = configuration.generatorWeights ?? weights
-        result.weights = "\(weights),\(Self.standIn)"
+        result.weights = "\(weights),synthetic:stand-in"
         return result
     }
 
@@ -111,10 +96,11 @@ extension EvaluationDriver {
             draft.downloads = NeededWeights(joining: [])
         }
         let awaited = draft.downloads.metrics
+        resolver.hasStandInGenerators = draft.hasStandInGenerator
         let complete =
             awaited.isEmpty
-            ? draft.resolved : try request.resolve(withStandIns(request.configuration, draft), resolver)
-        var warnings = outline.map { [$0.warning] } ?? []
+            ? draft.resolved : try request.resolve(withStandIns(request.configuration), resolver)
+        var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
             let effect = draft.hasStandInGenerator ? "the run would fail" : "they would not be used"
             warnings.append(

@@ -10,6 +10,7 @@ extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
     func prepare(_ plans: [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
+        noteSettings(of: plans, observer)
         var earlier = PlannedVideos()
         var bytes = 0
         for (plan, request) in zip(plans, requests) {
@@ -36,6 +37,18 @@ extension EvaluationDriver {
             bytes += estimate.disk
         }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
+    }
+
+    /// Names the settings that do not take effect, once for all suites that they concern.
+    private func noteSettings(of plans: [ResolvedPlan], _ observer: any RunObserver) {
+        for warning in plans.flatMap(\.settingWarnings).uniqued() {
+            let concerned = plans.filter { $0.settingWarnings.contains(warning) }.compactMap(
+                \.plan.reportFolder)
+            let names =
+                concerned.isEmpty || concerned.count == plans.count
+                ? "" : concerned.joined(separator: ", ") + ": "
+            observer.note("warning: \(names)\(warning)")
+        }
     }
 
     /// Says so if the results will not fit on the disk of their folder.

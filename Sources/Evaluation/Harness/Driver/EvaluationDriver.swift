@@ -32,6 +32,9 @@ package struct EvaluationDriver: Sendable {
         package var outcomes: [RunOutcome] = []
         /// One for each request that has ended; none for a shard.
         package var reports: [EvaluationReport] = []
+        /// What the report of each suite of a sweep shows, by the suite's name. That includes suites and variants that
+        /// the command did not work on.
+        package var shown: [String: Report] = [:]
 
         package var interrupted: RunOutcome? { outcomes.first(where: \.isInterrupted) }
     }
@@ -122,11 +125,28 @@ package struct EvaluationDriver: Sendable {
             let outcome = try runner.run()
             results.outcomes.append(outcome)
             if outcome.isInterrupted { return results }
-            if !part.isShard {
-                results.reports.append(try report(outcome, of: plan, runner, store, observer))
+            guard !part.isShard else { continue }
+            let whole = try reportWithOtherRows(
+                than: plan, of: requests[index], store, observer, interruption)
+            let written = try whole ?? report(outcome, of: plan, runner, store, observer)
+            if let name = plan.plan.reportFolder { results.shown[name] = written.report }
+            // The command itself answers for the rows that it was asked for.
+            let own = try whole.map { _ in
+                try RunReport(store: store, run: outcome.run).report(withPublished: withPublished)
             }
+            results.reports.append(
+                EvaluationReport(
+                    report: own ?? written.report, outcome: outcome, folder: written.folder,
+                    inputs: written.inputs))
         }
-        if part.isShard { try store.finishShard() }
+        if part.isShard {
+            try store.finishShard()
+        } else if !results.shown.isEmpty,
+            let sweep = try SweepResults(in: store, known: results.shown, withPublished: withPublished)
+        {
+            try sweep.document.write(to: home)
+            for suite in sweep.suites { results.shown[suite.name] = suite.report }
+        }
         store.discardCopyBeforeUpgrade()
         return results
     }
@@ -146,7 +166,7 @@ package struct EvaluationDriver: Sendable {
         plan.reportFolder.map { home.appendingPathComponent($0, isDirectory: true) } ?? home
     }
 
-    private func report(
+    func report(
         _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {

@@ -20,16 +20,8 @@ public final class ExternalPrograms: Sendable {
 
     public init() {}
 
-    /// - Parameters:
-    ///   - path: of the program.
-    ///   - given: options for all programs; a program takes those that it has.
-    ///   - own: options for this one.
     /// - Throws: `WorkerError`.
-    func generator(
-        _ path: String, given: [String: OptionValue], own: [String: OptionValue], count: Int,
-        timeLimit: Double
-    ) throws -> ExternalGenerator {
-        let program = try WorkerProgram(path: path, options: own, shared: given)
+    func generator(_ program: WorkerProgram, count: Int, timeLimit: Double) throws -> ExternalGenerator {
         let key = Key(program: program, count: count, timeLimit: timeLimit)
         if let known = generators.withLock({ $0[key] }) { return known }
         let generator = try ExternalGenerator(program, count: count, timeLimit: timeLimit)
@@ -65,12 +57,14 @@ public final class ExternalPrograms: Sendable {
             throw wrong(1, "program", "“program: NAME”", root.kind)
         }
         var options: [String: OptionValue] = [:]
+        var spellings: [String: String] = [:]
         for (key, value) in fields {
             let line = key.mark?.line ?? 1
             guard case .scalar(let name) = key, let option = OptionValue(value, in: file.parentFolder) else {
                 throw wrong(line, key.kind, "a number, a text, or true or false", value.kind)
             }
             options[name.string] = option
+            spellings[name.string] = GivenSetting.Value(option, written: value.scalar?.string).text
         }
         guard let name = options.removeValue(forKey: "program")?.text else {
             throw wrong(1, "program", "the judge's program", "none")
@@ -80,6 +74,8 @@ public final class ExternalPrograms: Sendable {
             throw wrong(
                 1, "program", "a file, or one of \(WorkerProgram.adapterNames.joined(separator: ", "))", name)
         }
-        return try WorkerProgram(path: path, options: options)
+        var program = try WorkerProgram(path: path, options: options)
+        program.spellings = spellings
+        return program
     }
 }

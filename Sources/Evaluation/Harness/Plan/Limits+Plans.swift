@@ -10,12 +10,13 @@ extension Limits {
             advice: "Start one for each GPU.")
         if case .grid(let grid) = configuration.study {
             try require(
-                grid.steps.count * grid.stopFrequencies.count, atMost: gridPoints, "grid points",
+                grid.steps.count * grid.stopFrequencies.count, atMost: variants, "grid points",
                 of: "--tau and --d0",
                 advice: "Search a coarse grid first, then a fine one around its best point.")
         }
-        for prompt in ([configuration.negativePrompt] + configuration.generators.map(\.negativePrompt))
-            .compactMap(\.self)
+        let settings = configuration.generators.flatMap(SettingResolver(configuration).winners)
+        for prompt in settings.filter({ $0.name == VariantSetting.negativePrompt }).flatMap(\.values).map(
+            \.text)
         {
             try require(
                 prompt.utf8.count, atMost: promptBytes, "bytes", of: "--negative-prompt",

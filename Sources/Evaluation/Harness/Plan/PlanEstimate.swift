@@ -198,6 +198,7 @@ extension PlanEstimate {
     ) throws -> Double? {
         guard measured.isEmpty else { return Double(count) * measured.reduce(0, +) / Double(measured.count) }
         let writing = Double(count * pixels(of: resolved, system: system)) * writingSecondsPerPixel
+        if resolved.plan.systems[system].isControl == true { return writing }
         guard resolved.plan.systems[system].kind == .generated else {
             return writing + Double(count) * realClipSeconds
         }

@@ -6,6 +6,7 @@ import Generators
 import Hashing
 import Media
 import Metrics
+import Reports
 import Store
 import Tensor
 
@@ -21,6 +22,8 @@ public struct PlanResolver: Sendable {
     var outline: DatasetOutline?
     /// The results folder that `store` belongs to.
     var folder: ResultFolder?
+    /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
+    var hasStandInGenerators = false
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.
@@ -82,6 +85,8 @@ public struct PlanResolver: Sendable {
             plan: plan, suite: suite, members: members, sources: answers.systems,
             metrics: zip(metrics, columns).filter { $1.unavailable == nil }.map(\.0),
             features: features, encoding: configuration.encoding, reference: reference.source)
+        resolved.settingWarnings = answers.variants?.warnings ?? []
+        for option in answers.variants?.unusedOptions ?? [] { plan.removeFromCommand(option) }
         resolved.realClips = realClips
         resolved.matchClips = matchClips
         resolved.areMetricsChosen = configuration.metrics != nil
@@ -103,12 +108,15 @@ public struct PlanResolver: Sendable {
         var settings: SuiteProtocol
         /// Reads the image that a sample's videos are made from; nil where they are only scored.
         var firstFrame: ((Sample) throws -> RGBImage)?
+        /// nil where the videos are only scored.
+        var variants: VariantPlanner?
     }
 
     private func finishedAnswers(_ found: VideoSet, _ configuration: RunConfiguration, _ suite: any Suite)
         throws -> Answers
     {
         let systems = found.systems.map { PlannedSystem($0, isPlain: found.isPlain) }
+            .withCheckpointsInOrder(\.system)
         return Answers(
             systems: try Self.narrowed(systems, to: configuration.onlySystems),
             settings: suite.protocolSettings)

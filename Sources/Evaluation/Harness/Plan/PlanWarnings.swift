@@ -125,19 +125,21 @@ struct PlanWarnings {
     /// videos are told to use more samples.
     private var compared: [System] {
         guard plan.systems.contains(where: { $0.kind == .generated }) else { return [] }
-        return plan.systems.filter { $0.kind != .reference }
+        return plan.systems.filter(\.competes)
     }
 
     private var fewSamples: [String] {
         guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
-        let contrasts = AblationDesign.all(in: compared).flatMap(\.families).map(\.count).max()
-        let needed = Shortfall.fewestSamples(tests: contrasts ?? compared.count * (compared.count - 1) / 2)
-        guard plan.selection.count < needed else { return [] }
-        let subject = contrasts == nil ? "difference between the models" : "contrast between the variants"
-        return [
-            "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
-                + "\(needed) samples are needed (more seeds do not help)"
-        ]
+        let families = ComparisonFamily.all(of: plan).filter { plan.selection.count < $0.samplesNeeded }
+        return families.grouped(by: \.samplesNeeded).map { alike in
+            let subject =
+                alike[0].factors.isEmpty
+                ? "difference between the models"
+                : "contrast between the variants in \(alike.flatMap(\.factors).uniqued().joined(separator: ", "))"
+            return
+                "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
+                + "\(alike[0].samplesNeeded) samples are needed (more seeds do not help)"
+        }
     }
 
     private var smallSets: [Problem] {
@@ -234,5 +236,27 @@ extension MetricInput {
         message.replacing(#/(add (?:prompts|images)) with \S+ [A-Z]+ or (in the manifest)/#) {
             "\($0.1) \($0.2)"
         }
+    }
+}
+
+/// Comparisons that a report will correct together, and the fewest samples with which one of them can be significant.
+package struct ComparisonFamily: Sendable {
+    /// What the compared variants differ in; empty for all pairs of models.
+    package var factors: [String]
+    package var comparisons: Int
+    package var samplesNeeded: Int
+
+    /// The planned comparisons of a plan, or all pairs of its models if it has no factors.
+    package static func all(of plan: RunPlan) -> [ComparisonFamily] {
+        let design = Design(plan.systems)
+        let models = design.variants.count
+        func family(_ factors: [String], _ count: Int) -> ComparisonFamily {
+            ComparisonFamily(
+                factors: factors, comparisons: count, samplesNeeded: Shortfall.fewestSamples(tests: count))
+        }
+        guard design.families.isEmpty else {
+            return design.families.map { family($0.map(\.factor).uniqued(), $0.count) }
+        }
+        return models > 1 ? [family([], design.testsAllPairs ? models * (models - 1) / 2 : models - 1)] : []
     }
 }

@@ -59,6 +59,13 @@ public struct PlannedSystem: Sendable {
     /// The frame rate of its videos, where it is known before they are made.
     var framesPerSecond: Double? { format?.framesPerSecond }
 
+    /// The format of its videos, for a control to imitate. Bundled generators state their rate only as a setting.
+    var videoFormat: VideoFormat? {
+        let setting = system.settings?.first { $0.name == "fps" }.flatMap { Double($0.value) }
+        guard let size, let rate = framesPerSecond ?? setting else { return nil }
+        return VideoFormat(frames: size.frames, width: size.width, height: size.height, framesPerSecond: rate)
+    }
+
     /// Size, length and frame rate of its videos, where they are known before they are made.
     var videoForm: SuiteProtocol? {
         guard let size, let framesPerSecond else { return nil }
@@ -81,7 +88,7 @@ public struct PlannedSystem: Sendable {
         guard !negativePrompt.isEmpty else { return self }
         var planned = self
         planned.negativePrompt = negativePrompt
-        planned.system.generator?.settings["negative_prompt"] = negativePrompt
+        planned.system.generator?.settings[GeneratorIdentity.negativePromptKey] = negativePrompt
         return planned
     }
 }
@@ -160,6 +167,8 @@ public struct ResolvedPlan: Sendable {
     var realClips: RealClips?
     /// Matches the real clips when only a row of an earlier command needs them.
     var matchClips: (@Sendable () throws -> RealClips)?
+    /// Names the settings that do not take effect.
+    var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.
     var areMetricsChosen = false
     /// Whether the user said that there are no input images.

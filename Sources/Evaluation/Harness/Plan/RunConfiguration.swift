@@ -65,6 +65,11 @@ public struct RunConfiguration: Sendable {
     public var negativePrompt: String?
     /// Options that override the suite's sampler settings. Each applies to every generator that has it.
     public var generatorOptions = GeneratorOptionValues()
+    /// Further settings of all generators, over those above and the weakest first. Lists of values are factors.
+    package var settings: [GivenSetting] = []
+    /// Who has chosen `study` and `weights`.
+    package var studyOrigin = VariantSetting.Origin.commandLine
+    package var weightsOrigin = VariantSetting.Origin.commandLine
     /// How many videos are generated at once. Results do not depend on it.
     public var batch = BatchSize.automatic
     /// Options for programs of the user's, each for those that have it.
@@ -81,6 +86,7 @@ public struct RunConfiguration: Sendable {
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
+    package var sweep: SweepRecord?
     package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }
@@ -90,6 +96,22 @@ public struct RunConfiguration: Sendable {
         let known = command.isEmpty ? [] : words
         command = [command, ShellWords(more).text].filter { !$0.isEmpty }.joined(separator: " ")
         words = known.map { $0 + more }
+    }
+
+    /// The same run with other systems, also in its command line.
+    ///
+    /// - Parameter names: empty for all.
+    func selecting(systems names: [String]) -> RunConfiguration {
+        var other = self
+        other.onlySystems = names
+        guard let words else { return other }
+        // What follows `--` is no option.
+        var options = ShellWords(Array(words.prefix { $0 != "--" }))
+        let operands = words.dropFirst(options.words.count)
+        options.remove("--row")
+        other.command = ""
+        other.record(options.words + names.flatMap { ["--row", $0] } + operands)
+        return other
     }
 }
 
@@ -116,6 +138,8 @@ public struct ChosenGenerator: Sendable, Hashable {
     public var weights: String?
     /// Negative prompt; nil for the run's.
     public var negativePrompt: String?
+    /// Further settings, over all others. Lists of values are factors.
+    package var settings: [GivenSetting] = []
     /// nil for generators given on the command line.
     public var place: Place?
 
@@ -247,16 +271,6 @@ public struct FrameInitGrid: Sendable, Hashable {
         steps.flatMap { steps in
             stopFrequencies.map { GridPoint(steps: steps, stopFrequency: $0) }
         } + (includesBaseline ? [GridPoint(steps: nil, stopFrequency: nil)] : [])
-    }
-
-    /// The setting of a point, with everything else as it was.
-    static func frameInit(_ point: GridPoint, from base: FrameInit) -> FrameInit? {
-        guard let steps = point.steps, let stop = point.stopFrequency else { return nil }
-        var result = base
-        // A thousand steps of noise end at the last of the timesteps, which count from 0.
-        result.timestep = min(steps, allSteps - 1)
-        (result.filter.spatialStop, result.filter.temporalStop) = (stop, stop)
-        return result
     }
 }
 

@@ -25,7 +25,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// The stride of the samples' reference clips; nil if the suite's protocol has none.
         var clipStride: Int?
         /// The name of a custom test set's folder or manifest, for the titles of reports.
-        var dataName: String?
+        package var dataName: String?
 
         /// Whether the samples come from a manifest or folder of the user.
         var areUserFiles: Bool { ["folder", "videos"].contains(id) }
@@ -70,6 +70,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var directory: String?
     /// The folder of its report below that of its store, where a sweep has one for each suite.
     package var reportFolder: String?
+    /// nil outside of a sweep, and in plans of earlier versions. Not part of the plan's hash.
+    package var sweep: SweepRecord?
     /// How the report is made; nil for the defaults. Not part of the plan's hash.
     package var reportSettings: ReportSettings?
     /// nil unless the run stops when its comparisons are decided. It then uses only some of `selection`.
@@ -100,7 +102,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics
+            omittedSetMetrics, sweep
     }
 
     public init(
@@ -133,6 +135,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
         (words, reportFolder) = (configuration.words, configuration.reportFolder)
+        sweep = configuration.sweep
         reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
@@ -218,6 +221,21 @@ extension RunPlan {
             + "input frame. Its scores are not comparable with those of later versions or with published ones."
         return (suite.isSuperseded ? [superseded] : []) + (datasetWarnings ?? [])
     }
+
+    /// The command of a report must not suggest a setting that no video has.
+    mutating func removeFromCommand(_ option: GivenSetting) {
+        guard var line = words.map({ ShellWords($0) }), !option.isForCustomModels else { return }
+        if case .flag = option.values[0].parsed {
+            line.words.removeAll { $0 == "--\(option.name)" }
+        } else {
+            line.remove("--\(option.name)")
+        }
+        words = line.words
+        command = line.text
+    }
+
+    /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the suite's id.
+    package var suiteName: String { reportFolder ?? suite.dataName ?? suite.id }
 
     /// Total number of videos.
     public var videoCount: Int { systems.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
@@ -327,6 +345,15 @@ extension RunPlan {
         }
     }
 
+    /// The factors that decide which comparisons a stopping rule waits for, apart from components. Earlier versions waited for all
+    /// pairs of their levels, which is another run.
+    private var plannedFactors: [String] {
+        let awaited = Set(stopping?.pairs.map { [$0.variant, $0.baseline] } ?? [])
+        let steps = Design(systems).steps
+        guard awaited.count <= steps.count else { return [] }
+        return steps.filter { $0.component == nil }.map(\.factor).uniqued()
+    }
+
     /// SHA-256 that identifies the plan.
     public var hash: String {
         get throws {
@@ -337,7 +364,9 @@ extension RunPlan {
                 encoding: encoding, arithmetic: arithmetic,
                 reference: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash }, inputs: ownInputsHash,
                 frames: frames,
-                stopping: stopping.map { $0.metrics + [(reportSettings?.margins ?? Margins()).text] })
+                stopping: stopping.map {
+                    $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
+                })
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }

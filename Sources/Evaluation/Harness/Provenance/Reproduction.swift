@@ -122,6 +122,7 @@ package struct Reproduction: Sendable {
         let systems = Set(row.map { [$0] } ?? plan.systems.map(\.id))
         let runs = try store.runs().map { (id: $0.id, plan: try $0.decodedPlan()) }.filter {
             metrics.isSubset(of: $0.plan.metrics.map(\.id)) && systems.isSubset(of: $0.plan.systems.map(\.id))
+                && (plan.reportFolder == nil || $0.plan.reportFolder == plan.reportFolder)
         }
         return (runs.last { $0.plan.words?.dropFirst() == arguments[...] } ?? runs.last)?.id
     }
@@ -210,11 +211,17 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         isSamePlan = metrics == nil && row == nil ? hashes[0] == hashes[1] : nil
     }
 
-    /// With the numbers of further metrics of the same system.
-    package func adding(_ other: Self) -> Self {
+    /// With the numbers of further metrics of the same system, or of another suite's videos.
+    package func adding(_ other: Self, areOtherVideos: Bool = false) -> Self {
         var both = self
         both.values += other.values
         both.differences += other.differences
+        guard !areOtherVideos else {
+            both.videos += other.videos
+            both.identicalVideos += other.identicalVideos
+            if other.isSamePlan == false { both.isSamePlan = false }
+            return both
+        }
         both.videos = max(videos, other.videos)
         both.identicalVideos =
             both.videos - max(videos - identicalVideos, other.videos - other.identicalVideos)

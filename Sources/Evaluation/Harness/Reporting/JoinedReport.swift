@@ -40,6 +40,11 @@ package struct JoinedReport {
         }
         for ((run, place), name) in zip(systems, ReportContent.names(of: rows))
         where reports[run].plan.systems[place].id != name {
+            let system = reports[run].plan.systems[place]
+            // The variants of one model stay together, under the model's name with the same addition.
+            reports[run].plan.systems[place].model = system.model.map {
+                name.hasPrefix(system.id) ? $0 + name.dropFirst(system.id.count) : name
+            }
             reports[run].plan.systems[place].rename(name)
         }
         let contents = try reports.map { try $0.content(withPublished: withPublished) }
@@ -72,12 +77,13 @@ package struct JoinedReport {
     ///   - bundles: whether copies of the videos lie beside the page, so that it can be sent.
     ///   - bold: which numbers are bold.
     ///   - note: takes what could not be written because the store does not hold it any more.
-    /// - Returns: the path of `report.md`, written or not.
+    /// - Returns: the report that was written.
     /// - Throws: `ReportError`, `RunnerError.unwritable`.
+    @discardableResult
     package func write(
         to folder: URL, formats: Set<ReportFormat>, bundles: Bool = false, bold: Report.Bold = .best,
         note: (String) -> Void = { _ in }
-    ) throws -> URL {
+    ) throws -> Report {
         var (content, gallery) = (content, Gallery(items: []))
         var runs = runs
         for index in runs.indices {
@@ -102,8 +108,8 @@ package struct JoinedReport {
             guard formats.contains(.npz) else { continue }
             for gap in try StatisticsFiles(run).write(to: folder).gaps { note(gap.description) }
         }
-        return try report.write(
-            to: folder, formats: formats, gallery: formats.contains(.html) ? gallery : nil)
+        try report.write(to: folder, formats: formats, gallery: formats.contains(.html) ? gallery : nil)
+        return report
     }
 
     /// A finished video under the names of its report.

@@ -74,6 +74,7 @@ extension RunReport {
     /// What its videos are made with stands under the provenance.
     func row(_ system: System) -> System {
         var row = system
+        if system.kind == .generated { row.settings = system.settings ?? system.generator?.optionValues }
         let place = plan.systems.firstIndex { $0.id == system.id }
         let found = units.filter { $0.system == place }.compactMap { unit in unit.file.map { (unit, $0) } }
         (row.generator, row.protocols) = (

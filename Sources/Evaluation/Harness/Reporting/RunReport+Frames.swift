@@ -51,9 +51,12 @@ extension RunReport {
 
     /// Hands over the rows of `frames.csv`, one series at a time.
     ///
-    /// - Parameter isNew: whether a metric of a video is wanted.
+    /// - Parameters:
+    ///   - suite: a further column, for the rows of several suites.
+    ///   - isNew: whether a metric of a video is wanted.
     package func writeFrameRows(
-        where isNew: (ReportContent.VideoKey, String) -> Bool = { _, _ in true }, to write: (String) -> Void
+        suite: String? = nil, where isNew: (ReportContent.VideoKey, String) -> Bool = { _, _ in true },
+        to write: (String) -> Void
     ) throws {
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id), by: \.video)
         for unit in videoUnits {
@@ -66,7 +69,8 @@ extension RunReport {
                 for found in parts {
                     write(
                         FramesCSV.lines(
-                            found.series, of: found.metric, in: video, rate: unit.file?.framesPerSecond))
+                            found.series, of: found.metric, in: video, rate: unit.file?.framesPerSecond,
+                            suite: suite))
                 }
             }
         }

@@ -58,7 +58,7 @@ struct StoppingPlanner {
             metrics: plan.metrics.map(\.id).filter(deciding.contains), systems: systems, seed: seed,
             order: SampleOrder.of(resolved.members.map(\.sample), seed: seed))
         guard !rule.pairs.isEmpty else {
-            let models = systems.filter { $0.isReal != true }.map(\.title)
+            let models = systems.filter(\.competes).map(\.title)
             throw Self.rejection(
                 "at least two models or variants with the same protocol and kind of weights",
                 found: models.joined(separator: ", "),

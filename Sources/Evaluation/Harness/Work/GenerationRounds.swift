@@ -18,6 +18,7 @@ package struct GenerationRounds {
     /// Rounds grow at least until one system's share takes this long, and never beyond the second.
     private static let shortSeconds = 300.0
     private static let longSeconds = 1800.0
+    private static let mostParts = 16
 
     /// - Parameters:
     ///   - category: of a sample, by its id. Categories take turns, so that early numbers speak of all of them.
@@ -50,6 +51,13 @@ package struct GenerationRounds {
         remaining = remaining.dropFirst(size)
         func rank(_ block: [RunUnit]) -> Int { block[0].system == referenceSystem ? -1 : block[0].system }
         return Array(units).grouped(by: \.system).sorted { rank($0) < rank($1) }
+    }
+
+    /// The videos that are generated and then scored together: those of one system, or of several if there are very many.
+    /// Each part reads the state of the whole run, so their number must not grow with it.
+    static func parts(of round: [[RunUnit]]) -> [[RunUnit]] {
+        let size = max(1, (round.count + mostParts - 1) / mostParts)
+        return stride(from: 0, to: round.count, by: size).map { Array(round[$0...].prefix(size).joined()) }
     }
 
     /// Sets the size of the next round by the time that this one took.

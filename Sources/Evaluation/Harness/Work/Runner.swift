@@ -21,6 +21,8 @@ public final class Runner {
     var delegate: ((_ poll: () throws -> Void) throws -> Void)?
     /// Whether this process records how the run has ended. The workers of a coordinator leave that to it.
     var recordsEnd = true
+    /// Whether the run has rows that no process has worked through. What they lack has not failed, and is still to be done.
+    var mayHavePendingWork = false
     /// What the run has taken from earlier commands, once it has ended.
     private(set) var carried = CarriedRows()
     /// Both are set when the first video is about to be generated.
@@ -83,8 +85,13 @@ public final class Runner {
             carried = try CarriedRows(storingFor: recorded.resolved, run: recorded.id, in: store)
         }
         let isWhole = outcome.isComplete && !recorded.part.isShard
+        let attempted = outcome.finishedScores + outcome.failedScores + outcome.skippedScores
+        let isPending =
+            mayHavePendingWork
+            && attempted + outcome.failedVideos * recorded.resolved.metrics.count < outcome.scores
         try store.finish(
-            run: recorded.id, state: outcome.isInterrupted ? .interrupted : isWhole ? .finished : .partial)
+            run: recorded.id,
+            state: outcome.isInterrupted || isPending ? .interrupted : isWhole ? .finished : .partial)
         return outcome
     }
 
@@ -164,9 +171,10 @@ public final class Runner {
         var sets = PreliminarySets(recorded, against: references, share)
         while let round = rounds.next() {
             let begin = share.uptime()
-            for (index, videos) in round.enumerated() {
+            let parts = GenerationRounds.parts(of: round)
+            for (index, videos) in parts.enumerated() {
                 held += try generateAndScore(videos, waits: false)
-                guard !rounds.isFinished || index < round.count - 1 else { continue }
+                guard !rounds.isFinished || index < parts.count - 1 else { continue }
                 try sets.saveIfDue()
                 // The generator has the memory to itself, and its measured peak does not depend on the round.
                 recorded.resolved.features.unload()

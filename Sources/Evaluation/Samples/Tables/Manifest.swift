@@ -106,6 +106,7 @@ package struct Manifest: Sendable {
         sample.labels = record.semanticLabels
         sample.motion = try record.words(ManifestColumns.motion)
         sample.framesPerSecond = try record.frameRate(of: sample.video)
+        sample.generatorColumns = record.generatorColumns
         return (sample, written == nil ? place.id : nil)
     }
 
@@ -158,6 +159,20 @@ package struct Manifest: Sendable {
 }
 
 extension ManifestRecord {
+    /// All names of the negative prompt are given as `ManifestColumns.negativePrompt[0]`.
+    fileprivate var generatorColumns: [String: String] {
+        fields.reduce(into: [:]) { cells, field in
+            let isNegativePrompt = ManifestColumns.negativePrompt.contains(field.column)
+            guard isNegativePrompt || ManifestColumns.samplerSettings.contains(field.column) else { return }
+            switch field.value {
+            case .text(let text), .literal(let text):
+                let column = isNegativePrompt ? ManifestColumns.negativePrompt[0] : field.column
+                if !text.trimmed.isEmpty { cells[column] = text }
+            case .null, .list, .record: break
+            }
+        }
+    }
+
     /// Only texts count: datasets have columns of these names with other contents, such as the actions of a robot.
     fileprivate var semanticLabels: SemanticLabels? {
         func label(_ names: String...) -> String? {
@@ -191,6 +206,13 @@ package enum ManifestColumns {
     static let objects = ["objects", "object"]
     static let scene = ["scene"]
     static let motion = ["motion"]
+    package static let negativePrompt = ["negative_prompt", "n_prompt", "neg_prompt", "negative"]
+    /// Columns that other programs read as the settings of single samples.
+    static let samplerSettings: Set = [
+        "seed", "steps", "num_steps", "num_inference_steps", "guidance", "guidance_scale", "text_guidance",
+        "cfg",
+        "cfg_scale", "frame_stride", "motion_bucket_id",
+    ]
     /// Every name that tells a header from a title.
     static let known = Set(
         id + category + prompt + image + video + reference + objects + scene + motion

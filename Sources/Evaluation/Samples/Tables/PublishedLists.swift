@@ -47,26 +47,27 @@ enum PublishedLists {
     /// Throws: `SuiteError` for lists that do not fit each other.
     static func columns(_ record: ManifestRecord) throws -> [ManifestRecord]? {
         var columns: [(name: String, values: [ManifestValue])] = []
+        var settings = columns
         for field in record.fields {
             guard case .list(let values) = field.value else { continue }
             let name = field.column
-            if name == "n_prompts" || name == "negative_prompts" {
-                // The generator has one for all samples.
-                guard values.allSatisfy({ $0 == .text("") || $0 == .null }) else {
-                    throw record.wrong(
-                        field, expected: "no negative prompts",
-                        found: "some; delete them and give the generator one for all samples")
-                }
-                continue
-            }
             let singular = (name.hasPrefix("path_to_") ? name.dropFirst(8) : name[...]).reversed().drop {
                 $0 == "s"
             }
             let column = String(singular.reversed())
-            if ManifestColumns.known.contains(column) { columns.append((column, values)) }
+            if ManifestColumns.negativePrompt.contains(column) || column == "seed" {
+                if !values.isEmpty { settings.append((column, values)) }
+            } else if ManifestColumns.known.contains(column) {
+                columns.append((column, values))
+            }
         }
         let files = ManifestColumns.image + ManifestColumns.video
         guard let names = columns.first(where: { files.contains($0.name) }) else { return nil }
+        // As in the authors' script, a single setting holds for all samples. Seeds are not used, so any number of them will do.
+        columns += settings.map { name, values in
+            let isForAll = name == "seed" || Set(values).count == 1
+            return (name, isForAll ? Array(repeating: values[0], count: names.values.count) : values)
+        }
         if let odd = columns.first(where: { $0.values.count != names.values.count }) {
             throw SuiteError.definition(
                 file: record.file,

@@ -29,7 +29,10 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 
     /// - Throws: `GeneratorError` for settings out of range, `CheckpointError` for missing weights.
     public init(_ setup: GeneratorSetup) throws {
-        let model = try ConsistI2VModel.open(setup.weights, size: setup.size ?? .full, locator: setup.locator)
+        try self.init(.open(setup.weights, size: setup.size ?? .full, locator: setup.locator), setup)
+    }
+
+    private init(_ model: ConsistI2VModel, _ setup: GeneratorSetup) throws {
         try self.init(
             model: model,
             settings: setup.settings(
@@ -77,11 +80,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         var abilities = ownAbilities
         abilities.stream = self
         abilities.ablation = .init(current: ablation, make: ablated)
-        abilities.frameInit = .init(current: settings.frameInit) { frameInit in
-            var changed = settings
-            changed.frameInit = frameInit
-            return try ConsistI2VGenerator(model: model, settings: changed, batch: batch)
-        }
+        abilities.withOptions = { try ConsistI2VGenerator(model, $0) }
         abilities.layout = settings.layout
         return abilities
     }

@@ -33,17 +33,27 @@ package final class Worker: @unchecked Sendable {
     /// - Parameter check: called several times a second; what it throws ends the waiting.
     /// - Throws: `WorkerError`.
     package init(_ program: WorkerProgram, timeLimit: Double, check: () throws -> Void = {}) throws {
-        (self.program, self.timeLimit) = (program, timeLimit)
+        let first = try Self.describe(program, within: timeLimit, check)
+        let typed = program.withSpellings(for: first)
+        self.program = typed
+        self.timeLimit = timeLimit
+        // A description may depend on the options.
+        description = typed == program ? first : try Self.describe(typed, within: timeLimit, check)
+        options = try description.values(for: typed)
+    }
+
+    private static func describe(_ program: WorkerProgram, within seconds: Double, _ check: () throws -> Void)
+        throws -> WorkerDescription
+    {
         let errors = try Scratch()
-        let process = try Self.start(program, environment: [:], log: errors.file)
+        let process = try start(program, environment: [:], log: errors.file)
         // It is started again for the first request: until then, others may need its memory.
         defer { process.stop(patience: 0) }
         do {
-            description = try Self.description(of: process, program, within: timeLimit, check)
+            return try description(of: process, program, within: seconds, check)
         } catch let failure as WorkerError {
             throw failure.adding(errors.lastLine)
         }
-        options = try description.values(for: program)
     }
 
     /// Another worker of the same program, not started yet.

@@ -5,9 +5,11 @@ import Hashing
 /// A program of the user's that makes videos or judges them, with its options.
 package struct WorkerProgram: Sendable, Hashable {
     package let path: String
-    package let options: [String: OptionValue]
+    package private(set) var options: [String: OptionValue]
     /// Options that are given to several programs. It takes those that it has.
-    package let shared: [String: OptionValue]
+    package private(set) var shared: [String: OptionValue]
+    /// How values were written, by option. An option that takes text gets `0500` as it is, not the number 500.
+    package var spellings: [String: String] = [:]
     package let sha256: String
 
     package init(path: String, options: [String: OptionValue] = [:], shared: [String: OptionValue] = [:])
@@ -27,6 +29,17 @@ package struct WorkerProgram: Sendable, Hashable {
     }
 
     package var name: String { URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent }
+
+    /// The same with the written form of each value that the program takes as text.
+    func withSpellings(for description: WorkerDescription) -> WorkerProgram {
+        var program = self
+        for (name, text) in spellings {
+            guard let option = description.options?[name], option.type ?? .text == .text else { continue }
+            if let value = options[name], value.text != text { program.options[name] = .text(text) }
+            if let value = shared[name], value.text != text { program.shared[name] = .text(text) }
+        }
+        return program
+    }
 
     var command: [String] { path.hasSuffix(".py") ? ["python3", path] : [path] }
 

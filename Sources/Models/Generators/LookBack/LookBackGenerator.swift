@@ -83,7 +83,10 @@ package struct LookBackGenerator: BundledGenerator {
     package let settings: LookBackSettings
 
     package init(_ setup: GeneratorSetup) throws {
-        let model = try LookBackModel.open(setup.weights, size: setup.size ?? .full, locator: setup.locator)
+        try self.init(.open(setup.weights, size: setup.size ?? .full, locator: setup.locator), setup)
+    }
+
+    private init(_ model: LookBackModel, _ setup: GeneratorSetup) throws {
         try self.init(
             model: model,
             settings: setup.settings(
@@ -111,6 +114,12 @@ package struct LookBackGenerator: BundledGenerator {
     }
 
     package var progressSteps: Int { settings.progressSteps }
+
+    package var abilities: GeneratorAbilities {
+        var abilities = ownAbilities
+        abilities.withOptions = { try LookBackGenerator(model, $0) }
+        return abilities
+    }
 
     package func rest() { model.release() }
 

@@ -23,11 +23,11 @@ package struct FactorialEffect: Sendable, Equatable {
     /// The seven effects of a metric; none unless all eight variants are ranked in it. The three main effects are corrected
     /// as one family, and the four interactions as another.
     static func all(
-        of design: AblationDesign, in metric: MetricInfo, _ content: ReportContent, _ aggregates: Aggregates,
+        of design: Factorial, in metric: MetricInfo, _ content: ReportContent, _ aggregates: Aggregates,
         _ bootstrap: ClusterBootstrap
     ) -> [FactorialEffect] {
         let ranked = aggregates.common[metric.id]?.systems ?? []
-        guard design.isFactorial, design.variants.values.allSatisfy(ranked.contains) else { return [] }
+        guard design.variants.values.allSatisfy(ranked.contains) else { return [] }
         func average(sign isPositive: Bool, _ components: [Ablation.Component]) -> MeanSource {
             let rows = Ablation.factorialRows.filter { row in
                 components.count { !row[$0] }.isMultiple(of: 2) == isPositive
@@ -46,7 +46,7 @@ package struct FactorialEffect: Sendable, Equatable {
             )
             .map {
                 FactorialEffect(
-                    metric: metric.id, model: design.model, components: components, assessment: $0)
+                    metric: metric.id, model: design.title, components: components, assessment: $0)
             }
         }
         return measured.grouped(by: \.isInteraction).flatMap { family in

@@ -1,0 +1,207 @@
+import Statistics
+
+/// The variants that differ only in the factors of a chart's axes.
+private struct Slice {
+    /// The levels of the other factors, in words; empty if there are none.
+    var title: String
+    var variants: [Design.Variant]
+
+    static func all(along axes: [Factor], in design: Design) -> [Slice] {
+        let others = design.factors.filter { !axes.contains($0) && $0.levels.count > 1 }
+        let members = design.variants.filter { variant in axes.allSatisfy { variant.levels[$0.name] != nil } }
+        let slices = members.grouped { variant in others.map { design.level(of: variant.id, in: $0) } }
+        return slices.map { Slice(title: slices.count > 1 ? title(of: $0[0], others) : "", variants: $0) }
+    }
+
+    private static func title(of variant: Design.Variant, _ factors: [Factor]) -> String {
+        var components = Ablation()
+        var parts: [String] = []
+        for factor in factors {
+            if let component = Ablation.Component(rawValue: factor.name) {
+                components[component] = variant.levels[factor.name] != Ablation.level(isOn: false)
+            } else if factor.kind == .model {
+                parts.append(variant.model)
+            } else if let level = variant.levels[factor.name] {
+                parts.append("\(factor.name) \(level)")
+            }
+        }
+        let hasComponents = factors.contains { $0.kind == .component }
+        return (parts + (hasComponents ? [components.label ?? "full model"] : [])).joined(separator: ", ")
+    }
+}
+
+/// One metric over the levels of an ordered factor, with confidence intervals: a line for each combination of the others.
+struct FactorCurve {
+    private struct Point {
+        var level: String
+        var position: Double
+        var value: Double
+        var interval: ClosedRange<Double>?
+    }
+
+    private struct Line {
+        var title: String
+        var points: [Point]
+    }
+
+    private let metric: MetricInfo
+    private let factor: Factor
+    private let subtitle: String
+    private let lines: [Line]
+
+    /// Returns nil if no line has two points.
+    ///
+    /// - Parameter label: says which weights were used.
+    init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, label: String) {
+        self.metric = metric
+        self.factor = factor
+        let all = Slice.all(along: [factor], in: report.design).map { slice in
+            let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
+            let points = factor.levels.compactMap { level -> Point? in
+                guard let id = ids[level.name],
+                    let group = report.aggregates.group(system: id, metric: metric.id)
+                else { return nil }
+                return Point(
+                    level: level.name, position: level.number ?? 0, value: group.summary.mean * metric.scale,
+                    interval: group.interval.map { $0.lower * metric.scale...$0.upper * metric.scale })
+            }
+            return Line(title: slice.title, points: points)
+        }.filter { $0.points.count > 1 }
+        guard !all.isEmpty else { return nil }
+        lines = Array(all.prefix(ChartStyle.light.count))
+        let omitted = all.count > lines.count ? "; the first \(lines.count) of \(all.count) lines" : ""
+        subtitle = "with \(report.confidence) confidence intervals" + omitted + label
+    }
+
+    private var title: String { "\(metric.title) by \(factor.name)" }
+
+    var description: String {
+        let texts = lines.map { line in
+            let values = line.points.map {
+                "\(NumberFormat.fixed($0.value, decimals: metric.decimals)) at \($0.level)"
+            }
+            return (line.title.isEmpty ? "" : "\(line.title): ") + SettingsSummary.list(values)
+        }
+        return "\(title): \(texts.joined(separator: "; "))."
+    }
+
+    var svg: String {
+        var plot = LinePlot(
+            title, subtitle, description, lines.count > 1 ? [Legend(lines.map(\.title), .point)] : [])
+        let points = lines.flatMap(\.points)
+        let ends = points.compactMap(\.interval).flatMap { [$0.lowerBound, $0.upperBound] }
+        let vertical = plot.drawVerticalAxis(
+            ReportSections.titleWithUnit(metric), covering: points.map(\.value) + ends)
+        let first = points.map(\.position).min() ?? 0
+        let span = (points.map(\.position).max() ?? 1) - first
+        func x(_ point: Point) -> Double {
+            LinePlot.left + 40 + (point.position - first) / span * (LinePlot.right - LinePlot.left - 80)
+        }
+        var labelEnd = -Double.infinity
+        for point in points.uniqued(by: \.level).sorted(by: { $0.position < $1.position }) {
+            let text = NumberFormat.short(point.position)
+            let half = ChartStyle.width(of: text) / 2
+            let hasRoom = x(point) - half > labelEnd + 6
+            plot.drawTick(hasRoom ? text : "", at: x(point))
+            if hasRoom { labelEnd = x(point) + half }
+        }
+        plot.drawHorizontalTitle(factor.kind == .checkpoint ? factor.name.withCapital : factor.name)
+        for (index, line) in lines.enumerated() {
+            // Lines are shifted a little, so that their intervals do not cover each other.
+            let shift = 6 * (Double(index) - Double(lines.count - 1) / 2)
+            let stroke = ChartStyle.stroke(index)
+            plot.canvas.path(
+                line.points.map { (x($0) + shift, vertical.position($0.value)) }, style: "line " + stroke)
+            for point in line.points {
+                let x = x(point) + shift
+                if let interval = point.interval {
+                    let ends = [interval.lowerBound, interval.upperBound].map(vertical.position)
+                    plot.canvas.line((x, ends[0]), (x, ends[1]), style: stroke)
+                    for y in ends { plot.canvas.line((x - 3, y), (x + 3, y), style: stroke) }
+                }
+                plot.canvas.marker(
+                    index, x: x, y: vertical.position(point.value), radius: 4, style: ChartStyle.series(index)
+                )
+            }
+        }
+        return plot.canvas.svg
+    }
+}
+
+/// One metric over the levels of two factors. Any further factor is at its first level.
+struct FactorHeatMap {
+    private let metric: MetricInfo
+    private let rows: Factor
+    private let columns: Factor
+    private let names: FactorNames
+    private let subtitle: String
+    /// Unscaled means, by row and column.
+    private let values: [[Double?]]
+
+    private static let left = 170.0
+    private static let top = 104.0
+
+    /// Returns nil if fewer than two cells have a value.
+    init?(_ metric: MetricInfo, rows: Factor, columns: Factor, _ report: Report, label: String) {
+        guard let slice = Slice.all(along: [rows, columns], in: report.design).first else { return nil }
+        self.metric = metric
+        self.rows = rows
+        self.columns = columns
+        names = FactorNames(report.content.systems, report.design)
+        let ids = Dictionary(slice.variants.map { ([$0.levels[rows.name], $0.levels[columns.name]], $0.id) })
+        { first, _ in first }
+        values = rows.levels.map { row in
+            columns.levels.map { column in
+                ids[[row.name, column.name]].flatMap {
+                    report.aggregates.group(system: $0, metric: metric.id)?.summary.mean
+                }
+            }
+        }
+        let shade = metric.direction == .neither ? "higher" : "better"
+        subtitle = "stronger colour is \(shade)" + (slice.title.isEmpty ? "" : "; \(slice.title)") + label
+        guard values.joined().count(where: { $0 != nil }) > 1 else { return nil }
+    }
+
+    private var title: String {
+        "\(metric.title) by \(names.title(of: rows)) and \(names.title(of: columns))"
+    }
+
+    var description: String { "Heat map: \(title). The numbers are in the table above." }
+
+    var svg: String {
+        let width = min(120, (LinePlot.right - Self.left) / Double(columns.levels.count))
+        let height = rows.levels.count > 16 ? 16.0 : 34.0
+        var canvas = SVGCanvas(
+            height: Self.top + height * Double(rows.levels.count) + 20,
+            title: title + ReportSections.unit(metric),
+            subtitle: subtitle, description: description)
+        canvas.text(names.title(of: rows), x: Self.left - 10, y: Self.top - 8, anchor: .end, style: "strong")
+        canvas.text(names.title(of: columns), x: Self.left, y: Self.top - 28, style: "strong")
+        let widest = columns.levels.map { ChartStyle.width(of: $0.name) + 6 }.max() ?? 0
+        let labelStep = max(1, Int((widest / width).rounded(.up)))
+        for (index, level) in columns.levels.enumerated() where index.isMultiple(of: labelStep) {
+            canvas.text(
+                level.name, x: Self.left + (Double(index) + 0.5) * width, y: Self.top - 8, anchor: .middle)
+        }
+        let found = values.joined().compactMap(\.self)
+        let lowest = found.min() ?? 0
+        let range = (found.max() ?? 0) - lowest
+        for (row, level) in rows.levels.enumerated() {
+            let y = Self.top + Double(row) * height
+            canvas.text(level.name, x: Self.left - 10, y: y + height / 2 + 4, anchor: .end)
+            for case (let column, let value?) in values[row].enumerated() {
+                let x = Self.left + Double(column) * width
+                let fraction = range > 0 ? (value - lowest) / range : 0.5
+                // Text stays readable on the strongest colour.
+                let opacity = 0.06 + 0.54 * (metric.direction == .lower ? 1 - fraction : fraction)
+                canvas.rectangle(
+                    x: x, y: y, width: max(width - 1, width / 2), height: height - 1,
+                    style: ChartStyle.series(0), opacity: opacity)
+                let text = NumberFormat.cell(value, of: metric)
+                guard ChartStyle.width(of: text, size: 11) < width - 2 else { continue }
+                canvas.text(text, x: x + width / 2, y: y + height / 2 + 4, anchor: .middle, style: "value")
+            }
+        }
+        return canvas.svg
+    }
+}

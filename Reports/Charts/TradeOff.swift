@@ -1,0 +1,115 @@
+import Statistics
+
+/// Motion against consistency, for the variants of a sweep of settings. Many settings gain one by losing the other.
+struct TradeOff {
+    private struct Entry {
+        var system: System
+        /// Unscaled means; not a number where there is none.
+        var motion: Double
+        var consistency: Double
+    }
+
+    private let motion: MetricInfo
+    let consistency: MetricInfo
+    private let entries: [Entry]
+    /// Places of the entries that no other beats in both, by rising motion.
+    private let front: [Int]
+
+    /// Metrics that say how much moves, the finest first.
+    static let motionMetrics = ["dynamic_degree@flow", "dynamic_degree"]
+    /// Metrics that say how well the picture keeps together.
+    private static let consistencyMetrics = [
+        "subject_consistency", "background_consistency", "i2v_subject", "isim_average",
+        "motion_smoothness", "temporal_flickering",
+    ]
+
+    var systemsOnFront: Set<String> { Set(front.map { entries[$0].system.id }) }
+
+    /// One for each of the first two consistency metrics with values; none unless a setting varies and motion was measured.
+    static func all(in report: Report) -> [TradeOff] {
+        let design = report.design
+        let systems = report.content.systems.filter { design.variant($0.id)?.levels.isEmpty == false }
+        func mean(_ metric: MetricInfo, _ system: System) -> Double? {
+            report.aggregates.group(system: system.id, metric: metric.id)?.summary.mean
+        }
+        func scored(_ id: String) -> MetricInfo? {
+            report.content.metrics.first { metric in
+                metric.id == id && systems.contains { mean(metric, $0) != nil }
+            }
+        }
+        guard systems.count > 1, design.factors.contains(where: { $0.kind == .setting }),
+            let motion = motionMetrics.lazy.compactMap(scored).first
+        else { return [] }
+        return consistencyMetrics.compactMap(scored).prefix(2).map { consistency in
+            let entries = systems.map {
+                Entry(
+                    system: $0, motion: mean(motion, $0) ?? .nan, consistency: mean(consistency, $0) ?? .nan)
+            }
+            return TradeOff(
+                motion: motion, consistency: consistency, entries: entries,
+                front: ParetoFront.places(entries.map { ($0.motion, $0.consistency) }))
+        }
+    }
+
+    /// The first setting gives the colours, the second the markers.
+    func chart(_ files: inout FileNames, _ report: Report) -> Chart {
+        let names = FactorNames(report.content.systems, report.design)
+        let factors = report.design.factors.filter { $0.kind == .setting }
+        func level(_ entry: Entry, _ place: Int) -> String? {
+            guard place < factors.count else { return nil }
+            return report.design.level(of: entry.system.id, in: factors[place]).map {
+                "\(names.title(of: factors[place])) = \($0)"
+            }
+        }
+        func name(_ entry: Entry) -> String {
+            let levels = factors.indices.compactMap { level(entry, $0)?.replacing(" = ", with: " ") }
+            let parts = levels + [entry.system.toggles?.label].compactMap(\.self)
+            return levels.isEmpty ? entry.system.title : parts.joined(separator: ", ")
+        }
+        let colours = entries.map { level($0, 0) ?? $0.system.title }.uniqued()
+        let shapes = entries.compactMap { level($0, 1) }.uniqued()
+        let places = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
+        let weights = Provenance.warning(
+            [motion.weights, consistency.weights] + entries.map(\.system.weights))
+        let label = weights.map { " · \($0.words)" } ?? ""
+        let title = "\(consistency.title) against motion"
+        let values = entries.map { entry in
+            "\(entry.system.title): \(NumberFormat.cell(entry.motion, of: motion)), "
+                + NumberFormat.cell(entry.consistency, of: consistency) + "."
+        }
+        let description =
+            "Points: \(motion.title), \(consistency.title). \(values.joined(separator: " ")) On the Pareto front: "
+            + ReportSections.listed(front.map { entries[$0].system.title }) + "."
+        let chart = ScatterChart(
+            title: title, subtitle: "Means over videos; line: best combinations of both" + label,
+            horizontalTitle: motion.title + ReportSections.unit(motion) + " → more motion",
+            verticalTitle: ReportSections.titleWithUnit(consistency), description: description,
+            points: entries.map { entry in
+                .init(
+                    name: name(entry), colour: places[0][level(entry, 0) ?? entry.system.title] ?? 0,
+                    shape: level(entry, 1).flatMap { places[1][$0] } ?? shapes.count,
+                    x: entry.motion * motion.scale, y: entry.consistency * consistency.scale)
+            }, front: front, colours: colours, shapes: shapes)
+        return Chart(
+            path: files.path("grid-" + consistency.id), svg: chart.svg, description: description,
+            caption: "\(title): one point for each \(names.noun); the line is the Pareto front\(label).")
+    }
+}
+
+/// The points that no other point beats on both axes. Higher is better.
+package enum ParetoFront {
+    /// Indices of the points on the front, by increasing x. Equal points are either all on the front or all off it.
+    /// Points with NaN are off it.
+    package static func places(_ points: [(x: Double, y: Double)]) -> [Int] {
+        let sorted = points.indices.filter { points[$0].x.isFinite && points[$0].y.isFinite }
+            .sorted { (points[$0].x, points[$0].y, $0) > (points[$1].x, points[$1].y, $1) }
+        var front: [Int] = []
+        for index in sorted {
+            if let last = front.last, points[index].y <= points[last].y, points[index] != points[last] {
+                continue
+            }
+            front.append(index)
+        }
+        return front.reversed()
+    }
+}

@@ -1,0 +1,167 @@
+/// The comparison of two runs, or of two sweeps suite by suite, with one outcome for all.
+package struct SuiteComparisons: Sendable {
+    package struct Part: Sendable {
+        /// nil if two single runs are compared.
+        package var suite: String?
+        package var comparison: RunComparison
+        /// nil if no gate was asked for, or if the suite has none of its metrics.
+        package var gate: RegressionGate?
+
+        package init(suite: String?, comparison: RunComparison, gate: RegressionGate?) {
+            self.suite = suite
+            self.comparison = comparison
+            self.gate = gate
+        }
+    }
+
+    /// A suite that was not compared.
+    package struct Gap: Sendable, Encodable {
+        package var suite: String
+        package var reason: String
+        /// Whether the baseline has results in it, so that the gate cannot pass without it.
+        package var isRequired: Bool
+
+        package init(suite: String, reason: String, isRequired: Bool) {
+            self.suite = suite
+            self.reason = reason
+            self.isRequired = isRequired
+        }
+
+        package var text: String { "\(suite): \(reason)" }
+    }
+
+    /// Never empty.
+    package let parts: [Part]
+    package let gaps: [Gap]
+
+    package init(_ parts: [Part], gaps: [Gap]) {
+        precondition(!parts.isEmpty)
+        self.parts = parts
+        self.gaps = gaps
+    }
+
+    private var gates: [RegressionGate] { parts.compactMap(\.gate) }
+
+    /// The worst outcome of all suites; nil without a gate.
+    package var outcome: RegressionGate.Outcome? {
+        guard !gates.isEmpty else { return nil }
+        let outcomes = gates.map(\.outcome) + gaps.filter(\.isRequired).map { _ in .undecided }
+        return RegressionGate.Outcome.allCases.last(where: outcomes.contains)
+    }
+
+    /// About how many samples in each suite would decide an undecided gate; nil if more samples would not help.
+    private var samplesNeeded: Int? {
+        let open = gates.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
+        guard outcome == .undecided, !open.contains(nil), !gaps.contains(where: \.isRequired) else {
+            return nil
+        }
+        return open.compactMap(\.self).max()
+    }
+
+    /// The gate's outcome over all suites; nil without a gate, and for two single runs.
+    package var conclusion: String? {
+        guard let outcome, parts[0].suite != nil else { return nil }
+        let missing = outcome == .undecided ? gaps.filter(\.isRequired).map(\.suite) : []
+        let names = parts.filter { $0.gate?.outcome == outcome }.compactMap(\.suite) + missing
+        let suites = names.count == 1 ? "the suite" : "the suites"
+        return "\(outcome.rawValue.withCapital) in \(suites) \(ReportSections.listed(names))."
+    }
+}
+
+extension SuiteComparisons {
+    /// Short enough for a pull request if there is a gate.
+    package var summary: Document { document { $0.gate?.document.blocks ?? $0.comparison.document.blocks } }
+
+    /// The gate's tables and the whole comparison.
+    package var document: Document {
+        document { part in
+            var blocks = part.comparison.document.blocks
+            blocks.insert(contentsOf: part.gate?.document.blocks ?? [], at: 1)
+            return blocks
+        }
+    }
+
+    private func document(_ blocks: (Part) -> [Block]) -> Document {
+        guard parts[0].suite != nil else { return Document(blocks(parts[0])) }
+        let lead = conclusion.map { [Block.paragraph([.strong($0)])] } ?? []
+        let missing = gaps.isEmpty ? [] : [Block.list(gaps.map { [.text("Not compared: \($0.text)")] })]
+        let sections = parts.flatMap { part in
+            [.heading(2, part.suite ?? "")]
+                + blocks(part).compactMap { Self.nested($0, in: part.suite ?? "") }
+        }
+        return Document([.heading(1, "Comparison by suite")] + lead + missing + sections)
+    }
+
+    /// A block of a suite's own document, one level further down.
+    private static func nested(_ block: Block, in suite: String) -> Block? {
+        switch block {
+        case .heading(1, _): nil
+        case .heading(let level, let text): .heading(level + 1, text)
+        case .table(var table):
+            {
+                table.title.insert(.text("\(suite): "), at: 0)
+                return .table(table)
+            }()
+        default: block
+        }
+    }
+}
+
+extension SuiteComparisons {
+    /// An entry of a list, with the name of its suite as one more key.
+    private struct Entry<Value: Encodable>: Encodable {
+        var value: Value
+        var suite: String?
+
+        func encode(to encoder: any Encoder) throws {
+            try value.encode(to: encoder)
+            var fields = encoder.container(keyedBy: FieldName.self)
+            try fields.encodeIfPresent(suite, forKey: FieldName(stringValue: "suite"))
+        }
+    }
+
+    private func entries<Value>(_ values: (Part) -> [Value]) -> [Entry<Value>] {
+        parts.flatMap { part in values(part).map { Entry(value: $0, suite: part.suite) } }
+    }
+
+    /// `compare.json`. Its lists have the entries of all suites; `run` and `baseline_run` are those of the last suite.
+    package func json() throws -> String {
+        func facts(_ report: Report) -> JSONObject {
+            let content = report.content
+            return [
+                "run": content.provenance.run, "suite": content.suite.id,
+                "suite_version": content.suite.version,
+                "code_version": content.provenance.codeVersion, "command": content.provenance.command,
+            ]
+        }
+        let last = parts[parts.count - 1].comparison
+        let totals = entries(\.comparison.totals)
+        let apart = entries(\.comparison.apart)
+        let suites = parts.compactMap { part in
+            part.suite.map { name -> JSONObject in
+                [
+                    "suite": name, "run": facts(part.comparison.run),
+                    "baseline_run": facts(part.comparison.baselineRun),
+                    "outcome": part.gate?.outcome,
+                ]
+            }
+        }
+        let gate = outcome.map { outcome -> JSONObject in
+            [
+                "outcome": outcome, "samples_needed": samplesNeeded,
+                "checks": entries { $0.gate?.checks ?? [] },
+                "unchecked": gates.flatMap(\.unchecked).map(\.id).uniqued(),
+            ]
+        }
+        let record: JSONObject = [
+            // The version is raised when a field is removed or changes its meaning.
+            "format": "i2vbench.comparison", "format_version": 1, "run": facts(last.run),
+            "baseline_run": facts(last.baselineRun), "findings": entries(\.comparison.findings),
+            "totals": totals.isEmpty ? nil : totals, "gaps": entries(\.comparison.gaps),
+            "apart": apart.isEmpty ? nil : apart, "notices": parts.flatMap(\.comparison.notices).uniqued(),
+            "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
+            "uncompared_suites": suites.isEmpty ? nil : gaps,
+        ]
+        return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
+    }
+}

@@ -1,0 +1,160 @@
+extension Design {
+    /// Two variants that differ in exactly one factor.
+    package struct Step: Sendable, Hashable {
+        package var factor: String
+        /// The levels of the baseline and of the variant. The baseline has the component, or the lower or earlier level.
+        package var from: String
+        package var to: String
+        /// Ids of the systems.
+        package var baseline: String
+        package var variant: String
+
+        /// nil unless the step removes a component.
+        package var component: Ablation.Component? { Ablation.Component(rawValue: factor) }
+        package var changesModel: Bool { factor == Factor.modelName }
+    }
+}
+
+/// Chooses the pairs of variants that an experiment asks about. Their number grows linearly with that of the variants.
+///
+/// - An ordered factor: each level against the next.
+/// - Any other: all pairs of levels, or each against the first if there are many.
+/// - The model: the same, at equal levels of the factors that both models have, and at the first level of the others.
+struct PlannedComparisons {
+    /// The steps of each factor of a model are one family. Its components together are one, unless the design is factorial:
+    /// then the main effects are the planned tests, and the contrasts of each component are its simple effects.
+    private(set) var families: [[Design.Step]] = []
+
+    private static let mostLevelsForAllPairs = 8
+
+    init(_ variants: [Design.Variant], _ factors: [Factor], factorials: [Factorial]) {
+        let models = variants.grouped(by: \.model)
+        for model in models {
+            let steps = factors.filter { $0.kind != .model }.map { Self.steps(along: $0, among: model) }
+            let components = steps.filter { $0.first?.component != nil }
+            let isFactorial = factorials.contains { $0.model == model[0].model }
+            families += steps.filter { $0.first?.component == nil }
+            families += isFactorial ? components : [Array(components.joined())]
+        }
+        families.removeAll(where: \.isEmpty)
+        guard !families.isEmpty, models.count > 1 else { return }
+        families.append(
+            Self.pairs(count: models.count, areOrdered: false).flatMap {
+                Self.steps(from: models[$0.first], to: models[$0.second])
+            })
+    }
+
+    private struct LevelPair {
+        var first: Int
+        var second: Int
+    }
+
+    private static func pairs(count: Int, areOrdered: Bool) -> [LevelPair] {
+        (0..<count).dropFirst().flatMap { second in
+            let firsts = areOrdered ? [second - 1] : count > mostLevelsForAllPairs ? [0] : Array(0..<second)
+            return firsts.map { LevelPair(first: $0, second: second) }
+        }
+    }
+
+    /// A variant in which some factor has no effect stands for all levels of that factor.
+    private static func steps(along factor: Factor, among variants: [Design.Variant]) -> [Design.Step] {
+        let name = factor.name
+        let members = variants.filter { $0.levels[name] != nil }
+        let used = Set(members.map { $0.levels[name] })
+        let levels = factor.levels.map(\.name).filter(used.contains)
+        var partners: [String: [(level: String, isLater: Bool)]] = [:]
+        for pair in pairs(count: levels.count, areOrdered: factor.isOrdered) {
+            partners[levels[pair.first], default: []].append((levels[pair.second], true))
+            partners[levels[pair.second], default: []].append((levels[pair.first], false))
+        }
+        let ids = Dictionary(members.map { ($0.levels, $0.id) }) { first, _ in first }
+        let shapes = members.map { Set($0.levels.keys) }.uniqued()
+        var steps: [Design.Step] = []
+        for variant in inOrderOfComponents(members) {
+            let own = variant.levels[name] ?? ""
+            for shape in shapes where shape.isSubset(of: variant.levels.keys) {
+                var key = variant.levels.filter { shape.contains($0.key) }
+                for partner in partners[own] ?? [] where partner.isLater || shape.count < variant.levels.count
+                {
+                    key[name] = partner.level
+                    guard let other = ids[key] else { continue }
+                    steps.append(
+                        partner.isLater
+                            ? .init(
+                                factor: name, from: own, to: partner.level, baseline: variant.id,
+                                variant: other)
+                            : .init(
+                                factor: name, from: partner.level, to: own, baseline: other,
+                                variant: variant.id))
+                }
+            }
+        }
+        return steps
+    }
+
+    /// From the full model downwards, whatever the order of the rows.
+    private static func inOrderOfComponents(_ variants: [Design.Variant]) -> [Design.Variant] {
+        let byRow = Dictionary(grouping: variants) { variant in
+            Ablation.Component.allCases.reduce(into: Ablation()) {
+                $0[$1] = variant.levels[$1.rawValue] != Ablation.level(isOn: false)
+            }
+        }
+        return Ablation.factorialRows.flatMap { byRow[$0] ?? [] }
+    }
+
+    private static func steps(from baselines: [Design.Variant], to variants: [Design.Variant]) -> [Design
+        .Step]
+    {
+        let shared = Set(baselines.flatMap(\.levels.keys)).intersection(variants.flatMap(\.levels.keys))
+        func key(_ variant: Design.Variant) -> [String: String] {
+            variant.levels.filter { shared.contains($0.key) }
+        }
+        func step(_ baseline: Design.Variant, _ variant: Design.Variant) -> Design.Step {
+            Design.Step(
+                factor: Factor.modelName, from: baseline.model, to: variant.model, baseline: baseline.id,
+                variant: variant.id)
+        }
+        let ordered = [baselines, variants].map(inOrderOfComponents)
+        let others = Dictionary(ordered[1].map { (key($0), $0) }) { first, _ in first }
+        let steps = ordered[0].uniqued(by: key).compactMap { baseline in
+            others[key(baseline)].map { step(baseline, $0) }
+        }
+        return steps.isEmpty ? [step(ordered[0][0], ordered[1][0])] : steps
+    }
+}
+
+/// The result of a planned comparison in one metric.
+package struct Contrast: Sendable, Equatable {
+    package var metric: String
+    package var step: Design.Step
+    /// The variant minus the baseline.
+    package var assessment: Assessment
+}
+
+/// In files, the fields of the step and of the assessment are listed beside the metric.
+extension Contrast: Codable {
+    private enum CodingKeys: String, CodingKey { case metric, factor, from, to, component, variant, baseline }
+
+    package init(from decoder: any Decoder) throws {
+        let fields = try decoder.container(keyedBy: CodingKeys.self)
+        func text(_ key: CodingKeys) throws -> String { try fields.decode(String.self, forKey: key) }
+        metric = try text(.metric)
+        step = Design.Step(
+            factor: try text(.factor), from: try text(.from), to: try text(.to),
+            baseline: try text(.baseline),
+            variant: try text(.variant))
+        assessment = try Assessment(from: decoder)
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(metric, forKey: .metric)
+        try fields.encode(step.factor, forKey: .factor)
+        try fields.encode(step.from, forKey: .from)
+        try fields.encode(step.to, forKey: .to)
+        try fields.encodeIfPresent(step.component, forKey: .component)
+        try fields.encode(step.variant, forKey: .variant)
+        try fields.encode(step.baseline, forKey: .baseline)
+        try assessment.encode(to: encoder)
+    }
+}

@@ -1,0 +1,92 @@
+/// What was varied and what was held fixed, over the systems that compete.
+package struct SettingsSummary {
+    /// One setting, with the variants that have each of its values.
+    struct Row {
+        struct Value {
+            var text: String
+            var origins: [VariantSetting.Origin]
+            var models: [String]
+        }
+
+        var name: String
+        var values: [Value]
+        var isFactor: Bool
+    }
+
+    let rows: [Row]
+    private let factors: [Factor]
+
+    /// More levels are shortened to the first and the last ones.
+    private static let longestList = 8
+
+    package init(_ systems: [System], _ design: Design) {
+        factors = design.factors.filter { $0.levels.count > 1 }
+        var factorNames = Set(factors.map(\.name))
+        if factorNames.contains(VariantSetting.stopFrequency) { factorNames.formUnion(["ds", "dt"]) }
+        let entries = systems.filter(\.competes).flatMap { system in
+            (system.settings ?? []).map {
+                (setting: $0, model: design.variant(system.id)?.model ?? system.title)
+            }
+        }
+        rows = entries.grouped(by: \.setting.name).map { alike in
+            let values = alike.grouped(by: \.setting.value).map { same in
+                Row.Value(
+                    text: same[0].setting.value, origins: same.compactMap(\.setting.origin).uniqued(),
+                    models: same.map(\.model).uniqued())
+            }
+            let name = alike[0].setting.name
+            return Row(name: name, values: values, isFactor: factorNames.contains(name))
+        }
+    }
+
+    /// `text-guidance (1, 4, 7.5)` for each factor.
+    package var varied: [String] { factors.map { "\($0.name) (\(Self.list($0.levels.map(\.name))))" } }
+
+    /// `steps 10 (quick), 50 (slow)` for each setting that differs although it is no factor.
+    package var differing: [String] {
+        rows.filter { !$0.isFactor && $0.values.count > 1 }.map { row in
+            let models = row.values.flatMap(\.models)
+            let tellsModels = Set(models).count == models.count
+            let values = row.values.map { $0.text + (tellsModels ? " (\(Self.list($0.models)))" : "") }
+            return "\(row.name) \(Self.list(values))"
+        }
+    }
+
+    /// `steps 50` for each setting with one value.
+    package var fixed: [String] {
+        rows.filter { !$0.isFactor && $0.values.count == 1 }.map { "\($0.name) \($0.values[0].text)" }
+    }
+
+    static func list(_ texts: [String]) -> String {
+        guard texts.count > longestList else { return texts.joined(separator: ", ") }
+        return (texts.prefix(3) + ["…"] + texts.suffix(2)).joined(separator: ", ") + "; \(texts.count) values"
+    }
+
+    /// Empty for finished videos without factors.
+    var paragraph: [Block] {
+        let parts: KeyValuePairs = [
+            "Varied:": varied.joined(separator: "; "),
+            "Different without being a factor:": differing.joined(separator: "; "),
+            "Held fixed:": fixed.joined(separator: ", "),
+        ]
+        let sentences = parts.filter { !$1.isEmpty }.map { [Span.strong($0), .text(" \($1).")] }
+        return sentences.isEmpty ? [] : [.paragraph(Array(sentences.joined(separator: [" "])))]
+    }
+
+    /// Every setting with its origin; empty for finished videos.
+    var section: [Block] {
+        guard !rows.isEmpty else { return [] }
+        let table = Table(
+            Table.Names("settings"), "Settings of the generators.",
+            "The SQL view variant_settings has them for each variant.",
+            Table.texts("Setting", "Value", "From"),
+            rows.map { row in
+                let origins = row.values.flatMap(\.origins).uniqued().map(\.rawValue)
+                return [
+                    Table.Cell([.code(row.name)]), Table.Cell(Self.list(row.values.map(\.text))),
+                    Table.Cell(origins.isEmpty ? "not recorded" : origins.joined(separator: ", ")),
+                ]
+            })
+        return [.heading(2, "Settings"), .table(table)]
+    }
+}

@@ -1,0 +1,291 @@
+import Statistics
+
+/// What the section about the factors and its files are called. Ablations, grids and checkpoints keep the names that papers and
+/// scripts know them by.
+struct FactorNames {
+    var heading = "Variants"
+    var table = Table.Names("variants")
+    var caption = "The variants and their settings."
+    var explanation = ""
+    /// One row of the table.
+    var noun = "variant"
+    /// Of the columns of factors, if they are not their names.
+    var symbols: [String: String] = [:]
+
+    init(_ systems: [System], _ design: Design) {
+        if systems.count(where: { $0.gridPoint != nil }) > 1 {
+            heading = "FrameInit grid"
+            table = Table.Names(latex: "frameinit-grid", csv: "motion-against-consistency")
+            caption = "Motion against consistency."
+            explanation =
+                "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and time. "
+            noun = "setting"
+            symbols = [VariantSetting.noiseStep: "τ", VariantSetting.stopFrequency: "D₀"]
+        } else if Set(systems.compactMap(\.toggles)).count > 1 {
+            heading = "Ablation"
+            table = Table.Names(
+                "ablation", latex: "ablation", csv: "parts-of-the-generator-disabled-one-by-one")
+            caption = "Ablation of ConsistI2V's components."
+            explanation = "T.Cond and S.Cond: first-frame conditioning in the temporal and spatial layers. "
+        } else if design.variedSettings.map(\.kind) == [.checkpoint] {
+            heading = "Checkpoints"
+            table = Table.Names("checkpoints")
+            caption = "Checkpoints in the order of training."
+            noun = "checkpoint"
+        }
+    }
+
+    func title(of factor: Factor) -> String { symbols[factor.name] ?? factor.name }
+}
+
+/// A column that shows the level of each variant in one factor.
+package struct LevelColumn {
+    package var title: String
+    package var isComponent: Bool
+    /// By the id of the system; missing where the factor does not apply.
+    package var texts: [String: String]
+
+    /// The varied settings, and all three components if any of them varies. The names of checkpoints say their steps.
+    package static func all(_ systems: [System], _ design: Design) -> [LevelColumn] {
+        let names = FactorNames(systems, design)
+        let settings = design.variedSettings.filter { $0.kind == .setting }.map { factor in
+            LevelColumn(
+                title: names.title(of: factor), isComponent: false,
+                texts: design.variants.reduce(into: [:]) { $0[$1.id] = $1.levels[factor.name] })
+        }
+        guard Set(systems.compactMap(\.toggles)).count > 1 else { return settings }
+        return settings
+            + Ablation.Component.allCases.map { component in
+                LevelColumn(
+                    title: component.rawValue, isComponent: true,
+                    texts: systems.reduce(into: [:]) {
+                        $0[$1.id] = $1.toggles.map { $0[component] ? "✓" : "✗" }
+                    })
+            }
+    }
+
+    var column: Table.Column { Table.Column(title, isComponent ? .centre : .trailing) }
+
+    func cell(_ system: System) -> Table.Cell { Table.Cell(texts[system.id] ?? NumberFormat.missing) }
+}
+
+extension ReportSections {
+    /// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
+    var factors: [Block] {
+        let costs = costTable(content.systems.filter { $0.toggles != nil }).map { [Block.table($0)] } ?? []
+        guard comparesVariants else {
+            // Models that have the same components differ in something else; their cost is still worth a table.
+            return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
+        }
+        let names = FactorNames(content.systems, design)
+        let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
+        let tables = [
+            bestTable(names), contrastTable(steps.filter { $0.component == nil }),
+            contrastTable(steps.filter { $0.component != nil }), effectTable,
+        ]
+        return [.heading(2, names.heading), .table(variantTable(names))] + charts.factors.flatMap(figure)
+            + tables.compactMap(\.self).map(Block.table) + comparisonWithPaper + costs
+    }
+
+    /// Whether systems differ in the components of their generator.
+    func isAblation(_ systems: [System]) -> Bool {
+        systems.allSatisfy { $0.toggles != nil } && Set(systems.map(\.toggles)).count > 1
+    }
+
+    private func variantTable(_ names: FactorNames) -> Table {
+        let systems = content.systems.filter {
+            $0.toggles != nil || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
+        }
+        let levels = LevelColumn.all(content.systems, design)
+        let tradeOffs = charts.tradeOffs
+        let motion =
+            tradeOffs.isEmpty
+            ? [] : TradeOff.motionMetrics.reversed().compactMap { id in scoredMetrics.first { $0.id == id } }
+        let metrics = (motion + scoredMetrics).uniqued(by: \.id)
+        let fronts = tradeOffs.map(\.systemsOnFront)
+        let rows = systems.map { system in
+            [Table.Cell(system.title)] + levels.map { $0.cell(system) } + metrics.map { cell($0, system) }
+                + fronts.map { Table.Cell($0.contains(system.id) ? "✓" : "") }
+        }
+        let lacksConditioning = systems.compactMap(\.toggles).contains {
+            !$0.temporalConditioning || !$0.spatialConditioning
+        }
+        let notes =
+            [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
+            + rankingNote(systems).map(\.plain)
+        let note = notes.compactMap(\.self).joined(separator: " ")
+        let front = "Front: no other \(names.noun) has both more motion and more consistency. "
+        var table = Table(
+            names.table, names.caption,
+            "\(names.explanation)\(fronts.isEmpty ? "" : front)\(countPhraseInFull).",
+            Table.texts(names.noun.withCapital) + levels.map(\.column) + metrics.map(Self.heading)
+                + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows,
+            note: note.isEmpty ? [] : [.text(note)])
+        table.keyColumns = 1 + levels.count
+        return table.explained(report.bold)
+    }
+
+    /// The definitions of some suites have the same sentence.
+    private static let inferenceNote =
+        "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
+
+    /// Why columns have no marks.
+    private var unrankedNotes: [String?] {
+        func reason(_ metric: MetricInfo) -> String { leaders[metric.id]?.undecided?.text ?? "" }
+        return scoredMetrics.filter { !reason($0).isEmpty }.grouped(by: reason).map {
+            "Not ranked: \(Headline.names($0)) (\(reason($0[0])))."
+        }
+    }
+}
+
+// MARK: - Contrasts and effects
+
+extension ReportSections {
+    /// - Parameter steps: either all remove a component, or none does.
+    private func contrastTable(_ steps: [Design.Step]) -> Table? {
+        let wanted = Set(steps)
+        let shown = comparisons.contrasts.filter { contrast in
+            wanted.contains(contrast.step) && scoredMetrics.contains { $0.id == contrast.metric }
+        }
+        let metrics = scoredMetrics.filter { metric in shown.contains { $0.metric == metric.id } }
+        guard !metrics.isEmpty else { return nil }
+        let removesComponents = steps[0].component != nil
+        let byStep = Dictionary(grouping: shown, by: \.step)
+        let weights = Dictionary(content.systems.map { ($0.id, $0.weights) }) { first, _ in first }
+        let rows = steps.map { step in
+            let change = removesComponents ? step.factor : "\(step.factor) \(step.from) → \(step.to)"
+            return [Table.Cell(change), Table.Cell(titles[step.baseline] ?? step.baseline)]
+                + metrics.map { metric in
+                    guard let found = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
+                    else {
+                        return Table.Cell("not tested")
+                    }
+                    return Table.Cell(
+                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
+                        weights: [weights[step.baseline] ?? nil, metric.weights])
+                }
+        }
+        let legend = VerdictLegend(shown.map(\.assessment), margins: content.margins, metrics: metrics)
+        let isComplete = shown.count == rows.count * metrics.count
+        let gaps =
+            isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
+        return Table(
+            Table.Names(removesComponents ? "contrasts" : "changes"),
+            removesComponents ? "Effect of removing one component." : "Effect of changing one factor.",
+            "Each row compares two variants that differ in this \(removesComponents ? "component" : "factor") only, on "
+                + "the same samples and seeds: the value "
+                + (removesComponents
+                    ? "without it, minus the value with it."
+                    : "after the change, minus the value before it."),
+            Table.texts(removesComponents ? "Removed" : "Changed", "From") + metrics.map(Self.heading), rows,
+            note: [.text((legend.sentences + gaps).joined(separator: " "))]
+        ).explained(nil)
+    }
+
+    private var effectTable: Table? {
+        let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id }
+        }
+        guard !metrics.isEmpty else { return nil }
+        let designs = design.factorials
+        let rows = designs.flatMap { design in
+            Ablation.combinations.map { components in
+                let name = components.map(\.rawValue).joined(separator: " × ")
+                return [Table.Cell(name + (designs.count > 1 ? " (\(design.title))" : ""))]
+                    + metrics.map { effectCell(components, design, $0) }
+            }
+        }
+        let shown = comparisons.effects.filter { effect in metrics.contains { $0.id == effect.metric } }
+        let legend = VerdictLegend(shown.map(\.assessment), margins: content.margins, metrics: metrics)
+        return Table(
+            Table.Names("effects"), "Main effects and interactions of the 2×2×2 design.",
+            "A main effect is the mean of the four variants with the component, minus the mean of the four without it. "
+                + "An interaction is half the change in one component's effect when the other is switched on.",
+            Table.texts("Effect") + metrics.map(Self.heading), rows,
+            note: [.text(legend.sentences.joined(separator: " "))]
+        ).explained(nil)
+    }
+
+    private func effectCell(
+        _ components: [Ablation.Component], _ design: Factorial, _ metric: MetricInfo
+    )
+        -> Table.Cell
+    {
+        guard let effect = comparisons.effect(components, of: design, in: metric.id) else {
+            return Table.Cell(NumberFormat.missing)
+        }
+        // The sign is the opposite of that in the table of contrasts, so the words are others, too.
+        let words =
+            switch effect.verdict {
+            case .better: "helps"
+            case .worse: "harms"
+            case .higher: "positive"
+            case .lower: "negative"
+            case .equivalent, .notEnoughData: effect.words
+            }
+        return differenceCell(effect, of: metric, between: Array(design.variants.values), remark: " " + words)
+    }
+}
+
+// MARK: - The paper
+
+extension ReportSections {
+    /// Which variants do what the paper's do. The paper's own rows are in the section of published results.
+    private var comparisonWithPaper: [Block] {
+        guard let table = content.published?.table(PublishedResults.TableID.ablation) else { return [] }
+        let note = (content.suite.ablationNote ?? "").replacing(Self.inferenceNote, with: "")
+            .drop(while: \.isWhitespace)
+        return agreement(with: table) + (note.isEmpty ? [] : [.paragraph([.text(String(note))])])
+    }
+
+    private func agreement(with table: PublishedTable) -> [Block] {
+        let steps = PublishedStep.all(of: table, report).filter { leaders[$0.metric.id]?.isNoise != true }
+        guard !steps.isEmpty else { return [] }
+        let others = steps.filter { !$0.agrees }
+        let metrics = steps.map(\.metric.title).uniqued()
+        let finding: Block = .paragraph([
+            .strong("Compared with the paper."),
+            .text(
+                " \(Headline.list(metrics)) \(metrics.count == 1 ? "moves" : "move") in the same direction as in the "
+                    + "paper in \(steps.count - others.count) of \(CountText.text(steps.count, "ablation step"))"
+                    + (others.isEmpty ? "." : "; the others are listed below.")),
+        ])
+        return others.isEmpty ? [finding] : [finding, .list(others.map { [.text($0.sentence)] })]
+    }
+}
+
+// MARK: - Costs
+
+extension ReportSections {
+    private func costTable(_ systems: [System]) -> Table? {
+        guard systems.contains(where: { system in content.costs.contains { $0.system == system.id } }) else {
+            return nil
+        }
+        let isAblation = isAblation(systems)
+        return Table(
+            isAblation ? Table.Names("costs") : Table.Names("costs", latex: "cost", csv: "cost"),
+            "Cost of generation.",
+            "Time and memory were measured in this run. Memory is the peak host memory (RAM) of the process, which "
+                + "includes the variants and metrics that ran before. TFLOP are counted for one forward pass of the U-Net: "
+                + "all matrix products, or like the paper's profiler, which skips fused attention.",
+            Table.texts(isAblation ? "Variant" : "Model")
+                + Table.numbers(
+                    "Seconds per video ↓", "Peak memory (host), GiB ↓", "U-Net TFLOP ↓",
+                    "U-Net TFLOP, paper's count ↓"),
+            systems.map { [Table.Cell($0.title)] + cost(of: $0) })
+    }
+
+    private func cost(of system: System) -> [Table.Cell] {
+        /// Four digits, which tell the paper's variants apart.
+        func teraflops(_ operations: Double?) -> String {
+            guard let operations, operations >= 1e12 else {
+                return NumberFormat.significant(operations.map { $0 / 1e12 })
+            }
+            return NumberFormat.fixed(operations / 1e12, decimals: 3)
+        }
+        let cost = content.costs.first { $0.system == system.id }
+        return [
+            NumberFormat.significant(cost?.secondsPerVideo), NumberFormat.gibibytes(cost?.peakMemory),
+            teraflops(cost?.flopsPerForward), teraflops(cost?.profiledFlopsPerForward),
+        ].map { Table.Cell($0) }
+    }
+}

@@ -1,0 +1,159 @@
+import Generators
+
+/// A value of a setting, or a list of values, as a plan or the command line gives it.
+package struct GivenSetting: Sendable, Hashable {
+    package struct Value: Sendable, Hashable {
+        /// What the text looks like. Only a generator knows which type its option has.
+        package var parsed: OptionValue
+        /// As it was written: `0500`, although that looks like the number 500.
+        package var text: String
+
+        package init(_ parsed: OptionValue, written: String? = nil) {
+            self.parsed = parsed
+            // A path may have been completed since it was written.
+            if case .text(let text) = parsed {
+                self.text = text
+            } else {
+                text = written ?? parsed.text
+            }
+        }
+
+        package init(parsing text: String) { self.init(OptionValue(parsing: text), written: text) }
+    }
+
+    package var name: String
+    /// Never empty. Only a factor has several.
+    package var values: [Value]
+    /// Whether each value is a level that gives a variant. A list of one value is a factor too, so that names stay when it grows.
+    package var isFactor = false
+    package var origin: VariantSetting.Origin
+    /// Where a plan has it.
+    package var place: ChosenGenerator.Place?
+    /// Whether bundled generators are not meant, as with `--generator-option`.
+    package var isForCustomModels = false
+
+    package init(_ name: String, _ value: Value, origin: VariantSetting.Origin) {
+        self.name = name
+        values = [value]
+        self.origin = origin
+    }
+
+    package init(_ name: String, levels: [Value], origin: VariantSetting.Origin) {
+        precondition(!levels.isEmpty, "a factor has a level")
+        self.name = name
+        values = levels
+        isFactor = true
+        self.origin = origin
+    }
+
+    /// Equal for `text-guidance` and `text_guidance`.
+    var key: Spelling { Spelling(name) }
+
+    /// What messages call it: `--steps 4`, `--vary steps=2,4` or `“steps: 4” of the plan`.
+    var words: String {
+        let texts = values.map { VariantSetting.text(ofNumber: $0.text) }
+        guard origin == .commandLine else {
+            let value = isFactor ? "[\(texts.joined(separator: ", "))]" : texts[0]
+            return "“\(name): \(value)” of the \(origin.rawValue)"
+        }
+        if isFactor { return "--vary \(name)=\(texts.joined(separator: ","))" }
+        if isForCustomModels { return "--generator-option \(name)=\(texts[0])" }
+        return values[0].parsed == .flag(true) ? "--\(name)" : "--\(name) \(texts[0])"
+    }
+
+    /// An error about this setting, with its line if a plan has it.
+    func error(expected: String, found: String, advice: String) -> RunnerError {
+        let subject = origin == .commandLine && isFactor ? "--vary \(name)" : name
+        let error = RunnerError.option(subject, expected: expected, found: found, advice: advice)
+        return place.map { .plan(file: $0.file, problems: [PlanProblem(line: $0.line, "\(error)")]) } ?? error
+    }
+}
+
+extension GivenSetting {
+    /// Reads `text-guidance=1,4,7.5`. A backslash makes the comma after it part of a value.
+    ///
+    /// - Throws: `RunnerError.option`.
+    package init(varying text: String) throws {
+        let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        let name = parts[0].drop { $0 == "-" }
+        let levels = (parts.count == 2 ? parts[1] : "").replacing("\\,", with: "\0")
+            .split(separator: ",", omittingEmptySubsequences: false)
+            .map { String($0.replacing("\0", with: ",").drop(while: \.isWhitespace)) }
+        let mayBeEmpty = Spelling(String(name)) == Spelling(VariantSetting.negativePrompt)
+        guard !name.isEmpty, parts.count == 2, mayBeEmpty || !levels.contains("") else {
+            throw RunnerError.option(
+                "--vary", expected: "a setting and its values", found: text,
+                advice: "For example: --vary text-guidance=1,4,7.5")
+        }
+        self.init(String(name), levels: levels.map(Value.init(parsing:)), origin: .commandLine)
+    }
+
+    /// The argument of `--vary` that gives this factor.
+    package var varyingText: String {
+        "\(name)=" + values.map { $0.text.replacing(",", with: "\\,") }.joined(separator: ",")
+    }
+
+    /// Reads the arguments of all `--vary` options.
+    ///
+    /// - Parameter fixed: the settings that the same command gives one value.
+    package static func factors(_ arguments: [String], besides fixed: [String]) throws -> [GivenSetting] {
+        var taken = Set(fixed.map(Spelling.init))
+        return try arguments.map { text in
+            let factor = try GivenSetting(varying: text)
+            guard taken.insert(factor.key).inserted else {
+                throw RunnerError.option(
+                    "--vary", expected: "each setting once on the command line", found: factor.name,
+                    advice: "List all its values in one --vary.")
+            }
+            return factor
+        }
+    }
+}
+
+/// One setting with its levels, as variants are named and ordered by it.
+struct SettingLevels {
+    struct Level: Hashable {
+        var value: GivenSetting.Value
+        /// Its name in tables.
+        var label: String
+    }
+
+    let setting: GivenSetting
+    /// In numeric order if all are numbers or checkpoints, else as they were given.
+    let levels: [Level]
+
+    /// - Parameter keepsDescendingOrder: whether numbers that are given from high to low stay so.
+    /// - Throws: `RunnerError` for a level that is given twice.
+    init(_ setting: GivenSetting, keepsDescendingOrder: Bool = false) throws {
+        self.setting = setting
+        let labels = Self.labels(of: setting)
+        var seen: Set<String> = []
+        if let twice = labels.first(where: { !seen.insert($0).inserted }) {
+            throw setting.error(expected: "each value once", found: twice, advice: "Remove the duplicate.")
+        }
+        let given = zip(setting.values, labels).map { Level(value: $0, label: $1) }
+        let positions = labels.compactMap(VariantSetting.position)
+        let isKept =
+            positions.count < given.count || keepsDescendingOrder && positions == positions.sorted(by: >)
+        levels = isKept ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
+    }
+
+    /// Paths are called by the parts that tell them apart: `checkpoint-500` for `/runs/a/checkpoint-500/unet,official`.
+    private static func labels(of setting: GivenSetting) -> [String] {
+        let texts = setting.values.map { $0.text.isEmpty ? "none" : VariantSetting.text(ofNumber: $0.text) }
+        guard setting.name != VariantSetting.negativePrompt, texts.contains(where: { $0.contains("/") })
+        else { return texts }
+        // Of a list of weights, later sources only fill in what the first lacks.
+        let firstSources = texts.map { String($0.prefix { $0 != "," }) }
+        let isList = setting.name == VariantSetting.weights && Set(firstSources).count == texts.count
+        var paths = (isList ? firstSources : texts).map { $0.split(separator: "/") }
+        while paths.count > 1, paths.allSatisfy({ $0.count > 1 && $0.last == paths[0].last }) {
+            paths = paths.map { $0.dropLast() }
+        }
+        let longest = paths.map(\.count).max() ?? 1
+        let length = (1...max(1, longest)).first { length in
+            Set(paths.map { $0.suffix(length) }).count == paths.count
+        }
+        return paths.map { $0.suffix(length ?? 1).joined(separator: "/") }
+    }
+}

@@ -1,0 +1,203 @@
+import Benchmarks
+import Checkpoints
+import Generators
+import Workers
+
+/// One value of each setting.
+typealias SettingValues = [String: GivenSetting.Value]
+
+/// Builds the generators of one model for any values of its settings.
+protocol ModelFactory {
+    /// The names of its settings.
+    var settingNames: [String] { get }
+    /// - Parameter values: by `settingNames`.
+    mutating func build(_ values: SettingValues) throws -> BuiltGenerator
+}
+
+struct BuiltGenerator {
+    var generator: any VideoGenerator
+    /// Equal for the generators of one factory that share their loaded networks.
+    var networks: Int
+    /// What it runs with, where its identity does not say so in the user's words.
+    var values: [VariantSetting]
+}
+
+/// The variants of a bundled generator share their networks as far as they have the same weights.
+struct BundledFactory: ModelFactory {
+    private struct Networks: Hashable {
+        var weights: String
+        var firstFrameOptions: GeneratorOptionValues
+    }
+
+    private let type: any BundledGenerator.Type
+    private let options: [String: GeneratorOption]
+    /// Everything but weights and options.
+    var setup: GeneratorSetup
+    private let commonWeights: String
+    private let standsInForOfficial: Bool
+    private var opened: [Networks: BuiltGenerator] = [:]
+
+    /// - Parameters:
+    ///   - weights: those of variants that name none.
+    ///   - standsInForOfficial: whether random weights take the place of official ones, which a dry run may lack.
+    init(
+        _ type: any BundledGenerator.Type, _ setup: GeneratorSetup, weights: String, standsInForOfficial: Bool
+    ) {
+        self.type = type
+        self.setup = setup
+        self.standsInForOfficial = standsInForOfficial
+        options = Dictionary(uniqueKeysWithValues: type.settings.map { ($0.name, $0) })
+        commonWeights = weights
+    }
+
+    var settingNames: [String] { type.settings.map(\.name) }
+
+    mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
+        let weights = values[VariantSetting.weights]?.text ?? commonWeights
+        var setup = setup
+        setup.weights = WeightChoice(weights)
+        if standsInForOfficial, setup.weights.includesOfficial {
+            // They have the shapes, and so the cost, of the official ones. The salt keeps checkpoints apart.
+            setup.weights = .synthetic(salt: "stand-in for \(weights)")
+        }
+        setup.options = try Self.options(values, of: options)
+        let others = GeneratedFirstFrame.removed(from: setup.options)
+        let key = Networks(
+            weights: weights, firstFrameOptions: setup.options.filter { others[$0.key] == nil })
+        if var built = opened[key], let withOptions = built.generator.abilities.withOptions {
+            try GeneratorRegistry.check(setup.options, for: type.id)
+            built.generator = try withOptions(setup)
+            return built
+        }
+        let built = BuiltGenerator(
+            generator: try GeneratorRegistry.make(type.id, setup), networks: opened.count,
+            values: type.descriptor.isControl ? [] : [VariantSetting(VariantSetting.weights, weights)])
+        opened[key] = built
+        return built
+    }
+
+    /// The generator's options for some values of its settings.
+    ///
+    /// - Throws: `GeneratorError` for a value of the wrong type.
+    static func options(_ values: SettingValues, of declared: [String: GeneratorOption]) throws
+        -> GeneratorOptionValues
+    {
+        var options = GeneratorOptionValues()
+        for (name, given) in values.sorted(by: { $0.key < $1.key }) {
+            guard let option = declared[name] else { continue }
+            guard let value = option.value(of: given.text) else {
+                throw GeneratorError.setting(
+                    "--\(name)", expected: option.kind == .flag ? "true or false" : "\(option.kind)",
+                    found: given.text, advice: option.help)
+            }
+            // A flag that is off is one that is not given.
+            if value != .flag(false) { options[name] = value }
+        }
+        options[VariantSetting.weights] = nil
+        options[VariantSetting.negativePrompt] = nil
+        guard let stop = options.removeValue(forKey: VariantSetting.stopFrequency) else { return options }
+        for name in ["ds", "dt"] {
+            if let other = options.updateValue(stop, forKey: name) {
+                throw GeneratorError.contradiction("--\(name) \(other.text)", VariantSetting.stopFrequency)
+            }
+        }
+        return options
+    }
+}
+
+extension BundledGenerator {
+    /// Checks settings without opening any weights. Of a factor, only the first value is tried.
+    ///
+    /// - Throws: `GeneratorError` for settings that contradict each other.
+    package static func check(_ given: [GivenSetting]) throws {
+        let fixed = given.filter { !$0.isFactor || Ablation.Component(flag: $0.name) == nil }
+        let declared = Dictionary(uniqueKeysWithValues: settings.map { ($0.name, $0) })
+        let values = SettingValues(fixed.map { ($0.name, $0.values[0]) }) { $1 }
+        try GeneratorRegistry.check(BundledFactory.options(values, of: declared), for: id)
+    }
+}
+
+/// Each variant of a custom model is a program with other options.
+struct CustomFactory: ModelFactory {
+    private let path: String
+    private let programs: ExternalPrograms
+    private let configuration: RunConfiguration
+    private let first: ExternalGenerator
+    private let firstValues: [String: OptionValue]
+    private var count = 0
+
+    /// Starts the program with the first value of each setting, to learn which options it has.
+    ///
+    /// - Throws: `RunnerError.unknown` if there is no such program, `WorkerError`.
+    init(
+        _ choice: ChosenGenerator, settings: [GivenSetting], _ configuration: RunConfiguration,
+        _ programs: ExternalPrograms
+    ) throws {
+        guard let path = WorkerProgram.path(named: choice.id) else {
+            throw RunnerError.unknownName(
+                kind: "generator", choice.id,
+                GeneratorRegistry.ids + WorkerProgram.adapterNames + [RunConfiguration.noGenerator])
+        }
+        self.path = path
+        self.programs = programs
+        self.configuration = configuration
+        let options = settings.filter {
+            ![VariantSetting.weights, VariantSetting.negativePrompt].contains($0.name)
+        }
+        // The program rejects an option of its own entry that it does not have. Others may be meant for other models.
+        let own = options.filter { $0.origin == .system }.map(\.name)
+        let values = SettingValues(options.map { ($0.name, $0.values[0]) }) { $1 }
+        first = try programs.generator(
+            Self.program(path, values, required: own), count: configuration.workers,
+            timeLimit: configuration.timeLimit)
+        firstValues = values.mapValues(\.parsed)
+    }
+
+    var settingNames: [String] {
+        let hasOwn = first.optionNames.spelt(like: VariantSetting.negativePrompt) != nil
+        return first.optionNames + (hasOwn ? [] : [VariantSetting.negativePrompt])
+    }
+
+    mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
+        let options = values.filter { first.optionNames.contains($0.key) }
+        let isFirst = count == 0 && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
+        let generator =
+            try isFirst
+            ? first
+            : programs.generator(
+                Self.program(path, options, required: []), count: configuration.workers,
+                timeLimit: configuration.timeLimit)
+        count += 1
+        let shown = generator.options.map { name, value in
+            VariantSetting(name, VariantSetting.text(ofNumber: value.text))
+        }
+        return BuiltGenerator(generator: generator, networks: count, values: shown)
+    }
+
+    private static func program(_ path: String, _ values: SettingValues, required: [String]) throws
+        -> WorkerProgram
+    {
+        let parsed = values.mapValues(\.parsed)
+        var program = try WorkerProgram(
+            path: path, options: parsed.filter { required.contains($0.key) },
+            shared: parsed.filter { !required.contains($0.key) })
+        program.spellings = values.mapValues(\.text)
+        return program
+    }
+}
+
+extension Ablation.Component {
+    /// The option that switches it off.
+    var flag: String {
+        switch self {
+        case .frameInit: "no-frameinit"
+        case .temporalConditioning: "no-temporal-conditioning"
+        case .spatialConditioning: "no-spatial-conditioning"
+        }
+    }
+
+    init?(flag: String) {
+        guard let component = Self.allCases.first(where: { $0.flag == flag }) else { return nil }
+        self = component
+    }
+}

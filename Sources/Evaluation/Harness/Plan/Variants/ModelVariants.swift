@@ -1,0 +1,290 @@
+import Generators
+
+/// The variants of one model: every combination of the levels of its factors, and of the rows of an ablation.
+struct ModelVariants {
+    /// One level of a factor.
+    private struct Choice: Hashable {
+        var factor: String
+        var level: SettingLevels.Level
+    }
+
+    private struct Place: Hashable {
+        var choices: [Choice]
+        var row: Ablation
+    }
+
+    private struct Variant {
+        var built: BuiltGenerator
+        /// Without the factors that have no effect in this variant, such as τ without FrameInit.
+        var choices: [Choice]
+        var values: SettingValues
+        /// Which components the ablation switches off.
+        var row: Ablation
+        /// What it runs with, by name.
+        var settings: [String: String]
+    }
+
+    private let choice: ChosenGenerator
+    /// The settings that the model has, under its own names for them.
+    private let given: [GivenSetting]
+    private let factors: [SettingLevels]
+    private let rows: [Ablation]
+    private let study: Study
+    private let studyOrigin: VariantSetting.Origin
+
+    /// Options that take effect only together with others. A generator's identity has them only then.
+    private static let conditional: Set = [
+        "alpha", VariantSetting.noiseStep, "ds", "dt", VariantSetting.stopFrequency, "frameinit-filter",
+        "filter-order",
+    ]
+
+    /// - Throws: `RunnerError` for a level that is given twice, and for a study that the model cannot take part in.
+    init(
+        _ choice: ChosenGenerator, settings: [GivenSetting], study: Study, studyOrigin: VariantSetting.Origin
+    )
+        throws
+    {
+        let canAblate = choice.bundled?.descriptor.isAblatable == true
+        var rows = [Ablation()]
+        switch study {
+        case .single: break
+        case .ablation(let ablations):
+            guard canAblate else { throw RunnerError.notAblatable(generator: choice.id) }
+            rows = ablations
+        case .grid(let grid):
+            guard choice.bundled != nil else { throw RunnerError.notAblatable(generator: choice.id) }
+            guard canAblate else { throw RunnerError.noFrameInit(generator: choice.id) }
+            if grid.includesBaseline { rows.append(Ablation(frameInit: false)) }
+        }
+        var factors: [SettingLevels] = []
+        for setting in settings where setting.isFactor {
+            let levels = try SettingLevels(setting, keepsDescendingOrder: study.isGrid)
+            if canAblate, let component = Ablation.Component(flag: setting.name) {
+                rows = try Self.rows(rows, varying: component, setting)
+            } else {
+                factors.append(levels)
+            }
+        }
+        self.choice = choice
+        self.factors = factors
+        self.rows = rows
+        self.study = study
+        self.studyOrigin = studyOrigin
+        given = settings
+    }
+
+    /// A list of values for a switch such as `no-frameinit` is an ablation.
+    private static func rows(
+        _ rows: [Ablation], varying component: Ablation.Component, _ setting: GivenSetting
+    )
+        throws -> [Ablation]
+    {
+        let states = try setting.values.map { value in
+            guard
+                case .flag(let isOff)? = GeneratorOption(setting.name, .flag, help: "").value(of: value.text)
+            else {
+                throw setting.error(expected: "true or false", found: value.text, advice: "It is a switch.")
+            }
+            return !isOff
+        }
+        return [true, false].filter(states.contains).flatMap { isOn in
+            rows.map { row in
+                var row = row
+                row[component] = row[component] && isOn
+                return row
+            }
+        }.uniqued()
+    }
+
+    /// How many variants there are at most.
+    var count: Int {
+        let combinations = factors.reduce(1) { count, factor in
+            let product = count.multipliedReportingOverflow(by: factor.levels.count)
+            return product.overflow ? .max / 16 : min(product.partialValue, .max / 16)
+        }
+        return study.isGrid ? combinations : combinations * rows.count
+    }
+
+    /// The variants, and what to tell the user about settings that change nothing.
+    struct Planned {
+        var systems: [PlannedSystem] = []
+        /// Names of the given settings that no variant uses, because of its other settings.
+        var unused: [String] = []
+        var warnings: [String] = []
+    }
+
+    /// - Parameter defaults: the origins of values that nobody gave, by name and value.
+    func plan(
+        with factory: inout some ModelFactory, defaults: (VariantSetting) -> VariantSetting.Origin
+    ) throws -> Planned {
+        var variants: [Variant] = []
+        var titles: Set<String?> = []
+        for combination in combinations {
+            let values = values(of: combination)
+            let built = try factory.build(values)
+            titles.insert(built.generator.abilities.title)
+            variants += try rows.map { try variant(of: built, combination, values, row: $0) }
+        }
+        // Variants without some factor are the same for all its levels, and follow the others.
+        variants = variants.uniqued { Place(choices: $0.choices, row: $0.row) }
+            .grouped(by: \.choices.count).sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
+        let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
+        let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
+        var planned = Planned()
+        // An option may have switched off what a row of the ablation switches off.
+        for alike in variants.grouped(by: { Place(choices: $0.choices, row: components(of: $0)) }) {
+            planned.systems.append(system(alike[0], of: model, defaults))
+            planned.warnings += alike.dropFirst().map {
+                "“\($0.row.title(of: model))” is left out: with its options, it is the same as "
+                    + "“\(alike[0].row.title(of: model))”"
+            }
+        }
+        planned.unused = given.map(\.name).filter { name in
+            isConditional(name) && variants.allSatisfy { $0.settings[name] == nil }
+        }
+        return planned
+    }
+
+    /// The first factor changes most slowly.
+    private var combinations: [[Choice]] {
+        factors.reduce([[]]) { combinations, factor in
+            combinations.flatMap { choices in
+                factor.levels.map { choices + [Choice(factor: factor.setting.name, level: $0)] }
+            }
+        }
+    }
+
+    private func values(of combination: [Choice]) -> SettingValues {
+        var values = SettingValues(given.filter { !$0.isFactor }.map { ($0.name, $0.values[0]) }) { $1 }
+        for choice in combination { values[choice.factor] = choice.level.value }
+        return values
+    }
+
+    private func isConditional(_ name: String) -> Bool {
+        choice.bundled != nil && Self.conditional.contains(name)
+    }
+
+    private func components(of variant: Variant) -> Ablation {
+        variant.built.generator.abilities.ablation?.current ?? Ablation()
+    }
+
+    private func variant(
+        of base: BuiltGenerator, _ combination: [Choice], _ values: SettingValues, row: Ablation
+    )
+        throws -> Variant
+    {
+        var built = base
+        if row != Ablation(), let ablation = base.generator.abilities.ablation {
+            // What an option has switched off stays off in every row.
+            var components = ablation.current
+            for component in Ablation.Component.allCases where !row[component] {
+                components[component] = false
+            }
+            built.generator = try ablation.make(components)
+        }
+        let identified = choice.bundled == nil ? [] : built.generator.identity.optionValues
+        var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
+        for (name, value) in values where !(choice.bundled != nil && Ablation.Component(flag: name) != nil) {
+            let effect = name == VariantSetting.stopFrequency ? "ds" : name
+            // The identity of a layout video is its hash, and that of τ = 1000 is 999.
+            if !isConditional(name) || settings[effect] != nil, choice.bundled != nil || settings[name] == nil
+            {
+                settings[name] = VariantSetting.text(ofNumber: value.text)
+            }
+        }
+        return Variant(
+            built: built, choices: combination.filter { settings[$0.factor] != nil }, values: values,
+            row: row,
+            settings: settings)
+    }
+}
+
+// Names and recorded settings.
+extension ModelVariants {
+    private func system(
+        _ variant: Variant, of model: String, _ defaults: (VariantSetting) -> VariantSetting.Origin
+    ) -> PlannedSystem {
+        var planned = PlannedSystem(variant.built.generator)
+        planned.model = variant.built.networks
+        planned.system.settings = settings(of: variant, defaults)
+        planned.system.isControl = choice.bundled?.descriptor.isControl == true ? true : nil
+        if study.isGrid {
+            let point = gridPoint(of: variant)
+            let others = variant.choices.filter { !Self.gridFactors.contains($0.factor) }
+            planned.system.rename(point.label + Self.suffix(others))
+            planned.system.toggles = nil
+            planned.system.gridPoint = point
+            planned.system.model = model
+        } else if !factors.isEmpty {
+            planned.system.rename(variant.row.title(of: model + Self.suffix(variant.choices)))
+            planned.system.model = model
+        } else if let name = choice.name {
+            planned.system.rename(variant.row.title(of: name))
+        }
+        let negativePrompt = variant.values.first {
+            Spelling($0.key) == Spelling(VariantSetting.negativePrompt)
+        }
+        return planned.avoiding(negativePrompt?.value.text ?? "")
+    }
+
+    private static let gridFactors = [VariantSetting.noiseStep, VariantSetting.stopFrequency]
+
+    private func gridPoint(of variant: Variant) -> GridPoint {
+        GridPoint(
+            steps: variant.settings[VariantSetting.noiseStep].flatMap { Int($0) },
+            stopFrequency: variant.settings[VariantSetting.stopFrequency].flatMap { Double($0) })
+    }
+
+    /// ` (text-guidance 4, steps 10)`
+    private static func suffix(_ choices: [Choice]) -> String {
+        let parts = choices.map {
+            "\($0.factor == VariantSetting.weights ? "weights" : $0.factor) \($0.level.label)"
+        }
+        return parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))"
+    }
+
+    private func settings(of variant: Variant, _ defaults: (VariantSetting) -> VariantSetting.Origin)
+        -> [VariantSetting]
+    {
+        func origin(_ name: String) -> VariantSetting.Origin? { given.first { $0.name == name }?.origin }
+        let names = variant.choices.map(\.factor) + variant.settings.keys.sorted()
+        return names.uniqued().map { name in
+            var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
+            setting.level = variant.choices.first { $0.factor == name }?.level.label
+            if choice.bundled != nil, let component = Ablation.Component(rawValue: name) {
+                let isVaried = Set(rows.map { $0[component] }).count > 1
+                let isAblated = rows.contains { !$0[component] }
+                setting.origin = origin(component.flag) ?? (isAblated ? studyOrigin : nil)
+                setting.level =
+                    isVaried && origin(component.flag) == nil || isVariedFlag(component)
+                    ? setting.value : nil
+            }
+            if ["ds", "dt"].contains(name) {
+                setting.origin = setting.origin ?? origin(VariantSetting.stopFrequency)
+            }
+            setting.origin = setting.origin ?? defaults(setting)
+            return setting
+        }
+    }
+
+    private func isVariedFlag(_ component: Ablation.Component) -> Bool {
+        given.contains { $0.name == component.flag && $0.isFactor }
+    }
+}
+
+extension Study {
+    fileprivate var isGrid: Bool { if case .grid = self { true } else { false } }
+}
+
+extension FrameInitGrid {
+    /// The grid as two factors.
+    var factors: [GivenSetting] {
+        [
+            GivenSetting(
+                VariantSetting.noiseStep, levels: steps.map { .init(.integer($0)) }, origin: .commandLine),
+            GivenSetting(
+                VariantSetting.stopFrequency, levels: stopFrequencies.map { .init(.number($0)) },
+                origin: .commandLine),
+        ]
+    }
+}

@@ -1,0 +1,134 @@
+import Benchmarks
+import Checkpoints
+import Generators
+
+/// Decides which of the values that a run was given each model gets.
+///
+/// From weakest to strongest: the generator's default, the suite's protocol, the plan, the command line, the suite's entry in
+/// the plan, the system's entry. The more specific value wins, because that is what tells suites and systems apart.
+package struct SettingResolver {
+    private let configuration: RunConfiguration
+    private let suiteSettings: [GivenSetting]
+
+    /// - Parameter suiteSettings: what the suite's definition or manifest sets.
+    package init(_ configuration: RunConfiguration, suiteSettings: [GivenSetting] = []) {
+        self.configuration = configuration
+        self.suiteSettings = suiteSettings
+    }
+
+    /// Everything that was given for a model, the weakest first.
+    func all(for choice: ChosenGenerator) -> [GivenSetting] {
+        let isCustom = choice.bundled == nil
+        // A system's own `options` replace those of the run.
+        let common = Self.settings(
+            choice.options == nil ? configuration.generatorOptions : [:],
+            weights: configuration.generatorWeights,
+            negativePrompt: configuration.negativePrompt, origin: .commandLine)
+        let ofPrograms = Self.settings(configuration.workerOptions, origin: .commandLine).map { setting in
+            var setting = setting
+            setting.isForCustomModels = true
+            return setting
+        }
+        let own = Self.settings(
+            (choice.options ?? [:]).merging(choice.workerOptions) { $1 }, weights: choice.weights,
+            negativePrompt: choice.negativePrompt, origin: .system)
+        return (suiteSettings + common + ofPrograms + configuration.settings + own + choice.settings)
+            .filter { isCustom || !$0.isForCustomModels }
+            .map { choice.bundled?.withOwnName($0) ?? $0 }
+    }
+
+    /// The strongest value of each setting, in the order in which the settings were first given.
+    package func winners(for choice: ChosenGenerator) -> [GivenSetting] {
+        all(for: choice).grouped(by: \.key).compactMap(\.last)
+    }
+
+    /// Every choice of weights that a model runs with.
+    func weights(of choice: ChosenGenerator, otherwise common: String) -> [String] {
+        winners(for: choice).first { $0.name == VariantSetting.weights }?.values.map(\.text) ?? [common]
+    }
+
+    /// Every combination of the options that decide which networks generate a model's first frames.
+    func firstFrameOptions(of choice: ChosenGenerator) -> [GeneratorOptionValues] {
+        winners(for: choice).filter { GeneratedFirstFrame.networkOptions.contains($0.name) }
+            .reduce([[:]]) { combinations, setting in
+                combinations.flatMap { options in
+                    setting.values.map { options.merging([setting.name: .text($0.text)]) { $1 } }
+                }
+            }
+    }
+
+    private static func settings(
+        _ options: GeneratorOptionValues, weights: String? = nil, negativePrompt: String? = nil,
+        origin: VariantSetting.Origin
+    ) -> [GivenSetting] {
+        var values = options
+        values[VariantSetting.weights] = weights.map { .text($0) }
+        values[VariantSetting.negativePrompt] = negativePrompt.map { .text($0) }
+        return values.sorted { $0.key < $1.key }.map { GivenSetting($0.key, .init($0.value), origin: origin) }
+    }
+}
+
+/// What a test set says about generating: the negative prompt of its definition, and columns of its manifest.
+struct SuiteSettings {
+    private(set) var settings: [GivenSetting] = []
+    /// Names the columns that are not used.
+    private(set) var warnings: [String] = []
+
+    init(_ suite: any Suite) {
+        var negativePrompt = suite.definition.sampler.negativePrompt
+        for column in Set(suite.samples.flatMap(\.generatorColumns.keys)).sorted() {
+            let cells = Set(suite.samples.map { $0.generatorColumns[column] })
+            guard column == ManifestColumns.negativePrompt[0] else {
+                let advice =
+                    column == "seed"
+                    ? "the noise of a video follows from --seeds and its sample's id"
+                    : "samples cannot have settings of their own; use an option or --vary"
+                warnings.append("the test set's column “\(column)” is not used: \(advice)")
+                continue
+            }
+            if cells.count == 1 {
+                negativePrompt = suite.samples[0].generatorColumns[column]
+            } else {
+                warnings.append(
+                    "the test set's column “\(column)” is not used, because its values differ: all samples share one "
+                        + "negative prompt; set it with --negative-prompt")
+            }
+        }
+        if let negativePrompt, !negativePrompt.isEmpty {
+            settings = [
+                GivenSetting(VariantSetting.negativePrompt, .init(.text(negativePrompt)), origin: .suite)
+            ]
+        }
+    }
+}
+
+extension ChosenGenerator {
+    /// nil for a custom model.
+    package var bundled: (any BundledGenerator.Type)? { GeneratorRegistry.all.first { $0.id == id } }
+}
+
+extension BundledGenerator {
+    /// Its options, and the further settings that can be given and varied like them.
+    package static var settings: [GeneratorOption] {
+        guard !descriptor.isControl else { return options }
+        let hasFrameInit = options.contains { $0.name == VariantSetting.noiseStep }
+        let stopFrequency = GeneratorOption(
+            VariantSetting.stopFrequency, .number,
+            help: "FrameInit: stop frequency in space and time, 0 to 1.")
+        return options + (hasFrameInit ? [stopFrequency] : []) + [
+            GeneratorOption(VariantSetting.weights, .text, help: "Weights of the generator."),
+            GeneratorOption(VariantSetting.negativePrompt, .text, help: "Negative prompt."),
+        ]
+    }
+
+    /// The name of the setting that a user means: `text-guidance` for `text_guidance`. nil if there is no such setting.
+    package static func settingName(like name: String) -> String? {
+        settings.map(\.name).spelt(like: name == "weights" ? VariantSetting.weights : name)
+    }
+
+    fileprivate static func withOwnName(_ setting: GivenSetting) -> GivenSetting {
+        var named = setting
+        named.name = settingName(like: setting.name) ?? setting.name
+        return named
+    }
+}

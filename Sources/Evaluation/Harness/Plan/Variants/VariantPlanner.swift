@@ -1,0 +1,300 @@
+import Benchmarks
+import Checkpoints
+import Files
+import Generators
+
+/// Turns the models and settings of a run into variants, and names every setting that does not take effect.
+struct VariantPlanner {
+    /// A model with the settings that it was given.
+    fileprivate struct Model {
+        var choice: ChosenGenerator
+        var factory: any ModelFactory
+        /// Everything that was given for it, the weakest first.
+        var offered: [GivenSetting]
+        /// The strongest value of each setting, under the name that it was given with.
+        var winners: [GivenSetting]
+        var planned = ModelVariants.Planned()
+
+        var isControl: Bool { choice.bundled?.descriptor.isControl == true }
+        var title: String {
+            planned.systems.first?.system.model ?? planned.systems.first?.system.id ?? choice.id
+        }
+
+        /// nil for a setting that it does not have.
+        func ownName(of setting: GivenSetting) -> String? { factory.settingNames.spelt(like: setting.name) }
+
+        var settings: [GivenSetting] {
+            winners.compactMap { setting in
+                var own = setting
+                own.name = ownName(of: setting) ?? ""
+                return own.name.isEmpty ? nil : own
+            }
+        }
+    }
+
+    /// In the order of the models.
+    private(set) var systems: [PlannedSystem] = []
+    private(set) var warnings: [String] = []
+    /// Options of the command line that no video is generated with.
+    private(set) var unusedOptions: [GivenSetting] = []
+
+    private let configuration: RunConfiguration
+    private let setup: GeneratorSetup
+    private let weights: String
+
+    /// - Parameter weights: those of the run, for generators that name none.
+    /// - Throws: `RunnerError`, and the errors of generators, with the line of the plan if there is one.
+    init(_ configuration: RunConfiguration, suite: any Suite, weights: String, _ resolver: PlanResolver)
+        throws
+    {
+        var configuration = configuration
+        if case .grid(let grid) = configuration.study {
+            for name in ["ds", "dt"] { configuration.generatorOptions[name] = nil }
+            configuration.settings = grid.factors + configuration.settings
+        }
+        self.configuration = configuration
+        self.weights = weights
+        setup = Self.setup(for: suite, configuration, resolver.locator)
+        let suiteSettings = SuiteSettings(suite)
+        let settings = SettingResolver(configuration, suiteSettings: suiteSettings.settings)
+        var models = try configuration.generators.map { try model($0, settings, resolver) }
+        try requireKnownSettings(models)
+        let variants = try models.map(variants)
+        try Limits.require(
+            variants.reduce(0) { min($0 + $1.count, .max / 2) }, atMost: Limits.variants, "variants",
+            of: "the factors", advice: "Search a coarse grid first, then a fine one around its best point.")
+        for index in models.indices where !models[index].isControl {
+            try plan(variants[index], of: &models[index])
+        }
+        let sized = models.flatMap(\.planned.systems).filter { $0.size != nil }
+        for index in models.indices where models[index].isControl {
+            try planControl(&models[index], beside: sized)
+        }
+        try requireDifferentVariants(models)
+        collectSystems(of: models)
+        if models.contains(where: { !$0.isControl }) { warnings = suiteSettings.warnings }
+        warnings += models.flatMap(\.planned.warnings).uniqued()
+        nameUnusedSettings(of: models)
+    }
+
+    private static func setup(
+        for suite: any Suite, _ configuration: RunConfiguration, _ locator: WeightLocator
+    )
+        -> GeneratorSetup
+    {
+        let rules = suite.definition.protocolSettings
+        let sampler = suite.definition.sampler
+        return GeneratorSetup(
+            weights: .official, locator: locator,
+            size: rules.width <= GeneratorSetup.demoWidth ? .demo : .full,
+            format: VideoFormat(
+                frames: rules.frames, width: rules.width, height: rules.height,
+                framesPerSecond: rules.framesPerSecond),
+            prescribed: GeneratorOptionValues([
+                "preset": sampler.preset.map { .text($0) }, "steps": sampler.steps.map { .integer($0) },
+                "text-guidance": sampler.textGuidance.map { .number($0) },
+                "image-guidance": sampler.imageGuidance.map { .number($0) },
+                "frame-stride": sampler.frameStride.map { .integer($0) },
+            ]), batch: configuration.batch)
+    }
+
+    private func model(_ choice: ChosenGenerator, _ settings: SettingResolver, _ resolver: PlanResolver)
+        throws
+        -> Model
+    {
+        let winners = settings.winners(for: choice)
+        let factory: any ModelFactory =
+            if let type = choice.bundled {
+                BundledFactory(
+                    type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
+            } else {
+                try CustomFactory(choice, settings: winners, configuration, resolver.programs)
+            }
+        return Model(choice: choice, factory: factory, offered: settings.all(for: choice), winners: winners)
+    }
+
+    private func variants(of model: Model) throws -> ModelVariants {
+        try ModelVariants(
+            model.choice, settings: model.settings, study: model.isControl ? .single : configuration.study,
+            studyOrigin: configuration.studyOrigin)
+    }
+
+    private func plan(_ variants: ModelVariants, of model: inout Model) throws {
+        var factory = model.factory
+        let isBundled = model.choice.bundled != nil
+        model.planned = try model.choice.placing {
+            try variants.plan(with: &factory) { isBundled ? origin(ofDefault: $0) : .standard }
+        }
+    }
+
+    /// Where a bundled generator has a value from that was not given as a setting.
+    private func origin(ofDefault setting: VariantSetting) -> VariantSetting.Origin {
+        if setting.name == VariantSetting.weights {
+            return configuration.weights == nil ? .suite : configuration.weightsOrigin
+        }
+        let prescribed = setup.prescribed.merging(setup.format?.options ?? [:]) { $1 }
+        let isOfSuite =
+            prescribed[setting.name].map { VariantSetting.text(ofNumber: $0.text) } == setting.value
+        return isOfSuite ? .suite : .standard
+    }
+
+    /// A control has the size and length of the videos beside it, so that its scores compare with theirs.
+    private func planControl(_ model: inout Model, beside others: [PlannedSystem]) throws {
+        let formats = others.compactMap(\.videoFormat).uniqued()
+        guard !formats.isEmpty else { return try plan(variants(of: model), of: &model) }
+        var planned = ModelVariants.Planned()
+        for format in formats {
+            var sized = model
+            let inherited = format.options.map { name, value in
+                let origin = others.first?.system.settings?.first { $0.name == name }?.origin
+                return GivenSetting(name, .init(value), origin: origin ?? .standard)
+            }
+            sized.winners = (inherited + model.winners.filter { $0.origin == .system }).grouped(by: \.key)
+                .compactMap(\.last)
+            if formats.count > 1 {
+                let rate = VariantSetting.text(ofNumber: "\(format.framesPerSecond)")
+                let form = "\(format.width)×\(format.height), \(format.frames) frames, \(rate) fps"
+                sized.choice.name = "\(model.choice.name ?? model.choice.id) (\(form))"
+            }
+            try plan(variants(of: sized), of: &sized)
+            planned.systems += sized.planned.systems
+        }
+        planned.systems = planned.systems.uniqued(by: \.system.generator)
+        model.planned = planned
+    }
+
+    /// The variants of one model share their networks with no other model.
+    private mutating func collectSystems(of models: [Model]) {
+        for model in models {
+            let first = (systems.compactMap(\.model).max() ?? -1) + 1
+            systems += model.planned.systems.map { planned in
+                var planned = planned
+                planned.model = planned.model.map { first + $0 }
+                return planned
+            }
+        }
+    }
+}
+
+// Settings that cannot take effect.
+extension VariantPlanner {
+    /// A setting that no model has is probably misspelt. Only the command line's options of bundled generators cannot be.
+    private func requireKnownSettings(_ models: [Model]) throws {
+        let bundled = models.first { $0.choice.bundled != nil && !$0.isControl }
+        let offered = models.flatMap(\.offered) + configuration.settings.filter(\.isForCustomModels)
+        let ofPrograms = configuration.workerOptions.keys.sorted()
+        for setting in offered where !models.contains(where: { $0.takes(setting) }) {
+            if [VariantSetting.weights, VariantSetting.negativePrompt].contains(setting.name) { continue }
+            if setting.isForCustomModels { throw unknownProgramOption(setting.name, models) }
+            if setting.isFactor || setting.origin != .commandLine {
+                let known = models.flatMap(\.factory.settingNames).uniqued().sorted()
+                let near = NearestNames.nearest(to: setting.name, in: known).map { "“\($0)”" }
+                throw setting.error(
+                    expected:
+                        "a setting of \(models.map(\.choice.id.fileName).uniqued().joined(separator: " or "))",
+                    found: setting.name,
+                    advice: near.isEmpty
+                        ? "There are: \(known.joined(separator: ", "))."
+                        : "Did you mean \(near.joined(separator: " or "))?")
+            }
+            if let bundled {
+                try GeneratorRegistry.check([setting.name: setting.values[0].parsed], for: bundled.choice.id)
+            }
+        }
+        if let odd = ofPrograms.first, models.allSatisfy({ $0.choice.bundled != nil }) {
+            throw unknownProgramOption(odd, models)
+        }
+    }
+
+    private func unknownProgramOption(_ name: String, _ models: [Model]) -> RunnerError {
+        let known = models.filter { $0.choice.bundled == nil }.flatMap(\.factory.settingNames)
+            .filter { $0 != VariantSetting.negativePrompt }.uniqued().sorted()
+        return .option(
+            "--generator-option",
+            expected: known.isEmpty
+                ? "a program under --generator that has options" : "one of \(known.joined(separator: ", "))",
+            found: name, advice: "Options of bundled generators have names of their own, such as --steps.")
+    }
+
+    /// Rows of one table are told apart by their names, so they should not be the same videos.
+    private func requireDifferentVariants(_ models: [Model]) throws {
+        var names: [GeneratorIdentity?: String] = [:]
+        for model in models {
+            // Models of a command line or a program may be the same; those of a plan, and the variants of one, may not.
+            if model.choice.place == nil { names = [:] }
+            for system in model.planned.systems.map(\.system) {
+                guard let same = names.updateValue(system.id, forKey: system.generator) else { continue }
+                let text =
+                    "“\(system.id)” and “\(same)” are identical: same options and weights; change or remove one"
+                guard let place = model.choice.place else {
+                    throw RunnerError.option(
+                        "--vary", expected: "values that differ", found: system.id, advice: text + ".")
+                }
+                throw RunnerError.plan(
+                    file: place.file, problems: [PlanProblem(line: place.line, "systems: \(text)")])
+            }
+        }
+    }
+
+    private mutating func nameUnusedSettings(of all: [Model]) {
+        // The manual says that a control takes no sampler options, which is worth a word only if nothing else takes them.
+        let models = all.allSatisfy(\.isControl) ? all : all.filter { !$0.isControl }
+        let offers = models.flatMap { model in model.offered.map { (model: model, setting: $0) } }
+        for alike in offers.grouped(by: { [$0.setting.key, Spelling($0.setting.words)] }) {
+            let setting = alike[0].setting
+            let reasons = alike.compactMap { offer in
+                offer.model.reasonToIgnore(offer.setting).map { (title: offer.model.title, reason: $0) }
+            }
+            let isUnused = reasons.count == alike.count
+            if isUnused, setting.origin == .commandLine, !setting.isFactor { unusedOptions.append(setting) }
+            // A plan's value is meant as the default of systems that set their own, unless all do.
+            let isDefault = !isUnused && !setting.isFactor && setting.origin != .commandLine
+            for group in reasons.grouped(by: \.reason) {
+                if case .replaced(let origin) = group[0].reason, isDefault || origin == .commandLine {
+                    continue
+                }
+                let titles = group.map { "“\($0.title)”" }.uniqued().joined(separator: ", ")
+                warnings.append("\(setting.words) has no effect on \(titles): \(group[0].reason.text)")
+            }
+        }
+    }
+}
+
+/// Why a model does not run with a value that it was given.
+private enum IgnoredSetting: Hashable {
+    case unknown
+    case replaced(by: VariantSetting.Origin)
+    case inapplicable
+
+    var text: String {
+        switch self {
+        case .unknown: "it has no such setting"
+        case .replaced(let origin): "the \(origin.rawValue) sets its own value"
+        case .inapplicable: "it does not apply with the other settings"
+        }
+    }
+}
+
+extension VariantPlanner.Model {
+    fileprivate func takes(_ setting: GivenSetting) -> Bool {
+        offered.contains { $0.key == setting.key } && ownName(of: setting) != nil
+    }
+
+    fileprivate func reasonToIgnore(_ setting: GivenSetting) -> IgnoredSetting? {
+        guard let name = ownName(of: setting) else { return .unknown }
+        if let winner = winners.first(where: { $0.key == setting.key }), winner.values != setting.values {
+            return .replaced(by: winner.origin)
+        }
+        return planned.unused.contains(name) ? .inapplicable : nil
+    }
+}
+
+extension VideoFormat {
+    /// The options that ask a bundled generator for this format.
+    fileprivate var options: GeneratorOptionValues {
+        [
+            "frames": .integer(frames), "width": .integer(width), "height": .integer(height),
+            "fps": .number(framesPerSecond),
+        ]
+    }
+}

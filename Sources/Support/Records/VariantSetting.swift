@@ -1,0 +1,100 @@
+/// The value that one setting has in a variant, and where that value comes from.
+package struct VariantSetting: Sendable, Hashable, Codable {
+    /// Who gave a value.
+    package enum Origin: String, Sendable, Hashable, Codable {
+        /// The generator's own value.
+        case standard = "default"
+        case plan
+        /// The suite's protocol, its entry in a plan, or a column of its manifest.
+        case suite
+        case system
+        case commandLine = "command line"
+    }
+
+    /// As on the command line, without dashes: `text-guidance`.
+    package var name: String
+    package var value: String
+    /// nil in runs of earlier versions, which did not record it.
+    package var origin: Origin?
+    /// What names and tables call the value, if the setting is a factor: `checkpoint-500` for a long path.
+    package var level: String?
+
+    package init(_ name: String, _ value: String, origin: Origin? = nil, level: String? = nil) {
+        self.name = name
+        self.value = value
+        self.origin = origin
+        self.level = level
+    }
+}
+
+extension VariantSetting {
+    /// Settings that are not options of a generator, but can be given and varied like them.
+    package static let weights = "generator-weights"
+    package static let negativePrompt = "negative-prompt"
+    /// FrameInit's stop frequency in both space and time.
+    package static let stopFrequency = "d0"
+    package static let noiseStep = "tau"
+
+    /// `4` for `4.0`.
+    package static func text(ofNumber text: String) -> String {
+        text.hasSuffix(".0") && Double(text) != nil ? String(text.dropLast(2)) : text
+    }
+
+    /// The position of a level on an axis: its number, or the step of a checkpoint.
+    package static func position(of level: String) -> Double? {
+        if let number = Double(level), number.isFinite { return number }
+        return CheckpointName(level).map { Double($0.step) }
+    }
+}
+
+/// A name with a training step: `step_1000`, `run1-checkpoint-500-ema`, `iter20k`, `epoch=3`, `20k_steps` or `1000`.
+package struct CheckpointName {
+    package var step: Int
+    /// The name with `#` in place of its number.
+    package var pattern: String
+    package var isEpoch: Bool
+
+    package init?(_ name: String) {
+        // Regular expressions are slow, and most names have no digit.
+        guard name.contains(where: \.isNumber) else { return nil }
+        let numberLast =
+            #/(?i)(?:^|[^a-z])(?:steps?|iter|iteration|ckpt|checkpoint|epoch)[ _=.-]?([0-9]{1,12})(k(?![a-z]))?/#
+        let numberAlone = #/(?i)^([0-9]{1,12})(k)?(?:[_-]?(?:steps|iters|epochs))?$/#
+        guard let match = name.matches(of: numberLast).last ?? name.firstMatch(of: numberAlone),
+            let number = Int(match.1)
+        else { return nil }
+        step = match.2 == nil ? number : 1000 * number
+        pattern = name[..<match.1.startIndex] + "#" + name[(match.2 ?? match.1).endIndex...]
+        isEpoch = match.0.lowercased().contains("epoch")
+    }
+}
+
+extension GeneratorIdentity {
+    /// The names of options whose keys in `settings` are not just spelt with underscores. The keys are hashed, so they stay.
+    package static let optionNames = [
+        "frames_per_second": "fps", "noise_alpha": "alpha", "frameinit_tau": VariantSetting.noiseStep,
+        "frameinit_d_s": "ds", "frameinit_d_t": "dt", "frameinit_n": "filter-order",
+        "camera_points": "points",
+        "frameinit": Ablation.Component.frameInit.rawValue,
+        "temporal_conditioning": Ablation.Component.temporalConditioning.rawValue,
+        "spatial_conditioning": Ablation.Component.spatialConditioning.rawValue,
+    ]
+    /// Keys of `settings` that describe a bundled generator, not a choice of the user.
+    package static let internalKeys = [
+        "model", "random", "first_frame_model", "first_frame_random", "first_frame_version",
+    ]
+    /// The same for a custom generator.
+    package static let internalCustomKeys = ["program", "name", "version", "weights"]
+    package static let negativePromptKey = "negative_prompt"
+
+    /// The settings that the videos are generated with, by the names of their options, sorted.
+    package var optionValues: [VariantSetting] {
+        let isCustom = id == Self.customID
+        let hidden = isCustom ? Self.internalCustomKeys : Self.internalKeys
+        return settings.filter { !hidden.contains($0.key) }.map { key, value in
+            let isOwnName = isCustom && key != Self.negativePromptKey
+            let name = isOwnName ? key : Self.optionNames[key] ?? key.replacing("_", with: "-")
+            return VariantSetting(name, VariantSetting.text(ofNumber: value))
+        }.sorted { $0.name < $1.name }
+    }
+}

@@ -1,0 +1,86 @@
+import Foundation
+import Reports
+import Testing
+
+@Suite("Factors in reports")
+struct DesignTests {
+    /// Every combination of some values of guidance and of steps.
+    private func systems(guidance: [Double], steps: [Int] = [], rows: [Ablation] = [Ablation()]) -> [System] {
+        func factor(_ name: String, _ level: String) -> VariantSetting {
+            var setting = VariantSetting(name, level, origin: .plan)
+            setting.level = level
+            return setting
+        }
+        let combinations = guidance.flatMap { value -> [[VariantSetting]] in
+            let first = factor("guidance", VariantSetting.text(ofNumber: "\(value)"))
+            return steps.isEmpty ? [[first]] : steps.map { [first, factor("steps", "\($0)")] }
+        }
+        return combinations.flatMap { settings in
+            rows.map { row in
+                let name = "Model (\(settings.map { "\($0.name) \($0.value)" }.joined(separator: ", ")))"
+                var system = System(id: row.title(of: name), toggles: row)
+                system.model = "Model"
+                system.settings = settings
+                return system
+            }
+        }
+    }
+
+    private func guidance(of system: System) -> Double { Double(system.settings?[0].value ?? "") ?? 0 }
+
+    /// Scores that peak at a guidance of 4, with a little noise.
+    private func report(_ systems: [System], samples: Int = 16) throws -> Report {
+        try Report(
+            VerdictContent.make(systems, samples: samples) { system, _, sample in
+                guard system.isControl != true else { return 1 }
+                let distance = abs(guidance(of: system) - 4)
+                return 0.9 - 0.02 * distance + 0.001 * sin(Double(sample) * (1 + distance))
+            })
+    }
+
+    @Test func anOrderedFactorComparesNeighboursInNumericOrder() {
+        let design = Design(systems(guidance: [10, 1, 7.5, 4]))
+        #expect(design.factors.map { $0.levels.map(\.name) } == [["1", "4", "7.5", "10"]])
+        #expect(Set(design.steps.map { "\($0.from) \($0.to)" }) == ["1 4", "4 7.5", "7.5 10"])
+    }
+
+    @Test func plannedComparisonsDifferInOneFactor() throws {
+        let design = Design(systems(guidance: [1, 4, 7.5], steps: [10, 50], rows: Ablation.paperRows))
+        // Guidance: 2 × 2 × 4. Steps: 3 × 1 × 4. Components: 3 × 2 × 3.
+        #expect(design.families.map(\.count) == [16, 12, 18])
+        for step in design.steps {
+            let baseline = try #require(design.variant(step.baseline)).levels
+            let variant = try #require(design.variant(step.variant)).levels
+            #expect(baseline.keys.filter { baseline[$0] != variant[$0] } == [step.factor])
+        }
+    }
+
+    @Test func theNumberOfTestsIsLinearInThatOfTheVariants() throws {
+        let report = try report(systems(guidance: (0..<200).map { 1 + Double($0) / 8 }), samples: 4)
+        #expect(report.comparisons.contrasts.count == 199)
+        #expect(report.comparisons.all.count < 400)
+    }
+
+    @Test func oneFactorGetsACurveAndTwoAHeatMap() throws {
+        func figures(_ systems: [System]) throws -> [String] {
+            try report(systems).document.blocks.compactMap {
+                if case .figure(let path, _, _) = $0 { path } else { nil }
+            }
+        }
+        #expect(try figures(systems(guidance: [1, 4, 7.5])).contains("assets/by-guidance-quality.svg"))
+        #expect(
+            try figures(systems(guidance: [1, 4], steps: [10, 50])).contains { $0.contains("heat-map") })
+    }
+
+    @Test func theControlIsNeverTheWinner() throws {
+        var still = System(id: "still")
+        still.isControl = true
+        let report = try report(systems(guidance: [1, 4, 7.5]) + [still])
+        #expect(report.headlineParagraphs[0].hasPrefix("Best variant: Model (guidance 4),"))
+        #expect(
+            report.headlineParagraphs.contains {
+                $0.hasPrefix("A still image scores better than every variant")
+            })
+        #expect(!report.comparisons.all.contains { [$0.system, $0.baseline].contains("still") })
+    }
+}
