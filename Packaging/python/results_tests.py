@@ -178,6 +178,19 @@ class SweepTests(unittest.TestCase):
         result = i2vbench.ablate("demo", variants=["full", "S.Cond"], metrics=[FLICKER], limit=2, steps=1, progress=False)
         self.assertEqual(result.systems, self.results["small"].systems)
 
+    @unittest.skipIf(pandas is None, "pandas cannot be imported: not installed")
+    def test_data_frames_have_a_column_for_each_factor(self) -> None:
+        results = i2vbench.sweep("plan.yaml", out="varied", vary={"text-guidance": [4, 1.5]}, progress=False)
+        for frame in (results.to_pandas(), results.per_video()):
+            row = frame[frame["system"] == "ConsistI2V (text-guidance 1.5) w/o S.Cond."].iloc[0]
+            self.assertEqual((row["text-guidance"], row["S.Cond"]), (1.5, "off"))
+        self.assertEqual(sorted(set(results["boats"].factors["text-guidance"].values())), [1.5, 4])
+
+    def test_sweeps_are_compared_suite_by_suite(self) -> None:
+        shutil.copytree("runs/plan", "copy")
+        comparison = i2vbench.compare(self.results, "copy")
+        self.assertEqual({finding.suite for finding in comparison.findings}, {"small", "boats"})
+
     def test_a_dry_run_is_rejected(self) -> None:
         with self.assertRaisesRegex(ValueError, "--dry-run"):
             i2vbench.sweep("plan.yaml", dry_run=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 from pathlib import Path
-from typing import Any, List, Mapping, Optional, Sequence, Union
+from typing import Any, Iterable, List, Mapping, Optional, Sequence, Union
 
 from ._comparison import Comparison
 from ._program import execute
@@ -13,7 +13,8 @@ from ._results import Result
 from ._videos import Inputs, PathLike, Prompts, Videos
 
 #: The value of a command-line option. True stands for a flag; None and False omit the option.
-Option = Union[None, str, int, float, bool, "os.PathLike[str]", Sequence[Union[str, int, float]]]
+#: ``vary`` also takes a mapping of settings to their levels: ``{"text-guidance": [1, 4]}``.
+Option = Union[None, str, int, float, bool, "os.PathLike[str]", Sequence[Union[str, int, float]], Mapping[str, Any]]
 #: Further options of a command: ``{"steps": 25, "camera": "zoom_in"}``.
 Options = Mapping[str, Option]
 
@@ -28,6 +29,7 @@ _REPEATED = {
     "--suite",
     "--suite-version",
     "--suites",
+    "--vary",
 }
 
 
@@ -226,7 +228,17 @@ def command_options(more: Optional[Options] = None, **options: Any) -> List[str]
         if value is True:
             words.append(option)
             continue
+        if option == "--vary" and isinstance(value, Mapping):
+            value = [_factor(setting, levels) for setting, levels in value.items()]
         items = [str(item) for item in value] if isinstance(value, Sequence) and not isinstance(value, str) else [str(value)]
         for item in items if option in _REPEATED else [",".join(items)]:
             words += [option, item]
     return words
+
+
+def _factor(setting: str, levels: Any) -> str:
+    """``text-guidance=1,4``, as ``--vary`` takes it."""
+    if isinstance(levels, (str, os.PathLike)) or not isinstance(levels, Iterable):
+        levels = [levels]
+    texts = [str(level).lower() if isinstance(level, bool) else str(level) for level in levels]
+    return setting + "=" + ",".join(text.replace(",", "\\,") for text in texts)

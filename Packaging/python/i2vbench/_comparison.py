@@ -34,6 +34,8 @@ class Finding:
     verdict: str | None = field(default=None, compare=False)
     #: Tables print the numbers multiplied by this.
     scale: float = field(default=1, compare=False)
+    #: The name of the suite, if sweeps with several suites were compared.
+    suite: str | None = None
 
     @property
     def is_significant(self) -> bool:
@@ -67,6 +69,8 @@ class Comparison:
         overall = [finding for finding in self.findings if finding.category is None]
         has_several_pairs = len({(finding.system, finding.baseline) for finding in overall}) > 1
         header = ["metric", *(["model"] if has_several_pairs else []), "first", "second", "difference", "p", "verdict"]
+        has_suites = any(finding.suite for finding in overall)
+        header = [*(["suite"] if has_suites else []), *header]
         rows = []
         for finding in overall:
             first = finding.mean * finding.scale
@@ -74,6 +78,7 @@ class Comparison:
             decimals = decimals_to_separate([first, second], at_least=2)
             rows.append(
                 [
+                    *([finding.suite or ""] if has_suites else []),
                     finding.metric,
                     *([finding.system] if has_several_pairs else []),
                     f"{first:.{decimals}f}",
@@ -84,7 +89,8 @@ class Comparison:
                 ]
             )
         outcome = [f"outcome: {self.outcome}"] if self.outcome else []
-        return header, rows, scale_remark([finding.scale for finding in overall]) + outcome
+        gaps = [f"not compared: {gap['suite']}: {gap['reason']}" for gap in self._record.get("uncompared_suites", [])]
+        return header, rows, scale_remark([finding.scale for finding in overall]) + gaps + outcome
 
     def __repr__(self) -> str:
         return as_text(*self._table())
@@ -109,4 +115,5 @@ def _finding(record: Mapping[str, Any]) -> Finding:
         direction=record.get("direction"),
         verdict=record.get("verdict"),
         scale=record.get("scale", 1),
+        suite=record.get("suite"),
     )

@@ -186,6 +186,7 @@ class Result:
         """A ``pandas.DataFrame`` with a row for each system and metric.
 
         ``lower`` and ``upper`` are the 95 % confidence interval. Numbers are unscaled; reports multiply them by ``scale``.
+        This and the other data frames end with a column for each of the :attr:`factors`.
         """
         rows = [
             (system, metric, value.value, value.error, value.n, *(value.interval or (None, None)), value.scale)
@@ -193,7 +194,31 @@ class Result:
         ]
         columns = ["system", "metric", "value", "error", "n", "lower", "upper", "scale"]
         frame = importlib.import_module("pandas").DataFrame(rows, columns=columns)
-        return frame.astype({"lower": float, "upper": float})
+        return self._with_factors(frame.astype({"lower": float, "upper": float}))
+
+    @property
+    def factors(self) -> Dict[str, Dict[str, Any]]:
+        """What the variants differ in: ``factors["text-guidance"][system]`` is the level of a system.
+
+        A level is a number if all levels of its factor are numbers, and a text otherwise. A system that lacks a factor,
+        such as a control, is not listed under it.
+        """
+        if not self._record.get("factors"):
+            return {}
+        names = system_names(self._record["content"])
+        found = {}
+        for factor in self._record["factors"]:
+            values = _level_values([level["level"] for level in factor["levels"]])
+            found[factor["name"]] = {
+                names[variant]: value for value, level in zip(values, factor["levels"]) for variant in level["variants"]
+            }
+        return found
+
+    def _with_factors(self, frame: Any) -> Any:
+        """The data frame with a column for each factor, after its other columns."""
+        for name, levels in self.factors.items():
+            frame[f"{name} (factor)" if name in frame.columns else name] = frame["system"].map(levels)
+        return frame
 
     def video_scores(self) -> List[VideoScore]:
         """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
@@ -207,7 +232,7 @@ class Result:
 
     def per_video(self) -> Any:
         """:meth:`video_scores` as a ``pandas.DataFrame``, with the fields of :class:`VideoScore` as columns."""
-        return data_frame(self.video_scores(), VideoScore).astype({"value": float})
+        return self._with_factors(data_frame(self.video_scores(), VideoScore).astype({"value": float}))
 
     def frame_values(self) -> List[FrameValue]:
         """The per-frame values of every video, in every metric that has them. Frames count from 0."""
@@ -215,7 +240,7 @@ class Result:
 
     def per_frame(self) -> Any:
         """:meth:`frame_values` as a ``pandas.DataFrame``, with the fields of :class:`FrameValue` as columns."""
-        return data_frame(self.frame_values(), FrameValue)
+        return self._with_factors(data_frame(self.frame_values(), FrameValue))
 
     def events(self) -> List[Event]:
         """The freezes, cuts, glitches, blank frames and colour drifts of all videos.
@@ -227,7 +252,7 @@ class Result:
 
     def per_event(self) -> Any:
         """:meth:`events` as a ``pandas.DataFrame``, with the fields of :class:`Event` as columns."""
-        return data_frame(self.events(), Event)
+        return self._with_factors(data_frame(self.events(), Event))
 
     def log_to_wandb(self, run: Any = None, step: Optional[int] = None) -> None:
         """Logs every value to a run of Weights & Biases; to the current one unless told otherwise."""
@@ -318,6 +343,13 @@ def _systems(record: Mapping[str, Any]) -> Dict[str, Scores]:
         row["name"]: Scores({metric: value(place, metric, row["metrics"][metric]) for metric in record["order"]})
         for place, row in enumerate(rows)
     }
+
+
+def _level_values(levels: Sequence[str]) -> Sequence[Any]:
+    """Levels as numbers, if all are written as numbers. ``0500`` is a text."""
+    if not all(re.fullmatch(r"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?", level) for level in levels):
+        return levels
+    return [json.loads(level) for level in levels]
 
 
 def _video_scores(content: Mapping[str, Any]) -> List[VideoScore]:

@@ -35,6 +35,15 @@ class SweepResult(Mapping[str, Result]):
         return len(self._results)
 
     @property
+    def folder(self) -> Path:
+        """The results folder, with the report of the whole sweep."""
+        return next(iter(self.values())).folder.parent
+
+    def __fspath__(self) -> str:
+        """Lets :func:`compare` and :func:`report` take a whole sweep."""
+        return str(self.folder)
+
+    @property
     def is_complete(self) -> bool:
         """Whether every video and metric of every suite has a value."""
         return all(result.is_complete for result in self.values())
@@ -132,6 +141,7 @@ def load_sweep(folder: PathLike) -> SweepResult:
 def _current_runs(folder: PathLike) -> dict[str, str]:
     """The latest run of each suite of a sweep, by the suite's name. Empty if the folder is not that of a sweep."""
     runs = json.loads(execute(["runs", "--json", "--", os.path.abspath(folder)], progress=False)[0])
+    runs.sort(key=lambda run: run.get("position", 0))
     return {run["report_folder"]: run["reference"] for run in runs if run["current"] and run.get("report_folder")}
 
 
