@@ -13,14 +13,17 @@ let settings: [SwiftSetting] =
 /// `make demo` and `make test` set `I2VBENCH_QUICK=1` and build everything with `-Onone`, dependencies included.
 /// Some modules then get further flags.
 func quick(_ flags: String...) -> [SwiftSetting] {
-    Context.environment["I2VBENCH_QUICK"] == "1" ? settings + [.unsafeFlags(flags)] : settings
+    Context.environment["I2VBENCH_QUICK"] == "1" ? [.unsafeFlags(flags, .when(configuration: .release))] : []
 }
 
-/// Modules with loops over pixels and numbers ask for the optimiser, with a flag that comes after `-Onone`.
-let optimised = quick("-Xfrontend", "-O")
-let modulesWithLoops: Set = ["DemoClips", "Files", "Media", "Statistics", "Tensor", "Tokenizers"]
+/// Modules with loops over pixels and numbers are optimised in every build, by a flag that comes after `-Onone`.
+let optimised =
+    settings + quick("-Xfrontend", "-O") + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
+let modulesWithLoops: Set = [
+    "DemoClips", "Files", "KernelCases", "Media", "Statistics", "Tensor", "Tokenizers",
+]
 /// Modules that nothing else can be compiled beside are compiled in two halves.
-let halved = quick("-no-whole-module-optimization", "-enable-batch-mode")
+let halved = settings + quick("-no-whole-module-optimization", "-enable-batch-mode")
 let lastModules: Set = ["Experiments", "Harness"]
 
 /// Optimising a test takes far longer than running it, except for these, which have their own loops over numbers.
@@ -28,7 +31,7 @@ let testsWithLoops: Set = ["AcceleratorTests", "MediaTests", "StatisticsTests", 
 
 func testSettings(_ name: String) -> [SwiftSetting] {
     let flags = testsWithLoops.contains(name) ? ["-Xfrontend", "-O"] : ["-Onone"]
-    return settings + [.unsafeFlags(flags, .when(configuration: .release))]
+    return settings + [.unsafeFlags(flags)]
 }
 
 /// Documentation that lives beside the sources it describes.
@@ -38,12 +41,23 @@ func cards(in folder: String) -> [String] {
     return files.filter { $0.hasSuffix(".md") && !$0.contains(".docc/") }.sorted()
 }
 
-/// The folders of `Sources`. A module uses only those of its own layer, of later ones and of `Sources/System`.
-let layers: KeyValuePairs = [
-    "Evaluation": ["Harness", "Experiments", "Samples", "Store", "Studies", "Server"],
-    "Models": ["Networks", "Generators", "Tokenizers", "Checkpoints", "Downloads"],
-    "Support": ["Records", "Media", "Files", "Hashing"],
-    "Compute": ["Tensor", "KernelCases", "Accelerator", "Statistics"],
+/// The layers, from the top. A module may use those of its own layer and of the layers below, which the end of this file
+/// checks. It lives in `Sources/LAYER` unless it names another path.
+let layers: KeyValuePairs<String, Set<String>> = [
+    "Interface": ["i2vbench", "i2vbench-benchmark", "I2VBenchKit"],
+    "Evaluation": [
+        "Harness", "Experiments", "Samples", "Store", "Studies", "Server", "Benchmarks", "DemoClips",
+        "Metrics",
+        "Reports",
+    ],
+    "Models": ["Networks", "Generators", "Workers", "Tokenizers", "Checkpoints", "Downloads"],
+    "Support": ["Records", "Media", "Files", "Hashing", "SourceCommit"],
+    "Compute": ["Tensor", "CKernels", "KernelCases", "Accelerator", "Statistics"],
+    "System": [
+        "CCurl", "CFFTW3f", "CImageIO", "CJPEG", "CLibAV", "CONNXRuntime", "COpenBLAS", "COpenSSL",
+        "CProcess",
+        "CWebP", "CZlib",
+    ],
 ]
 
 func module(
@@ -103,7 +117,9 @@ let package = Package(
         .systemLibrary(
             name: "CCurl", path: "Sources/System/CCurl", pkgConfig: "libcurl",
             providers: [.apt(["libcurl4-openssl-dev"])]),
-        .target(name: "CKernels", path: "Sources/Compute/CKernels"),
+        .target(
+            name: "CKernels", path: "Sources/Compute/CKernels",
+            cSettings: [.unsafeFlags(["-O2"], .when(configuration: .debug))]),
         .target(
             name: "CONNXRuntime", path: "Sources/System/CONNXRuntime", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "COpenBLAS", path: "Sources/System/COpenBLAS"),
@@ -188,11 +204,11 @@ let package = Package(
                 "SourceCommit", "Files", "CKernels", "CLibAV", "COpenSSL", "CZlib", "Workers", "Reports",
                 "Statistics", "Studies", .product(name: "Yams", package: "Yams"),
             ], resources: [.copy("Study/Questions"), .copy("Sweep/Plans")]),
-        module("I2VBenchKit", ["Harness", "Experiments"]),
+        module("I2VBenchKit", path: "Sources/I2VBenchKit", ["Harness", "Experiments"]),
         module(
             "Server",
             [
-                "I2VBenchKit", "Reports", "Store", "Studies", "Files", "Tensor",
+                "Experiments", "Harness", "Reports", "Store", "Studies", "Files", "Tensor",
                 .product(name: "FlyingFox", package: "FlyingFox"),
                 .product(name: "FlyingSocks", package: "FlyingFox"),
             ], resources: [.copy("Pages")]),
@@ -281,4 +297,32 @@ for target in package.targets {
             pending.append(below)
         }
     }
+}
+
+func reject(_ problem: String) -> Never {
+    FileHandle.standardError.write(Data("error: \(problem)\n".utf8))
+    exit(1)
+}
+
+func layerIndex(of module: String) -> Int {
+    guard let index = layers.firstIndex(where: { $0.value.contains(module) }) else {
+        reject("\(module) belongs to no layer; add it to `layers` in Package.swift")
+    }
+    return index
+}
+
+for target in package.targets where !target.isTest && target.type != .plugin {
+    if target.path?.hasPrefix("Tests/") == true { continue }
+    let own = layerIndex(of: target.name)
+    for used in modules(namedBy: target) where layerIndex(of: used) < own {
+        reject(
+            "\(target.name) is in the layer \(layers[own].key) and must not depend on \(used), which is above it"
+        )
+    }
+}
+
+// All tests are linked into one program, so SwiftPM builds them all even for `--filter`. scripts/test.sh sets this
+// variable to leave the others out.
+if let only = Context.environment["I2VBENCH_TEST_TARGET"] {
+    package.targets.removeAll { $0.isTest && $0.name != only }
 }

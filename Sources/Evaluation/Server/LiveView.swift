@@ -1,6 +1,7 @@
+import Experiments
 import Files
 import Foundation
-import I2VBenchKit
+import Harness
 import Store
 import Synchronization
 
