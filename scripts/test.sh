@@ -1,7 +1,11 @@
 #!/usr/bin/env bash
-# Runs tests and says at the end what failed and what was skipped, which is far up in the output of a thousand tests.
+# Runs tests and says at the end what took long, what failed and what was skipped, which is far up in the output of a
+# thousand tests.
 # With I2VBENCH_TEST_STRICT=1, a skip whose reason is not in Tests/allowed-skips.txt fails the run.
 # Usage: scripts/test.sh CONFIGURATION [more arguments of swift test]
+#
+# `--filter` includes the tests of `make test-all`. If it begins with a test target, as in `--filter ReportsTests` or
+# `--filter ReportsTests.TableTests`, only that target and the modules below it are built.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -12,11 +16,45 @@ shift
 export SWIFT_BACKTRACE="${SWIFT_BACKTRACE:-enable=yes,interactive=no,color=no,threads=crashed,registers=none,images=none,limit=40,top=0}"
 
 log="$(mktemp)"
-trap 'rm -f "$log"' EXIT
+# Tests with the trait `.slow` or `.exhaustive` write their durations here.
+I2VBENCH_TEST_TIMES="$(mktemp)"
+export I2VBENCH_TEST_TIMES
+trap 'rm -f "$log" "$I2VBENCH_TEST_TIMES"' EXIT
 
-# Tests use no testable imports; without them, the build and the tests share their products.
+filters=()
+previous=''
+for argument; do
+    [[ $previous != --filter ]] || filters+=("$argument")
+    [[ $argument != --filter=* ]] || filters+=("${argument#*=}")
+    previous="$argument"
+done
+((${#filters[@]} == 0)) || export I2VBENCH_TESTS="${I2VBENCH_TESTS:-all}"
+if ((${#filters[@]} == 1)) && [[ ${filters[0]} =~ ^([A-Za-z]+Tests)(\.[^|]*)?$ && -d Tests/${BASH_REMATCH[1]} ]]; then
+    export I2VBENCH_TEST_TARGET="${BASH_REMATCH[1]}"
+fi
+
+build_and_test() {
+    local options=()
+    # Tests use no testable imports; without them, the build and the tests share their products.
+    [[ $configuration != release ]] || options+=(--disable-testable-imports)
+    # `swift test` would also build the programs, which only the tests of the command line start.
+    if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} != CommandLineTests ]]; then
+        scripts/swift.sh build "$configuration" --product i2vbenchPackageTests || return
+        options+=(--skip-build)
+    fi
+    scripts/swift.sh test "$configuration" "${options[@]}" "$@"
+}
+
 status=0
-scripts/swift.sh test "$configuration" --disable-testable-imports "$@" 2>&1 | tee "$log" || status=$?
+build_and_test "$@" 2>&1 | tee "$log" || status=$?
+
+if [[ -s $I2VBENCH_TEST_TIMES ]]; then
+    printf '\nSlowest tests, in seconds for all their cases, while other tests ran:\n'
+    LC_ALL=C awk -F '\t' '{ sum[$2] += $1 } END { for (name in sum) printf "%7.1f %s\n", sum[name], name }' \
+        "$I2VBENCH_TEST_TIMES" | LC_ALL=C sort --numeric-sort --reverse | sed --quiet 1,15p
+fi
+build_seconds="$(sed --quiet -E 's/^Build .*complete! \(([0-9]+)[.0-9]*s\)$/\1/p' "$log" | tail -n 1)"
+[[ -z $build_seconds ]] || printf '\nThe build took %d s and the tests %d s.\n' "$build_seconds" "$((SECONDS - build_seconds))"
 if ((status != 0)); then
     printf '\nWhat failed:\n'
     grep --text -E -A 4 '^✘ .*recorded an issue|error: |[Ff]atal error|^✘ Test run' "$log" | grep --text -v -E '^(◇|✔|--)' || true

@@ -4,6 +4,7 @@ import Foundation
 import Networks
 import Synchronization
 import Tensor
+import TestSupport
 import Testing
 
 /// Records graphs and answers with zeros.
@@ -114,7 +115,8 @@ final class Recorder: GraphRunner {
     }()
 
     /// An operation that reads numbers ends its process, so each network has one of its own.
-    @Test(arguments: NetworkRegistry.all.map(\.id)) func everyNetworkCanBeRecorded(_ id: String) async {
+    @Test(.slow, arguments: NetworkRegistry.all.map(\.id)) func everyNetworkCanBeRecorded(_ id: String) async
+    {
         let result = await #expect(processExitsWith: .success) { [id] in
             try Self.recordAll(id)
         }

@@ -112,7 +112,9 @@ struct DriverProcessTests {
         try workspace.write(
             "{ suites: [demo, { suite: demo, name: fish, categories: fish }], systems: consisti2v }",
             to: "plan.yaml")
-        let generating = command[0] == "score" ? ["--reference", "real"] : ["--limit", "3", "--steps", "1"]
+        let generating =
+            command[0] == "score"
+            ? ["--reference", "real"] : ["--limit", "3", "--steps", "1", "--frames", "4"]
         let rows = command[0] == "ablate" ? ["--rows", "full,S.Cond"] : []
         let arguments =
             command + generating + rows + ["--weights", "demo", "--metrics", "flicker,kid", "--verbose"]

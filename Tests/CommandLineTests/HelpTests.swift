@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// What a person sees who asks for help.
-@Suite(.serialized, .slow) struct HelpTests {
+@Suite(.slow) struct HelpTests {
     private static let commands: [[String]] = [
         ["score"], ["compare"], ["stats"], ["stats", "build"], ["stats", "show"], ["generate"], ["run"],
         ["ablate"],
@@ -41,14 +41,14 @@ import Testing
         return try ChildProcess.run(["/bin/sh", "-c", script], environment: environment)
     }
 
-    @Test(arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
+    @Test(.exhaustive, arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
         let workspace = try Workspace()
         let run = try run(try examples(command), in: workspace.folder)
         #expect(run.status == 0, "\(run.output.suffix(500)) \(run.errors.suffix(1000))")
     }
 
     /// A hub of the test's own has the generator; metrics' files are there already.
-    @Test func examplesOfWeightsWork() throws {
+    @Test(.exhaustive) func examplesOfWeightsWork() throws {
         let workspace = try Workspace()
         try SafetensorsWriter.write([SafetensorsEntry("w", Tensor([1], [1]))], to: workspace.path("w"))
         let tensors = [UInt8](try #require(FileManager.default.contents(atPath: workspace.path("w"))))
@@ -86,7 +86,7 @@ import Testing
     }
 
     /// Data sets that look like the released ones; all of their clips are one.
-    @Test func examplesOfDataSetsWork() throws {
+    @Test(.exhaustive) func examplesOfDataSetsWork() throws {
         let workspace = try Workspace()
         let clip = try workspace.clip("clip.mkv", frames: 16, width: 16, height: 16)
         func add(_ path: String) throws {
@@ -124,7 +124,7 @@ import Testing
     }
 
     /// The cluster is a script that takes jobs and forgets them.
-    @Test func examplesOfJobsWork() throws {
+    @Test(.exhaustive) func examplesOfJobsWork() throws {
         let workspace = try Workspace()
         let commands = ["sbatch": "echo 7", "squeue": "exit 0", "scontrol": "exit 1"]
         for (name, script) in commands {

@@ -1,10 +1,10 @@
 import Foundation
-import Statistics
 import Store
 import TestSupport
 import Testing
 
 /// The rule: after any commands and edits, a number equals that of a fresh store, and nothing with unchanged inputs is computed twice.
+/// These are single cases; `RandomHistoryTests` combines edits.
 @Suite("Results do not depend on earlier commands", .slow)
 struct HistoryTests {
     private static let flicker = "temporal_flickering"
@@ -27,70 +27,6 @@ struct HistoryTests {
         try project.write("1", to: "last.ckpt")
         try project.write(
             "id,image,prompt\na,images/a.png,a ball\nb,images/b.png,a fish\n", to: "samples.csv")
-    }
-
-    private func exchange(_ one: String, _ other: String) throws {
-        guard one != other else { return }
-        try project.move(one, to: "spare")
-        try project.move(other, to: one)
-        try project.move("spare", to: other)
-    }
-
-    @Test(arguments: 1...4)
-    func randomHistoriesGiveTheNumbersOfAFreshStore(seed: Int) throws {
-        var random = SplitMix64(seed: UInt64(seed))
-        var prompts = ["a": "a ball", "b": "a fish", "c": "a car"]
-        var systems = ["A", "B"]
-        var judged: Set<[Data]> = []
-        for turn in 0..<5 {
-            let name = try #require(prompts.keys.sorted().randomElement(using: &random))
-            let other = try #require(prompts.keys.sorted().randomElement(using: &random))
-            switch turn == 0 ? -1 : Int.random(in: 0..<7, using: &random) {
-            case 0: try project.put("A/\(name).npy", 100 + turn)
-            case 1: try exchange("A/\(name).npy", "B/\(other).npy")
-            case 2: try exchange("real/\(name).npy", "real/\(other).npy")
-            case 3: prompts[name] = "a tree \(turn)"
-            case 4: systems.reverse()
-            case 5: try project.relocate()
-            case 6:
-                prompts["d\(turn)"] = "a bird"
-                for (index, folder) in ["A", "B", "real"].enumerated() {
-                    try project.put("\(folder)/d\(turn).npy", 200 + 10 * turn + index)
-                }
-            default: break
-            }
-            try project.write(
-                "name,prompt\n" + prompts.map { "\($0),\($1)\n" }.sorted().joined(), to: "prompts.csv")
-            let all = [Self.flicker, "psnr", "judge.py"]
-            let asked =
-                turn == 0
-                ? all : Array(all.shuffled(using: &random).prefix(Int.random(in: 1...2, using: &random)))
-            let words = ["score"] + systems + ["--prompts", "prompts.csv", "--reference", "real"]
-            let found = try project.evaluate(words, asked.joined(separator: ","))
-
-            let requests = try systems.flatMap { system in
-                try prompts.map { name, prompt in
-                    [
-                        try Data(contentsOf: URL(fileURLWithPath: project.path("\(system)/\(name).npy"))),
-                        Data((name + prompt).utf8),
-                    ]
-                }
-            }
-            let expectedCalls = asked.contains("judge.py") ? Set(requests).subtracting(judged).count : 0
-            if asked.contains("judge.py") { judged.formUnion(requests) }
-            #expect(project.takeCalls() == expectedCalls, "turn \(turn)")
-
-            let fresh = try project.afresh(words, all.joined(separator: ","))
-            for metric in found.content.metrics {
-                let isAsked = asked.contains(metric.id == Self.judge ? "judge.py" : metric.id)
-                let values = found.values(metric.id)
-                #expect((metric.carriedFrom == nil) == isAsked)
-                #expect(!values.isEmpty)
-                #expect(
-                    values == fresh.values(metric.id).filter { isAsked || values[$0.key] != nil },
-                    "turn \(turn): \(metric.id)")
-            }
-        }
     }
 
     @Test func systemsAreScoredWithTheirOwnPromptsAndReferenceVideos() throws {

@@ -4,7 +4,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("All metrics as processes", .serialized, .slow)
+@Suite("All metrics as processes", .slow)
 struct MetricProcessTests {
     let workspace: Workspace
 
@@ -12,6 +12,7 @@ struct MetricProcessTests {
 
     @Test(
         "Twelve real clips: one decode a clip, one forward for every input and network, none the second time",
+        .exhaustive,
         .needsThirdPartyFiles)
     func sharedWork() throws {
         let arguments = [
@@ -36,7 +37,9 @@ struct MetricProcessTests {
         #expect(second.output == first.output)
     }
 
-    @Test("What does not fit into memory fails by name of the network, and the rest is computed, every time")
+    @Test(
+        "What does not fit into memory fails by name of the network, and the rest is computed, every time",
+        .exhaustive)
     func largeFrames() throws {
         try FileManager.default.createDirectory(
             atPath: workspace.path("clips"), withIntermediateDirectories: true)

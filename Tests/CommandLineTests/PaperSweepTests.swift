@@ -52,7 +52,7 @@ struct PaperSweepTests {
             to: "data/i2v-bench/annotation.csv")
     }
 
-    @Test("A dry run needs neither datasets nor weights, and counts shared videos once")
+    @Test("A dry run needs neither datasets nor weights, and counts shared videos once", .exhaustive)
     func dryRun() throws {
         let suites = try estimates(["paper"])
         #expect(suites.map { $0["videos"] as? Int } == [2048, 2990, 2951, 8192, 2990])

@@ -101,6 +101,13 @@ final class Project {
         struct Content: Decodable {
             var metrics: [Metric]
             var scores: [Score]?
+            var setValues: [SetValue]?
+        }
+
+        struct SetValue: Decodable {
+            var variant: String
+            var metric: String
+            var value: Double?
         }
 
         struct Metric: Decodable {

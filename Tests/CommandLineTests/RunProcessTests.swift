@@ -1,4 +1,5 @@
 import Foundation
+import Statistics
 import Store
 import TestSupport
 import Testing
@@ -9,7 +10,8 @@ struct RunProcessTests {
     /// Four samples, two systems of the small model with one step each, real clips, and the metric of pixels.
     static func arguments(_ out: String) -> [String] {
         [
-            "run", "demo", "--limit", "4", "--steps", "1", "--metrics", "temporal_flickering", "--threads",
+            "run", "demo", "--limit", "4", "--steps", "1", "--frames", "4", "--metrics",
+            "temporal_flickering", "--threads",
             "1",
             "--out", out,
         ]
@@ -61,7 +63,7 @@ struct RunProcessTests {
         let (_, expected, files) = try Self.undisturbed.get()
         let workspace = try Workspace()
         let out = workspace.path("out")
-        var generator = SystemRandomNumberGenerator()
+        var generator = SplitMix64(seed: 1)
         var finished = 0
         for _ in 0..<40 {
             let process = try Tool.start(Self.arguments(out))

@@ -130,6 +130,10 @@ struct SlurmTests {
         #expect(result.status == 1 && result.errors.contains("command not found"))
     }
 
+    /// Longer videos, so that a task is still at work when the cluster signals it.
+    private static let longerPlan = SweepFixture.text.replacing("frames: 4", with: "frames: 16")
+    private static let undisturbed = Swift.Result { try SweepProcessTests.finished(longerPlan) }
+
     /// Hands in two shards. Returns: the number of the array.
     private func submit(_ fixture: SweepFixture, to cluster: LoopbackCluster) throws -> String {
         let submitted = try Tool.run(
@@ -172,10 +176,10 @@ struct SlurmTests {
         "A task that is warned of its time limit saves, asks for another turn and goes on",
         .disabled(if: LoopbackCluster.obstacle != nil, LoopbackCluster.obstacle), .timeLimit(.minutes(60)))
     func beforeTheTimeLimit() throws {
-        let (_, contents, _) = try SweepProcessTests.undisturbed.get()
+        let (_, contents, _) = try Self.undisturbed.get()
         let cluster = try LoopbackCluster()
         defer { cluster.stop() }
-        let fixture = try SweepFixture()
+        let fixture = try SweepFixture(Self.longerPlan)
         let out = fixture.path("out")
         let array = try submit(fixture, to: cluster)
         let saved = try firstSave(fixture, on: cluster)
@@ -198,10 +202,10 @@ struct SlurmTests {
         "An array with a task that is killed and requeued ends in the report of one machine",
         .disabled(if: LoopbackCluster.obstacle != nil, LoopbackCluster.obstacle), .timeLimit(.minutes(60)))
     func requeued() throws {
-        let (_, contents, report) = try SweepProcessTests.undisturbed.get()
+        let (_, contents, report) = try Self.undisturbed.get()
         let cluster = try LoopbackCluster()
         defer { cluster.stop() }
-        let fixture = try SweepFixture()
+        let fixture = try SweepFixture(Self.longerPlan)
         let out = fixture.path("out")
         let array = try submit(fixture, to: cluster)
         // Kill the first task, with all that it has on the node's disk, once it has saved something.

@@ -2,7 +2,7 @@ import Foundation
 import Store
 import TestSupport
 
-/// A folder with a plan of the demo suite: three samples, two seeds, two rows of a generator, one step each, real
+/// A folder with a plan of the demo suite: three samples, two seeds, two rows of a generator, one step and four frames each, real
 /// clips, metrics of videos and of sets.
 struct SweepFixture {
     let workspace: Workspace
@@ -15,7 +15,7 @@ struct SweepFixture {
         seeds: [0, 1]
         ablations: [full, frameinit]
         metrics: [temporal_flickering, subject_consistency, kid@inception-2015]
-        options: { steps: 1 }
+        options: { steps: 1, frames: 4 }
         """
 
     init(_ text: String = Self.text) throws {

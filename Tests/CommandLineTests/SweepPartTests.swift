@@ -13,7 +13,7 @@ struct SweepPartTests {
           - { system: consisti2v, name: guided less, options: { text-guidance: 1.5 } }
         ablations: [full, frameinit]
         metrics: [temporal_flickering, clipsim]
-        options: { steps: 1 }
+        options: { steps: 1, frames: 4 }
         """
 
     private static let finished = Swift.Result { () throws -> SweepFixture in
@@ -23,7 +23,7 @@ struct SweepPartTests {
         return fixture
     }
 
-    @Test("Published tables stand beside its numbers as `report --with-published` sets them")
+    @Test("Published tables stand beside its numbers as `report --with-published` sets them", .exhaustive)
     func published() throws {
         let fixture = try Self.finished.get()
         let out = fixture.path("out")

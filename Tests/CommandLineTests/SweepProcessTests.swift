@@ -5,11 +5,14 @@ import TestSupport
 import Testing
 
 /// Plans as processes: in one piece, by several processes at once, and in shards.
-@Suite("A sweep as a process", .serialized, .slow)
+@Suite("A sweep as a process", .slow)
 struct SweepProcessTests {
     /// One undisturbed sweep that the others are compared with.
-    static let undisturbed = Swift.Result { () throws -> (SweepFixture, [String], [String: Data]) in
-        let fixture = try SweepFixture()
+    static let undisturbed = Swift.Result { try finished(SweepFixture.text) }
+
+    /// Runs a plan and returns its folder, the contents of its store and the files of its report.
+    static func finished(_ plan: String) throws -> (SweepFixture, [String], [String: Data]) {
+        let fixture = try SweepFixture(plan)
         let result = try fixture.sweep("out")
         guard result.status == 0 else { throw RunProcessTests.UnexpectedStatus(result: result) }
         let out = fixture.path("out")
@@ -49,7 +52,9 @@ struct SweepProcessTests {
         #expect(try isRewritten() && !isRewritten())
     }
 
-    @Test("Shards that are joined end in the same rows and the same bytes of the report", arguments: [2, 3])
+    @Test(.exhaustive) func threeShards() throws { try shards(count: 3) }
+
+    @Test("Shards that are joined end in the same rows and the same bytes of the report", arguments: [2])
     func shards(count: Int) throws {
         let (_, contents, report) = try Self.undisturbed.get()
         let fixture = try SweepFixture()

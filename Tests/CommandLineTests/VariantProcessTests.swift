@@ -3,9 +3,11 @@ import TestSupport
 import Testing
 
 /// `ablate` and `grid` as processes on two samples of the demo suite.
-@Suite("Rows of one generator as processes", .serialized, .slow)
+@Suite("Rows of one generator as processes", .slow)
 struct VariantProcessTests {
-    private static let common = ["--limit", "2", "--steps", "1", "--threads", "1", "--quiet"]
+    private static let common = [
+        "--limit", "2", "--steps", "1", "--frames", "4", "--threads", "1", "--quiet",
+    ]
 
     @Test("An ablation has its tables, no published rows, and says that two samples are too few")
     func ablation() throws {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Programs of the user's as generators and judges. These are shell scripts, which need nothing else.
-@Suite("Workers", .serialized, .slow) struct WorkerTests {
+@Suite("Workers", .slow) struct WorkerTests {
     private let workspace: Workspace
 
     /// A worker that copies a clip, or does something else for samples with a ball.
@@ -77,7 +77,12 @@ import Testing
             while read -r line; do
               echo "$CUDA_VISIBLE_DEVICES" >> '\(workspace.path("cards"))'
               out=$(printf '%s' "$line" | sed 's/.*"output":"\\([^"]*\\)".*/\\1/')
-              sleep 0.2; cp '\(workspace.path("clip.mp4"))' "$out.mp4"
+              # Wait up to a minute for the other worker, so that one does not take all samples.
+              for _ in $(seq 600); do
+                [ "$(sort -u '\(workspace.path("cards"))' | wc -l)" -lt 2 ] || break
+                sleep 0.1
+              done
+              cp '\(workspace.path("clip.mp4"))' "$out.mp4"
               echo "{\\"id\\":$(printf '%s' "$line" | sed 's/.*"id":\\([0-9]*\\).*/\\1/')}"
             done
             """, to: "cards-worker")
@@ -116,19 +121,21 @@ import Testing
 
     /// Two of the four samples show balls.
     @Test(arguments: [
-        ("crash", "crashed (exit code 3)"), ("hang", "gave no answer for 1 s"), ("half", "a complete video"),
+        ("crash", "crashed (exit code 3)"), ("hang", "gave no answer for 10 s"), ("half", "a complete video"),
         ("rubbish", "found “hello”"), ("refuse", "the prompt is empty"),
         ("none", "expected a video, found none"),
     ])
     func aFailureCostsOneSample(how: String, reason: String) throws {
-        let result = try run(how, ["--generator-option", "how=\(how)", "--time-limit", "1"])
+        // The limit also holds for the healthy samples, which take milliseconds on an idle machine.
+        let options = ["--generator-option", "how=\(how)"] + (how == "hang" ? ["--time-limit", "10"] : [])
+        let result = try run(how, options)
         #expect(result.status == 2 && result.errors.contains("Copier"), "\(result.errors)")
         #expect(result.errors.contains(reason), "\(result.errors)")
         #expect(result.output.contains("(n=2)") || result.output.contains("(n=3)"), "\(result.output)")
         let log = workspace.path("\(how)/logs/Copier.log")
         if how == "crash" { #expect(try String(contentsOfFile: log, encoding: .utf8).contains("no memory")) }
         // The next run tries again.
-        #expect(try run(how, ["--generator-option", "how=\(how)", "--time-limit", "1"]).status == 2)
+        #expect(try run(how, options).status == 2)
     }
 
     @Test func whoeverNeverWorksIsGivenUp() throws {
@@ -158,7 +165,7 @@ import Testing
         try child.send(signal)
         #expect(try child.wait() == (signal == SIGINT ? 130 : -SIGKILL))
         // The group has the worker's number.
-        for _ in 0..<200 where kill(-worker, 0) == 0 { usleep(20_000) }
+        for _ in 0..<1500 where kill(-worker, 0) == 0 { usleep(20_000) }
         #expect(worker > 0 && kill(-worker, 0) != 0)
     }
 

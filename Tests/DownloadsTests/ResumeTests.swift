@@ -33,8 +33,8 @@ struct ResumeTests {
         #expect(server.requests[1].headers["if-range"] == "\"v1\"")
     }
 
-    @Test func resetsAndStallsAreTakenUpToo() throws {
-        let machine = try Machine(["HF_HUB_DOWNLOAD_TIMEOUT": "2"])
+    @Test(.slow) func resetsAndStallsAreTakenUpToo() throws {
+        let machine = try Machine(["HF_HUB_DOWNLOAD_TIMEOUT": "10"])
         let script = Script([
             { request in
                 var answer = LoopbackServer.Response.file(Self.bytes, for: request, etag: "v1")

@@ -52,10 +52,10 @@ struct ServerTests {
         #expect(pauses == [1])
     }
 
-    @Test func aSilentServerIsAskedOnce() throws {
+    @Test(.slow) func aSilentServerIsAskedOnce() throws {
         let silent = try LoopbackServer { _ in
             var answer = LoopbackServer.Response(200, body: Self.bytes)
-            Thread.sleep(forTimeInterval: 30)
+            Thread.sleep(forTimeInterval: 60)
             answer.ending = .stalled(after: 0)
             return answer
         }
@@ -64,10 +64,15 @@ struct ServerTests {
         let file = OfficialFile.web(silent.address, mirrors: [.web(other.address)])
         let waited = Mutex<[String]>([])
         let fetcher = WeightFetcher(locator: machine.locator, settings: try machine.settings())
-        try fetcher.survey([file], seconds: 2) { hosts in waited.withLock { $0 = hosts } }
-        #expect(waited.withLock(\.self) == ["127.0.0.1"])
+        try fetcher.survey([file], seconds: 10) { _ in }
         #expect(try fetcher.fetch(file).source == other.address)
         #expect(silent.requests.count == 1)
+
+        // Servers are named after one second. The healthy one is asked first, so that it need not be that fast.
+        let second = WeightFetcher(locator: machine.locator, settings: try machine.settings())
+        try second.survey([.web(other.address)], seconds: 60) { _ in }
+        try second.survey([file], seconds: 2) { hosts in waited.withLock { $0 = hosts } }
+        #expect(waited.withLock(\.self) == ["127.0.0.1"])
     }
 
     @Test func othersOfTheGroupMayWriteWhereTheUmaskLetsThem() throws {

@@ -37,7 +37,9 @@ struct StudyTests {
     func balance(ratings: Int) throws {
         let (_, study, _) = try study(.best, Bench(samples: 6), ratings: ratings)
         let pages = study.raters.map { $0.filter { $0.check == nil && $0.repeats == nil } }
-        #expect((pages.map(\.count).max() ?? 0) - (pages.map(\.count).min() ?? 0) <= 1)
+        let most = try #require(pages.map(\.count).max())
+        let fewest = try #require(pages.map(\.count).min())
+        #expect(most - fewest <= 1)
         let samples = pages.map { own in own.map { study.clips[$0.clips[0]].sample } }
         #expect(samples.allSatisfy { Set($0).count == $0.count })
         let counts = Dictionary(grouping: samples.joined()) { $0 }.mapValues(\.count)

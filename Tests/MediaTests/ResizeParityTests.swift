@@ -7,9 +7,7 @@ import Testing
 /// Resizes and preprocessing of clip 05 against torch and Pillow. The fixture holds the first rows of each
 /// golden, the shared folder all of them.
 @Suite struct ResizeParityTests {
-    static let sources =
-        [fixture("preprocess.safetensors")]
-        + (SharedParity.isAvailable ? [SharedParity.path("parity/preprocess/frames.safetensors")] : [])
+    static let sources = [fixture("preprocess.safetensors")]
 
     let frame: RGBImage
     let firstFrame: RGBImage
@@ -41,6 +39,14 @@ import Testing
             worst = max(worst, abs(golden.pointer[index] - actual.pointer[pixel * channels + channel]))
         }
         return worst
+    }
+
+    @Test(.needsThirdPartyFiles) func allRowsAgree() throws {
+        let source = SharedParity.path("parity/preprocess/frames.safetensors")
+        try pillowIsExact(source)
+        try torchFloat(source)
+        try preprocessing(source)
+        try roundedBytes(source)
     }
 
     @Test(arguments: sources) func pillowIsExact(_ source: String) throws {

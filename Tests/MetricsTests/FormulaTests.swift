@@ -34,7 +34,9 @@ func clip(
         let root = Float(3).squareRoot()
         let features = Tensor([3, 2], [2, 0, 1, root, -3, 0])
         let score = try metric.checkedScore(clip([key: features], count: 3))
-        let expected = ((0.5 + 0.5) / 2 + (0 + 0) / 2) / 2
+        let second: Double = (0.5 + 0.5) / 2
+        let third: Double = (0 + 0) / 2
+        let expected = (second + third) / 2
         #expect(abs(score.value - expected) < 1e-7)
         for (name, cosines) in [("cos_previous", [0.5, -0.5]), ("cos_first", [0.5, -1])] {
             for (found, wanted) in zip(try #require(score.parts[name]), cosines) {

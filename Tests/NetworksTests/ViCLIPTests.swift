@@ -42,7 +42,7 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test func fullNetworkMatchesItsGolden() throws {
+    @Test(.exhaustive) func fullNetworkMatchesItsGolden() throws {
         let golden = try GoldenFile(parity: "viclip_l14/full.safetensors")
         let tokens = try Self.tokens()
         #expect(tokens.flatMap { $0.map { Int($0) } } == golden.integers("tokens"))

@@ -62,8 +62,11 @@ import Testing
 
     /// One answer for each rater and sample, with effects of both: the interval is wider than for independent answers.
     @Test func intervalsKnowRatersAndSamples() throws {
-        let answers = (0..<12).flatMap { rater in
-            (0..<30).map { sample in (rater, sample, (rater % 3 == 0) != (sample % 5 == 0) ? 1.0 : 0) }
+        let answers = (0..<12).flatMap { (rater: Int) in
+            (0..<30).map { (sample: Int) in
+                let isYes = rater.isMultiple(of: 3) != sample.isMultiple(of: 5)
+                return (rater, sample, isYes ? 1.0 : 0.0)
+            }
         }
         let bootstrap = PigeonholeBootstrap()
         let resampled = bootstrap.resampled(raters: 12, samples: 30) { raters, samples in

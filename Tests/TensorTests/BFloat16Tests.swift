@@ -23,8 +23,9 @@ import Testing
 
     /// Factors that bfloat16 holds exactly give the Float32 result.
     @Test func exactFactorsGiveExactProducts() {
-        let weight = Tensor([40, 37], (0..<40 * 37).map { Float($0 % 7 - 3) / 4 })
-        let x = Tensor([30, 37], (0..<30 * 37).map { Float($0 % 11 - 5) / 2 })
+        let weight = Tensor(
+            [40, 37], (0..<40 * 37).map { (index: Int) -> Float in Float(index % 7 - 3) / 4 })
+        let x = Tensor([30, 37], (0..<30 * 37).map { (index: Int) -> Float in Float(index % 11 - 5) / 2 })
         let linear = Linear(weight: weight, bias: nil)
         let exact = linear(x).values
         let rounded = Compute.$current.withValue(Compute(precision: .bfloat16)) { linear(x).values }

@@ -8,13 +8,13 @@ import TestSupport
     static let tiers = KernelTier.allCases.filter { $0 <= KernelTier.best }
     static let small = KernelTable.all.filter { !$0.isLarge }
 
-    @Test(arguments: small, tiers)
+    @Test(.slow, arguments: small, tiers)
     func smallCasesMatchTheirDefinition(_ item: KernelCase, _ tier: KernelTier) {
         Compute.$current.withValue(Compute(threads: 2, tier: tier)) { compare(item, samples: 400) }
     }
 
     /// Large shapes on the best tier, with as many entries of the batch as keep the test short.
-    @Test(arguments: KernelTable.all.filter(\.isLarge))
+    @Test(.slow, arguments: KernelTable.all.filter(\.isLarge))
     func largeCasesMatchTheirDefinition(_ item: KernelCase) {
         Compute.$current.withValue(Compute(threads: 2)) {
             let share = min(1, 4e9 / max(item.operations, 10 * item.bytes))

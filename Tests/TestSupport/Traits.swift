@@ -1,12 +1,24 @@
 import Foundation
 import Testing
 
-extension Trait where Self == ConditionTrait {
+extension Trait where Self == SlowTrait {
     /// For tests that take seconds: `make test-quick` leaves them out.
     public static var slow: Self {
-        .disabled(if: ProcessInfo.processInfo.environment["I2VBENCH_TESTS"] == "quick", "slow")
+        SlowTrait(condition: .disabled(if: selection == "quick", "slow; `make test` runs it"))
     }
 
+    /// For costly tests of code that a cheaper test covers too, such as further cases at full size. Only
+    /// `make test-all` runs them.
+    public static var exhaustive: Self {
+        SlowTrait(
+            condition: .enabled(
+                if: selection == "all", "exhaustive; `make test-all` or I2VBENCH_TESTS=all runs it"))
+    }
+
+    private static var selection: String? { ProcessInfo.processInfo.environment["I2VBENCH_TESTS"] }
+}
+
+extension Trait where Self == ConditionTrait {
     /// For tests that read `SharedParity`.
     public static var needsThirdPartyFiles: Self {
         .enabled(

@@ -66,7 +66,9 @@ struct DemoExportTests {
         #expect((lineEnd + 1 - (header.lowerBound - 20)) % 64 == 0)
         let values = archive[(lineEnd + 1)..<(lineEnd + 1 + 4 * 48 * 64 * 2 * 4)]
         let stored = stride(from: values.startIndex, to: values.endIndex, by: 4).map { start in
-            Float(bitPattern: (0..<4).reduce(UInt32(0)) { $0 | UInt32(values[start + $1]) << UInt32(8 * $1) })
+            var bits: UInt32 = 0
+            for byte in values[start..<start + 4].reversed() { bits = bits << 8 | UInt32(byte) }
+            return Float(bitPattern: bits)
         }
         let clip = try clip(sample)
         #expect(stored == (0..<4).flatMap { clip.flow(from: $0).vectors })

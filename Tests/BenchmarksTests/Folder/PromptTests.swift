@@ -1,6 +1,7 @@
 import Benchmarks
 import Files
 import Foundation
+import TestSupport
 import Testing
 
 /// Captions as data sets have them. Prompts that cannot be read keep no video from being scored.
@@ -304,7 +305,7 @@ struct PromptTests {
     }
 
     /// Names are looked up; comparing each with all others would take hours.
-    @Test func twoHundredThousandNames() throws {
+    @Test(.exhaustive) func twoHundredThousandNames() throws {
         try videos(["v7.mkv"])
         let names = (0..<200_000).map { "\"v\($0)\": \"prompt \($0)\"" }.joined(separator: ",\n")
         try folder.write("{\(names)}", to: "prompts.json")

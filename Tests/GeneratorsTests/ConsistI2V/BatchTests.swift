@@ -24,9 +24,13 @@ import Testing
         return try ConsistI2VGenerator(model: GeneratorTests.model.get(), settings: settings, batch: batch)
     }
 
-    @Test(arguments: [
-        ("text", 7.5, 1.0, 0.0, 1), ("none", 1, 1, 0, 1), ("both", 7.5, 2, 0.5, 1), ("long", 7.5, 1, 0, 2),
-    ])
+    @Test func bytesDoNotDependOnBatchesWithTheUsualGuidance() throws {
+        try bytesDoNotDependOnBatches(name: "text", text: 7.5, image: 1, eta: 0, chunks: 1)
+    }
+
+    @Test(
+        .exhaustive,
+        arguments: [("none", 1.0, 1.0, 0.0, 1), ("both", 7.5, 2, 0.5, 1), ("long", 7.5, 1, 0, 2)])
     func bytesDoNotDependOnBatches(
         name: String, text: Double, image: Double, eta: Double, chunks: Int
     ) throws {

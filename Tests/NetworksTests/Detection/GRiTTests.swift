@@ -95,7 +95,7 @@ import Testing
         try expectBackbone(outputs, golden)
     }
 
-    @Test func theStateDictIsThePublishedOne() throws {
+    @Test(.exhaustive) func theStateDictIsThePublishedOne() throws {
         let table = try KeyTable(Parity.path("keys/grit_b.json"))
         let network = try NetworkRegistry.network("grit_b")
         #expect(network.parameters == table.parameterCount)

@@ -1,0 +1,289 @@
+import Foundation
+import Statistics
+import TestSupport
+import Testing
+
+/// The rule: after any commands and edits, a number equals that of a fresh store, and nothing with unchanged inputs is
+/// computed twice. A history makes every kind of edit once, in an order that its seed decides.
+@Suite("Random histories give the numbers of a fresh store", .slow)
+struct RandomHistoryTests {
+    @Test func ofScoring() throws { try ScoringHistory(seed: 1).play() }
+
+    @Test(.exhaustive, arguments: 2...3)
+    func ofScoringInOtherOrders(seed: UInt64) throws { try ScoringHistory(seed: seed).play() }
+
+    @Test(.exhaustive, arguments: 1...2)
+    func ofSweeps(seed: UInt64) throws { try SweepHistory(seed: seed).play() }
+}
+
+private let flicker = "temporal_flickering"
+private let fid = "fid@inception-2015"
+
+/// Two folders of videos, scored into one results folder with a few metrics at a time.
+private final class ScoringHistory {
+    enum Edit: CaseIterable {
+        case replaceVideo, exchangeVideos, exchangeReferences, changePrompt, reverseModels, moveProject
+        case addSample, conditioningFrames, crop, stopEarly
+    }
+
+    private struct JudgeRequest: Hashable {
+        var video: Data
+        var sample: String
+        var prompt: String?
+    }
+
+    private static let judge = "judge@external"
+    private static let metrics = [flicker, "psnr", judge, fid]
+    /// Early stopping first looks at the scores after this many samples.
+    private static let firstLook = 8
+
+    private let project: Project
+    private var random: SplitMix64
+    private var prompts: [String: String] = [:]
+    private var models = ["A", "B"]
+    private var frameOptions: [String] = []
+    private var judged: Set<JudgeRequest> = []
+
+    init(seed: UInt64) throws {
+        project = try Project()
+        random = SplitMix64(seed: seed)
+        try project.write(Project.judge, to: "judge.py")
+        for _ in 0...Self.firstLook { try addSample() }
+    }
+
+    func play() throws {
+        var history: [Edit] = []
+        try check(Self.metrics, after: history)
+        for edit in Edit.allCases.shuffled(using: &random) {
+            try apply(edit)
+            history.append(edit)
+            let count = Int.random(in: 1...2, using: &random)
+            try check(Array(Self.metrics.shuffled(using: &random).prefix(count)), after: history)
+        }
+        // An edit must also reach the metrics that no later command happened to ask for.
+        try check(Self.metrics, after: history, mayStop: false)
+    }
+
+    private func apply(_ edit: Edit) throws {
+        let names = prompts.keys.sorted().shuffled(using: &random)
+        switch edit {
+        case .replaceVideo: try project.put("A/\(names[0]).npy", 1000)
+        case .exchangeVideos: try project.exchange("A/\(names[0]).npy", "B/\(names[1]).npy")
+        case .exchangeReferences: try project.exchange("real/\(names[0]).npy", "real/\(names[1]).npy")
+        case .changePrompt: prompts[names[0]] = "a tree"
+        case .reverseModels: models.reverse()
+        case .moveProject: try project.relocate()
+        case .addSample: try addSample()
+        case .conditioningFrames: frameOptions += ["--conditioning-frames", "2"]
+        case .crop: frameOptions += ["--crop", "left", "--reference-crop", "left"]
+        case .stopEarly: break  // It holds for one command; see `check`.
+        }
+    }
+
+    private func addSample() throws {
+        let number = prompts.count
+        prompts["v\(number)"] = "\(number) balls"
+        for (index, folder) in ["A", "B", "real"].enumerated() {
+            try project.put("\(folder)/v\(number).npy", 10 * number + index)
+        }
+    }
+
+    private func check(_ chosen: [String], after history: [Edit], mayStop: Bool = true) throws {
+        let context = Comment(rawValue: "\(chosen) after \(history)")
+        let stops = mayStop && history.last == .stopEarly
+        // Distribution metrics cannot stop early, and this margin makes the models equivalent at the first look.
+        let asked = stops ? [flicker] + chosen.filter { $0 != flicker && $0 != fid } : chosen
+        let stopping = stops ? ["--until-decided", flicker, "--margin", "1000%"] : []
+        let rows = prompts.map { "\($0),\($1)\n" }.sorted()
+        try project.write("name,prompt\n" + rows.joined(), to: "prompts.csv")
+        let words = ["score"] + models + ["--prompts", "prompts.csv", "--reference", "real"] + frameOptions
+
+        let found = try project.evaluate(words + stopping, Self.argument(for: asked))
+        let requests = asked.contains(Self.judge) ? try judgeRequests(in: found) : []
+        #expect(project.takeCalls() == requests.subtracting(judged).count, context)
+        judged.formUnion(requests)
+
+        let fresh = try project.afresh(words, Self.argument(for: found.metrics))
+        #expect(Set(found.metrics).isSuperset(of: asked), context)
+        for metric in found.content.metrics {
+            let isAsked = asked.contains(metric.id)
+            let values = found.numbers(metric.id)
+            let expected = fresh.numbers(metric.id)
+            #expect((metric.carriedFrom == nil) == isAsked, context)
+            #expect(!values.isEmpty, context)
+            #expect(values == expected.filter { values[$0.key] != nil }, "\(metric.id): \(context)")
+            if isAsked {
+                #expect(values.count == (stops ? Self.firstLook * models.count : expected.count), context)
+            }
+        }
+        if stops {
+            let stopped = try project.afresh(words + stopping, flicker)
+            #expect(found.numbers(flicker) == stopped.numbers(flicker), context)
+        }
+    }
+
+    private static func argument(for metrics: [String]) -> String {
+        metrics.map { $0 == judge ? "judge.py" : $0 }.joined(separator: ",")
+    }
+
+    /// The judge opens the files itself, so frame options are no part of its requests.
+    private func judgeRequests(in results: Project.Printed) throws -> Set<JudgeRequest> {
+        var requests: Set<JudgeRequest> = []
+        for model in models {
+            for sample in results.values(Self.judge, of: model).keys {
+                let video = try Data(contentsOf: URL(fileURLWithPath: project.path("\(model)/\(sample).npy")))
+                requests.insert(JudgeRequest(video: video, sample: sample, prompt: prompts[sample]))
+            }
+        }
+        return requests
+    }
+}
+
+/// A plan with two custom generators. After each edit it runs in one piece, or in shards that are merged into the same
+/// results folder.
+///
+/// A new kind of edit needs a case in `Edit` and in `apply`. If it adds variants, `plan` and `variants` name them.
+private final class SweepHistory {
+    enum Edit: CaseIterable {
+        case addSeed, addSample, changePrompt, replaceCheckpoint, replaceReference, conditioningFrames
+    }
+
+    /// What a generated video depends on.
+    private struct Video: Hashable {
+        var variant: String
+        var seed: Int
+        var sample: String
+        var prompt: String
+    }
+
+    private static let metrics = [flicker, "psnr", fid]
+
+    private let project: Project
+    private var random: SplitMix64
+    private var prompts: [String: String] = [:]
+    private var seeds = [0]
+    private var checkpoint = "first"
+    private var conditioningFrames = 1
+    /// The videos in the results folder. Shards do not look there.
+    private var merged: Set<Video> = []
+
+    private var plan: String {
+        """
+        suites: [{ suite: samples.csv, name: mine }]
+        systems:
+          - { system: model.py, name: new, options: { ckpt: new.ckpt } }
+          - { system: model.py, name: old, options: { ckpt: old.ckpt } }
+        seeds: \(seeds)
+        metrics: [\(Self.metrics.joined(separator: ", "))]
+        weights: demo
+        conditioning_frames: \(conditioningFrames)
+        """
+    }
+
+    /// A text for each variant of the plan, which changes whenever its videos do.
+    private var variants: [String] { [checkpoint, "old"] }
+
+    private var videos: Set<Video> {
+        var videos: Set<Video> = []
+        for variant in variants {
+            for seed in seeds {
+                for (sample, prompt) in prompts {
+                    videos.insert(Video(variant: variant, seed: seed, sample: sample, prompt: prompt))
+                }
+            }
+        }
+        return videos
+    }
+
+    init(seed: UInt64) throws {
+        project = try Project()
+        random = SplitMix64(seed: seed)
+        try project.write(Project.generator, to: "model.py")
+        try project.write("old", to: "old.ckpt")
+        for _ in 0..<2 { try addSample() }
+    }
+
+    func play() throws {
+        var history: [Edit] = []
+        var isSharded = Bool.random(using: &random)
+        try check(isSharded: isSharded, after: history)
+        for edit in Edit.allCases.shuffled(using: &random) {
+            try apply(edit)
+            history.append(edit)
+            isSharded.toggle()
+            try check(isSharded: isSharded, after: history)
+        }
+    }
+
+    private func apply(_ edit: Edit) throws {
+        let name = try #require(prompts.keys.sorted().randomElement(using: &random))
+        switch edit {
+        case .addSeed: seeds.append(seeds.count)
+        case .addSample: try addSample()
+        case .changePrompt: prompts[name] = "a tree"
+        case .replaceCheckpoint: checkpoint = "second"
+        case .replaceReference: try project.put("real/\(name).npy", 1000)
+        case .conditioningFrames: conditioningFrames = 2
+        }
+    }
+
+    private func addSample() throws {
+        let number = prompts.count
+        prompts["v\(number)"] = "\(number) balls"
+        try project.put("images/v\(number).png", 10 * number)
+        try project.put("real/v\(number).npy", 10 * number + 1)
+    }
+
+    private func check(isSharded: Bool, after history: [Edit]) throws {
+        let context = Comment(rawValue: "\(isSharded ? "in shards" : "in one piece") after \(history)")
+        let rows = prompts.map { "\($0),images/\($0).png,\($1),real/\($0).npy\n" }.sorted()
+        try project.write("id,image,prompt,reference\n" + rows.joined(), to: "samples.csv")
+        try project.write(checkpoint, to: "new.ckpt")
+        try project.write(plan, to: "plan.yaml")
+
+        if isSharded {
+            let shards = (1...2).map { "shards/\(history.count)/\($0)" }
+            for (index, folder) in shards.enumerated() {
+                try run("sweep", ["--shard", "\(index + 1)/\(shards.count)"], out: folder)
+            }
+            try run("merge", shards, out: "out")
+            #expect(project.takeCalls() == videos.count, context)
+        } else {
+            try run("sweep", out: "out")
+            #expect(project.takeCalls() == videos.subtracting(merged).count, context)
+        }
+        merged.formUnion(videos)
+
+        let freshFolder = "fresh/\(history.count)/out"
+        try run("sweep", out: freshFolder)
+        #expect(project.takeCalls() == videos.count, context)
+        let found = try project.printed(["show", "out"])
+        let fresh = try project.printed(["show", freshFolder])
+        #expect(found.metrics == Self.metrics, context)
+        for metric in Self.metrics {
+            #expect(found.numbers(metric).count == (metric == fid ? variants.count : videos.count), context)
+            #expect(found.numbers(metric) == fresh.numbers(metric), "\(metric): \(context)")
+        }
+    }
+
+    private func run(_ command: String, _ more: [String] = [], out: String) throws {
+        try project.run([command, "plan.yaml"] + more + ["--out", out, "--threads", "1"])
+    }
+}
+
+extension Project {
+    fileprivate func exchange(_ one: String, _ other: String) throws {
+        try move(one, to: "spare")
+        try move(other, to: one)
+        try move("spare", to: other)
+    }
+}
+
+extension Project.Printed {
+    /// The scores of videos, or for a distribution metric the value of each model.
+    fileprivate func numbers(_ metric: String) -> [String: Double] {
+        var numbers = values(metric)
+        for set in content.setValues ?? [] where set.metric == metric { numbers[set.variant] = set.value }
+        return numbers
+    }
+}
