@@ -1,16 +1,19 @@
-# Two commands: `make demo` builds and ends with a report; `make test` runs every test.
+# Two commands: `make demo` builds and ends with a report; `make test` runs the tests.
 
 SHELL := /bin/bash
 CONFIGURATION := release
 BUILD := .build/$(CONFIGURATION)
 FORMATTED := Package.swift Sources Tests Metrics Benchmarks Reports
 
-.PHONY: help setup build program demo archive wheel image install test test-quick gpu-placement docs lint format benchmark clean
+.PHONY: help setup setup-build setup-packages build program demo archive wheel image install test test-all test-quick gpu-placement docs lint format benchmark clean
+# The set-up has to finish before a build starts.
+.NOTPARALLEL:
 
 help:
 	@printf '%s\n' \
 	    'make demo        set up, build, run the demo benchmark, print the path of its report' \
-	    'make test        set up and run every test' \
+	    'make test        set up and run the tests' \
+	    'make test-all    the same with the exhaustive ones, as CI does' \
 	    'make test-quick  the tests that need no full-size network and start no program' \
 	    'make build       set up and build' \
 	    'make program     set up and build the program alone, as the demo does' \
@@ -21,18 +24,24 @@ help:
 	    'make docs        the documentation of the library, as a web site' \
 	    'make gpu-placement  ask CUDA whether it would run every operation; needs no GPU' \
 	    'make benchmark   time kernels and networks on this machine' \
-	    'make lint        check Swift formatting, scripts and links' \
+	    'make lint        check Swift formatting, scripts, imports and links' \
 	    'make format      format the sources' \
 	    'make clean       remove build products and the demo report'
 
 setup:
 	@scripts/setup.sh
 
-build: setup
+setup-build:
+	@scripts/setup.sh --build-only
+
+setup-packages: setup
+	@Packaging/check-machine.sh
+
+build: setup-build
 	I2VBENCH_QUICK=0 scripts/swift.sh build $(CONFIGURATION)
 
 # The program alone. It shares its build with the demo and the tests; scripts/swift.sh says what is optimised.
-program: setup
+program: setup-build
 	scripts/swift.sh build $(CONFIGURATION) --product i2vbench >&2
 
 demo: program
@@ -41,6 +50,10 @@ demo: program
 test: setup
 	@scripts/test.sh $(CONFIGURATION)
 
+# Adds the tests and suites that are marked `.exhaustive`.
+test-all: setup
+	@I2VBENCH_TESTS=all scripts/test.sh $(CONFIGURATION)
+
 # Leaves out the tests and suites that are marked `.slow`.
 test-quick: setup
 	@I2VBENCH_TESTS=quick scripts/test.sh $(CONFIGURATION)
@@ -48,7 +61,7 @@ test-quick: setup
 gpu-placement: setup
 	scripts/gpu-placement.sh $(CONFIGURATION)
 
-archive: build
+archive: setup-packages build
 	@Packaging/archive.sh "$(BUILD)" .build/archive
 
 wheel: archive
@@ -68,6 +81,7 @@ docs: build
 lint:
 	swift format lint --strict --parallel --recursive --configuration .swift-format $(FORMATTED)
 	scripts/lint.sh
+	scripts/check-imports.py
 	scripts/check-links.py
 
 format:

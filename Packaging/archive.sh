@@ -7,9 +7,7 @@ set -euo pipefail
 readonly build="$(realpath "${1:?usage: Packaging/archive.sh BUILD FOLDER}")" target="${2:?}"
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-for tool in cc nm python3 readelf strings zstd; do
-    command -v "$tool" >/dev/null || { printf 'archive: %s is missing; install gcc, binutils, python3 and zstd\n' "$tool" >&2; exit 1; }
-done
+Packaging/check-machine.sh
 
 version="$("$build/i2vbench" --version)"
 name="i2vbench-${version%% *}-linux-x86_64"
@@ -31,7 +29,8 @@ mapfile -t opened < <(strings "$build/i2vbench" | grep -E '^lib(av[a-z]+|swscale
 opened+=(libpthread.so.0 libdl.so.2 librt.so.1)
 paths=()
 for library in "${opened[@]}"; do
-    path="$(ldconfig -p | awk -v name="$library" '$1 == name && /x86-64/ && !found++ { print $NF }')"
+    # Only root has ldconfig on the PATH.
+    path="$(/sbin/ldconfig -p | awk -v name="$library" '$1 == name && /x86-64/ && !found++ { print $NF }')"
     paths+=("${path:?"$library is not installed"}")
 done
 Packaging/libraries.sh "$build/i2vbench" "$files" "${paths[@]}" |

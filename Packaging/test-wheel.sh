@@ -41,8 +41,8 @@ done
 
 # `pip install git+URL` builds the program; here it packs the one that was built.
 if [[ -x $here/../.build/release/i2vbench && -d $here/../.git ]]; then
-    I2VBENCH_BUILD="$(realpath "$here/../.build/release")" "$bin/pip" install --quiet --disable-pip-version-check \
-        --force-reinstall --no-deps "git+file://$(realpath "$here/..")"
+    I2VBENCH_BUILD="$(realpath "$here/../.build/release")" "$here/../scripts/with-setup-path.sh" \
+        "$bin/pip" install --quiet --disable-pip-version-check --force-reinstall --no-deps "git+file://$(realpath "$here/..")"
     "$bin/python" -c 'import i2vbench; print(i2vbench.program())'
 fi
 

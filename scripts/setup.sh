@@ -1,13 +1,19 @@
 #!/usr/bin/env bash
-# Makes this machine able to build i2vbench: checks for Swift and installs the Debian or Ubuntu packages that are missing.
+# Makes this machine able to build, test and pack i2vbench: checks for Swift and installs the Debian or Ubuntu packages
+# that are missing.
 # Does nothing, and needs no network, when everything is there. Run as often as you like.
-# Usage: scripts/setup.sh [--check]   (--check: only say what is missing)
+# Usage: scripts/setup.sh [--check] [--build-only]
+#   --check       only say what is missing
+#   --build-only  leave out the programs that only the tests and the packages need
 set -euo pipefail
 
 readonly required_swift_major=6
 readonly required_swift_minor=2
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 readonly package_list="$here/debian-packages.txt"
+readonly program_list="$here/debian-programs.txt"
+only_check=false
+build_only=false
 
 fail() {
     printf 'setup: %s\n' "$*" >&2
@@ -40,6 +46,20 @@ missing_packages() {
         # Several architectures answer with one status each.
         [[ "$status" == *installed* && "$status" != *not-installed* ]] || printf '%s\n' "$package"
     done <"$package_list"
+    packages_of_missing_programs
+}
+
+# A program counts wherever it comes from, so a Python of conda or pyenv is enough.
+packages_of_missing_programs() {
+    ! $build_only || return 0
+    local program package
+    local -A named=()
+    while read -r program package; do
+        [[ -z "$program" || "$program" == \#* ]] && continue
+        command -v "$program" >/dev/null 2>&1 && continue
+        [[ -n ${named[$package]:-} ]] || printf '%s\n' "$package"
+        named[$package]=1
+    done <"$program_list"
 }
 
 install_packages() {
@@ -66,7 +86,11 @@ check_elsewhere() {
     for library in "${libraries[@]}"; do
         pkg-config --exists "$library" 2>/dev/null || missing+=("$library")
     done
-    ((${#missing[@]} > 0)) || exit 0
+    if ((${#missing[@]} == 0)); then
+        mapfile -t missing < <(packages_of_missing_programs)
+        ((${#missing[@]} > 0)) || exit 0
+        fail "not found: the programs of ${missing[*]}. Install them with this system's package manager."
+    fi
     local family packages
     family="$(. /etc/os-release 2>/dev/null && printf '%s %s' "${ID:-}" "${ID_LIKE:-}")" || true
     case " $family " in
@@ -84,12 +108,20 @@ check_elsewhere() {
 }
 
 main() {
+    local option
+    for option; do
+        case $option in
+        --check) only_check=true ;;
+        --build-only) build_only=true ;;
+        *) fail "unknown option $option; expected --check or --build-only" ;;
+        esac
+    done
     check_swift
     command -v dpkg-query >/dev/null 2>&1 || check_elsewhere
     local missing=()
     mapfile -t missing < <(missing_packages)
     if ((${#missing[@]} > 0)); then
-        [[ ${1:-} != --check ]] || fail "these packages are missing: ${missing[*]}
+        ! $only_check || fail "these packages are missing: ${missing[*]}
        Install them with scripts/setup.sh, or as root with apt-get install."
         install_packages "${missing[@]}"
         mapfile -t missing < <(missing_packages)

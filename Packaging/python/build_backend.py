@@ -18,10 +18,9 @@ def build_wheel(wheel_directory: str, config_settings: Any = None, metadata_dire
         sys.exit(f"i2vbench needs x86-64 Linux, found {platform.machine()} {platform.system()}")
     build = os.environ.get("I2VBENCH_BUILD")
     if build is None:
-        _run(["scripts/setup.sh", "--check"])
-        command = ["swift", "build", "--configuration", "release", "--product", "i2vbench"]
-        _run(command)
-        build = _run([*command, "--show-bin-path"])
+        _run(["Packaging/check-machine.sh"])
+        _run(["scripts/swift.sh", "build", "release", "--product", "i2vbench"], I2VBENCH_QUICK="0")
+        build = ".build/release"
     # Packed only to be unpacked by pip.
     archive = _run(["Packaging/archive.sh", build, ".build/wheel"], ZSTD_CLEVEL="1")
     wheel = _run([sys.executable, "Packaging/wheel.py", archive[: -len(".tar.zst")], wheel_directory])

@@ -19,8 +19,18 @@ import Testing
     }
 
     /// Programs of our own in front of the real ones.
-    private func toolbox(_ programs: [String: String]) throws -> (TemporaryFolder, [String: String]) {
+    private func toolbox(_ programs: [String: String], without absent: String? = nil) throws -> (
+        TemporaryFolder, [String: String]
+    ) {
         let folder = try TemporaryFolder()
+        // The set-up only looks for these.
+        let list = try String(contentsOfFile: script("scripts/debian-programs.txt"), encoding: .utf8)
+        for line in list.split(separator: "\n") where !line.hasPrefix("#") {
+            let name = String(line.prefix { $0 != " " })
+            guard name != absent else { continue }
+            try FileManager.default.createSymbolicLink(
+                atPath: "\(folder.path)/\(name)", withDestinationPath: "/bin/false")
+        }
         for (name, body) in programs {
             // Written by a process of its own: a child that another test starts meanwhile would inherit the open file,
             // and a file that is open for writing cannot be run.
@@ -66,6 +76,41 @@ import Testing
         #expect(result.status == 0, "\(result.errors)")
         let log = try String(contentsOfFile: folder.path + "/log", encoding: .utf8)
         #expect(log == "install --yes --no-install-recommends libfftw3-dev\n")
+    }
+
+    @Test func setUpCoversWhatThePackagesNeed() throws {
+        let (folder, environment) = try toolbox(
+            [
+                "swift": swift63, "dpkg-query": "echo installed", "uname": "echo x86_64",
+                "sudo": "exec \"$@\"",
+                "apt-get": #"echo "$@" >> "$LOG"; /bin/ln -s /bin/false "$PATH/zstd""#,
+            ], without: "zstd")
+        func run(_ name: String, _ options: String...) throws -> ChildProcess {
+            try ChildProcess.run(["/bin/bash", script(name)] + options, environment: environment)
+        }
+        #expect(try run("scripts/setup.sh", "--build-only").status == 0)
+        let rejected = try run("Packaging/check-machine.sh")
+        #expect(rejected.status == 1)
+        #expect(rejected.errors.contains("these packages are missing: zstd\n"), "\(rejected.errors)")
+
+        #expect(try run("scripts/setup.sh").status == 0)
+        let log = try String(contentsOfFile: folder.path + "/log", encoding: .utf8)
+        #expect(log == "install --yes --no-install-recommends zstd\n")
+        #expect(try run("Packaging/check-machine.sh").status == 0)
+    }
+
+    @Test func theManualAndTheSetUpAskForTheSwiftOfTheManifest() throws {
+        func text(_ name: String) throws -> String {
+            try String(contentsOfFile: script(name), encoding: .utf8)
+        }
+        let version = try #require(
+            try text("Package.swift").firstMatch(of: #/swift-tools-version:(\d+)\.(\d+)/#))
+        for page in ["README.md", "docs/installation.md"] {
+            #expect(try text(page).contains("[Swift \(version.1).\(version.2) or newer]"), "\(page)")
+        }
+        let setUp = try text("scripts/setup.sh")
+        #expect(setUp.contains("required_swift_major=\(version.1)\n"))
+        #expect(setUp.contains("required_swift_minor=\(version.2)\n"))
     }
 
     @Test func setUpRefusesAnOldSwift() throws {
