@@ -26,13 +26,16 @@ jobs:
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
-      - run: apt-get update && apt-get install --yes make python3 python3-pip python3-venv zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       # In a container, the checkout belongs to another user.
       - run: git config --global --add safe.directory '*'
+      # A release is compiled from nothing, without the cache.
+      - run: scripts/setup.sh
       - run: make image wheel
+      - name: Install what the tests of the packages need
+        run: apt-get update && apt-get install --yes --no-install-recommends ffmpeg python3-pip python3-venv
       - name: Check that the tag is the program's version
         run: |
           version="$(.build/release/i2vbench --version)"

@@ -16,23 +16,62 @@ env:
   DEBIAN_FRONTEND: noninteractive
 
 jobs:
-  debian:
+  lint:
     runs-on: ubuntu-latest
-    container:
-      image: swift:6.3-bookworm
-      # The packages are tested in an empty root, which needs unshare and mount.
-      options: --privileged
-    timeout-minutes: 180
+    container: swift:6.3-bookworm
+    timeout-minutes: 20
     steps:
-      - run: apt-get update && apt-get install --yes make
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0
           persist-credentials: false
       # In a container, the checkout belongs to another user.
       - run: git config --global --add safe.directory '*'
-      - run: .ci/run
+      - run: .ci/run lint
 
+  build:
+    runs-on: ubuntu-latest
+    container: swift:6.3-bookworm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: prepare
+        uses: ./.github/actions/prepare
+        with:
+          cache: debian
+      - run: .ci/run build
+      - if: steps.prepare.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v4
+        with:
+          path: .build
+          key: ${{ steps.prepare.outputs.key }}
+
+  # Each job finds the build in the cache. If it has been evicted, the job builds again.
+  debian:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [tests, library, manual, browser, adapters, packages, demo]
+    runs-on: ubuntu-latest
+    container:
+      image: swift:6.3-bookworm
+      # The packages are tested in an empty root, and some tests on a full disk. Both need unshare and mount.
+      options: --privileged
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The test of `pip install git+URL` clones this checkout.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          cache: debian
+      - run: .ci/run ${{ matrix.job }}
+
+  # The demo and the quick tests, after the set-up alone.
   ubuntu:
     strategy:
       fail-fast: false
@@ -42,10 +81,17 @@ jobs:
     container: swift:6.3-${{ matrix.release }}
     timeout-minutes: 90
     steps:
-      - run: apt-get update && apt-get install --yes make python3
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: git config --global --add safe.directory '*'
-      - run: make test-quick
+      - id: prepare
+        uses: ./.github/actions/prepare
+        with:
+          cache: ${{ matrix.release }}
       - run: make demo
+      - run: make test-quick
+      - if: steps.prepare.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v4
+        with:
+          path: .build
+          key: ${{ steps.prepare.outputs.key }}

@@ -19,7 +19,9 @@ python3 "$here/judge_tests.py" "$program"
 
 if [[ ! -e $environment/complete ]]; then
     python3 -m venv "$environment"
-    if ! "$environment/bin/pip" install --quiet --disable-pip-version-check "${packages[@]}" >&2; then
+    install=("$environment/bin/pip" install --quiet --disable-pip-version-check "${packages[@]}")
+    # PyPI has no CPU build of PyTorch, but a mirror or a folder of wheels in pip's configuration may have one.
+    if ! { "${install[@]}" || "${install[@]}" --extra-index-url https://download.pytorch.org/whl/cpu; } >&2; then
         "$here/../skip.sh" 'needs the CPU build of PyTorch, and diffusers'
         exit
     fi
