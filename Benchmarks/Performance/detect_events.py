@@ -38,6 +38,8 @@ class Case:
     frame: int = 0
     #: The factor on the frame rate.
     speed: float = 1
+    #: The input image, [H, W, 3], if it is not the first frame.
+    image: Frames | None = None
 
 
 @dataclass
@@ -88,11 +90,58 @@ class Excerpt:
     def tinted(self, red: float, green: float, blue: float) -> Case:
         return Case(self.frames + self.ramp() * np.array([red, green, blue], np.float32), "colour_drift")
 
+    def incoherent(self) -> Case:
+        """Every frame is another picture: this clip's or the other one's, turned over and moved at random."""
+        frames = []
+        for number, frame in enumerate(self.frames):
+            source = self.other[number % len(self.other)] if self.random.integers(2) else frame
+            shift = self.random.integers(source.shape[:2])
+            frames.append(np.roll(source[:: self.random.choice([-1, 1])], shift, axis=(0, 1)))
+        return Case(np.stack(frames), "glitch", 1)
+
+    def zoomed(self) -> Case:
+        """The first frame alone, enlarged by up to 4 %."""
+        frames = [enlarged(self.frames[0], 1 + 0.04 * share) for share in self.ramp().ravel()]
+        return Case(np.stack(frames), "freeze", 1)
+
+    def spot(self, across: float, radius: float) -> Frames:
+        """A soft round mask, [H, W, 1]. Its position and radius are fractions of the picture."""
+        rows, columns = (np.linspace(0, 1, side, dtype=np.float32) for side in self.frames.shape[1:3])
+        distances = (rows[:, None, None] - 0.4) ** 2 + (columns[None, :, None] - across) ** 2
+        return np.exp(-((distances / radius**2) ** 2))
+
+    def flashed(self) -> Case:
+        """A light shines on a part of the picture for two frames."""
+        start = self.place()
+        frames = self.frames.copy()
+        frames[start : start + 2] += 150 * self.spot(self.random.uniform(0.3, 0.7), 0.22)
+        return Case(frames)
+
+    def crossed(self) -> Case:
+        """A ball crosses the picture in three frames."""
+        start = self.place()
+        frames = self.frames.copy()
+        colour = self.random.integers(256, size=3).astype(np.float32)
+        for number, across in enumerate([0.1, 0.5, 0.9], start):
+            frames[number] += self.spot(across, 0.17) * (colour - frames[number])
+        return Case(frames)
+
     def panned(self) -> Case:
         """A window of half the width swings across the picture, by up to a tenth of its own width per frame."""
         half = self.frames.shape[2] // 4 * 2
         lefts = (half / 2 * (1 - np.cos(0.2 * np.arange(len(self.frames))))).astype(int)
         return Case(np.stack([frame[:, left : left + half] for frame, left in zip(self.frames, lefts)]))
+
+
+def enlarged(frame: Frames, factor: float) -> Frames:
+    """Zooms into the centre, with bilinear interpolation."""
+    for _ in range(2):
+        middle = (len(frame) - 1) / 2
+        places = middle + (np.arange(len(frame)) - middle) / factor
+        below = np.minimum(places.astype(int), len(frame) - 2)
+        weights = (places - below).astype(np.float32)[:, None, None]
+        frame = ((1 - weights) * frame[below] + weights * frame[below + 1]).swapaxes(0, 1)
+    return frame
 
 
 def torn(frames: Frames) -> Frames:
@@ -118,6 +167,14 @@ CHANGES: dict[str, Callable[[Excerpt], Case]] = {
     "no defect: fade to 15 %": lambda clip: Case(clip.frames * (1 - 0.85 * clip.ramp())),
     "no defect: frames tripled": lambda clip: Case(np.repeat(clip.frames[:32], 3, axis=0), speed=3),
     "no defect: fast pan": Excerpt.panned,
+    "drift: 75 % brighter": lambda clip: Case(clip.frames * (1 + 0.75 * clip.ramp()), "colour_drift"),
+    "drift: tinted against the input image": lambda clip: Case(
+        clip.frames + np.array([-30, 0, 30], np.float32), "colour_drift", image=clip.frames[0]
+    ),
+    "glitch: every frame another picture": Excerpt.incoherent,
+    "freeze: still image with a slow zoom": Excerpt.zoomed,
+    "no defect: local flash": Excerpt.flashed,
+    "no defect: fast object": Excerpt.crossed,
 }
 
 
@@ -152,6 +209,13 @@ def write(case: Case, rate: float, quality: int, path: Path) -> None:
     subprocess.run([*command, "-pix_fmt", "yuv420p", str(path)], input=pixels.tobytes(), check=True)
 
 
+def write_image(image: Frames, path: Path) -> None:
+    height, width, _ = image.shape
+    command = ["ffmpeg", "-v", "error", "-y", "-f", "rawvideo", "-pix_fmt", "rgb24", "-s", f"{width}x{height}"]
+    pixels = (image + 0.5).clip(0, 255).astype(np.uint8)
+    subprocess.run([*command, "-i", "-", str(path)], input=pixels.tobytes(), check=True)
+
+
 @dataclass
 class Expected:
     name: str
@@ -163,19 +227,25 @@ class Expected:
 
 
 def make_videos(paths: list[Path], folder: Path, seed: int) -> list[Expected]:
+    """Writes the videos, and an input image for each, into two folders within `folder`."""
+    videos, images = folder / "videos", folder / "images"
+    videos.mkdir(parents=True)
+    images.mkdir()
     clips = [Clip.probe(path) for path in paths]
     random = np.random.default_rng(seed)
     expected = []
     for number, clip in enumerate(clips):
         source = f"{number:02}-{clip.path.stem[:20]}"
-        (folder / (source + clip.path.suffix)).write_bytes(clip.path.read_bytes())
+        (videos / (source + clip.path.suffix)).write_bytes(clip.path.read_bytes())
         expected.append(Expected(source, source, "untouched", None, 0, 1))
         other = clips[(number + len(clips) // 2) % len(clips)]
         excerpt = Excerpt(clip.read(clip), other.read(clip), clip.rate, random)
+        write_image(excerpt.frames[0], images / f"{source}.png")
         for place, (change, make) in enumerate(CHANGES.items()):
             case = make(excerpt)
             name = f"{source}-change{place:02}"
-            write(case, clip.rate, int(random.choice([18, 23, 28])), folder / f"{name}.mp4")
+            write(case, clip.rate, int(random.choice([18, 23, 28])), videos / f"{name}.mp4")
+            write_image(case.frames[0] if case.image is None else case.image, images / f"{name}.png")
             expected.append(Expected(name, source, change, case.kind, case.frame, case.speed))
     return expected
 
@@ -226,9 +296,9 @@ def main() -> None:
         parser.error("cuts need at least two clips")
     with tempfile.TemporaryDirectory() as temporary:
         folder = arguments.keep or Path(temporary)
-        (folder / "videos").mkdir(parents=True)
-        expected = make_videos(arguments.clips, folder / "videos", arguments.seed)
+        expected = make_videos(arguments.clips, folder, arguments.seed)
         command = [arguments.program, "score", str(folder / "videos"), "--metrics", "temporal_flickering", "--quiet"]
+        command += ["--images", str(folder / "images")]
         subprocess.run([*command, "--out", str(folder / "run")], check=True, stdout=subprocess.DEVNULL)
         print_results(expected, folder / "run" / "events.csv")
 

@@ -1,15 +1,16 @@
 /// Something that goes visibly wrong at a certain time of a video. Frames count from 0.
 package struct VideoEvent: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable, CaseIterable {
-        /// The picture stops moving. The first frame is the first one that repeats its predecessor.
+        /// The picture stops moving. The first frame is the first one that repeats its predecessor. A video that
+        /// is one image with a digital zoom is frozen, too.
         case freeze
         /// Another picture begins, and stays.
         case cut
-        /// A few frames differ from those before and after them.
+        /// A few frames differ from those before and after them, or every frame of a stretch does.
         case glitch
         /// Frames of one plain colour.
         case blank
-        /// The colours of the same content move away from those at the start of the shot.
+        /// The colours of the same content move away from those of the input image or the start of the shot.
         case colourDrift = "colour_drift"
 
         /// The name in running text.
@@ -40,7 +41,7 @@ package struct VideoEvent: Sendable, Hashable, Codable {
 /// What the pixels of one video show over time.
 package struct VideoTimeline: Sendable, Hashable, Codable {
     /// Raise it when the detection changes, so that stored videos are inspected again.
-    package static let version = 1
+    package static let version = 2
 
     /// In the order of their first frames.
     package var events: [VideoEvent]

@@ -14,6 +14,8 @@ struct BlockMatch {
     private(set) var tint = Thumbnail.Colour.zero
     /// The same for their distance from grey.
     private(set) var saturation: Float = 0
+    /// The mean change of brightness of the matched cells.
+    private(set) var brightening: Float = 0
 
     private static let block = 8
     /// The largest motion in cells: a sixth of the frame.
@@ -42,6 +44,7 @@ struct BlockMatch {
                         let before = earlier.cells[
                             Self.clamped(y + fit.down) * side + Self.clamped(x + fit.right)]
                         sum += (after - before).meanMagnitude
+                        brightening += (after - before).brightness / Float(side * side)
                         var shift = (after - before).chroma
                         shift.w = after.chroma.length - before.chroma.length
                         shifts.append(shift)

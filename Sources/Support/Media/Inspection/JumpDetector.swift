@@ -1,10 +1,17 @@
-import Foundation
-
 /// Finds cuts and glitches: changes between two frames that are far larger than those around them.
 ///
 /// It keeps the last few distinct pictures, and decides on each one when enough later ones are known. Repeated frames count as
 /// one picture, so a video has the same events after a conversion to a higher frame rate.
 struct JumpDetector {
+    /// A sudden change.
+    struct Jump {
+        var event: VideoEvent
+        /// False if something in the scene explains it, such as a flame, a flash or a fast object.
+        var isFault: Bool
+        /// The `BlockMatch.residual` of a jump that could also be a change of light in the whole picture.
+        fileprivate var flash: Float?
+    }
+
     /// Ways to measure a change. Each notices defects that the others miss.
     private enum Measure: CaseIterable {
         case difference, residual, worstResidual, newColours, detail
@@ -24,7 +31,7 @@ struct JumpDetector {
     private struct Change {
         var difference: Thumbnail.Difference
         var match: BlockMatch
-        /// The absolute logarithm of the ratio of `Thumbnail.detail`.
+        /// See `Thumbnail.detailChange`.
         var detail: Float
         /// Of the frame that has more colours which the other lacks nearby.
         var newColours: Float
@@ -32,7 +39,7 @@ struct JumpDetector {
         init(from earlier: Picture, to later: Picture, match: BlockMatch? = nil) {
             difference = later.thumbnail.difference(to: earlier.thumbnail)
             self.match = match ?? BlockMatch(from: earlier.thumbnail, to: later.thumbnail)
-            detail = abs(log((later.thumbnail.detail + 2) / (earlier.thumbnail.detail + 2)))
+            detail = later.thumbnail.detailChange(from: earlier.thumbnail)
             newColours = max(
                 earlier.colours.distance(of: later.colours), later.colours.distance(of: earlier.colours))
         }
@@ -69,6 +76,8 @@ struct JumpDetector {
 
     /// How many changes on each side tell what is usual.
     private static let neighbours = 5
+    /// The largest `Continuity.kept` of a cut.
+    private static let mostKeptByCut: Float = 0.3
 
     private let framesPerSecond: Double
     /// The most pictures that a glitch can have.
@@ -76,10 +85,9 @@ struct JumpDetector {
     private var pictures: [Picture] = []
     /// The position in `pictures` of the first one that is not decided yet.
     private var next = 1
-    private var events: [VideoEvent] = []
-    /// The events that could also be a change of light, with their `BlockMatch.residual`.
-    private var flashes: [VideoEvent: Float] = [:]
-    /// That of every frame so far; 0 for blank and repeated ones.
+    private var jumps: [Jump] = []
+    private var incoherence = IncoherenceDetector()
+    /// The `BlockMatch.residual` of every frame so far; 0 for blank and repeated ones.
     private var residuals: [Float] = []
 
     init(framesPerSecond: Double) {
@@ -102,6 +110,7 @@ struct JumpDetector {
             return
         }
         residuals += repeatElement(0, count: frame - residuals.count) + [change.match.residual]
+        incoherence.add(thumbnail, after: last.thumbnail, frame: frame, match: change.match)
         picture.change = change
         picture.isExplained = match == nil
         pictures.append(picture)
@@ -113,12 +122,14 @@ struct JumpDetector {
         }
     }
 
-    /// The events of all frames that were added.
-    var allEvents: [VideoEvent] {
+    /// The stretches in which no picture continues the one before it.
+    var incoherentStretches: [VideoEvent] { incoherence.events }
+
+    /// The jumps in all frames that were added.
+    var allJumps: [Jump] {
         var rest = self
         while rest.next < rest.pictures.count { rest.decideNext() }
-        return rest.events.filter { event in rest.flashes[event].map { !isUsual(event, residual: $0) } ?? true
-        }
+        return rest.jumps.filter { jump in jump.flash.map { !isUsual(jump.event, residual: $0) } ?? true }
     }
 
     /// Whether a third of the changes within two seconds come near that of an event, as in a thunderstorm.
@@ -135,17 +146,18 @@ struct JumpDetector {
         guard !pictures[next].isExplained, let change = pictures[next].change else { return }
         let start = pictures[next].frames.lowerBound
         let strength = Double(change.difference.mean)
+        let flash = change.mayBeLight ? change.match.residual : nil
         let ends = next..<min(next + longestGlitch, pictures.count - 1)
         if let last = ends.first(where: { isGlitch(next...$0) }) {
             let event = VideoEvent(
                 .glitch, frames: start...pictures[last].frames.upperBound, strength: strength)
-            events.append(event)
-            if last > next, change.mayBeLight { flashes[event] = change.match.residual }
+            let isFault = (next...last).contains { isDamaged($0, in: next...last) }
+            jumps.append(Jump(event: event, isFault: isFault, flash: last > next ? flash : nil))
             for index in next...last + 1 { pictures[index].isExplained = true }
         } else if isCut(change) {
             let event = VideoEvent(.cut, frames: start...start, strength: strength)
-            events.append(event)
-            if change.mayBeLight { flashes[event] = change.match.residual }
+            let continuity = Continuity(from: pictures[next - 1].thumbnail, to: pictures[next].thumbnail)
+            jumps.append(Jump(event: event, isFault: continuity.kept < Self.mostKeptByCut, flash: flash))
             pictures[next].isExplained = true
         }
     }
@@ -170,6 +182,25 @@ struct JumpDetector {
         guard !measures.isEmpty else { return false }
         let bridge = Change(from: pictures[span.lowerBound - 1], to: after)
         return measures.contains { bridge[$0] < 0.7 * min(entry[$0], exit[$0]) }
+    }
+
+    /// Whether a picture of a glitch shows damage, not something that happens in the scene.
+    private func isDamaged(_ index: Int, in span: ClosedRange<Int>) -> Bool {
+        let frame = pictures[index].thumbnail
+        let before = pictures[span.lowerBound - 1].thumbnail
+        let after = pictures[span.upperBound + 1].thumbnail
+        let disturbance = Disturbance(of: frame, between: before, and: after)
+        let detail = min(frame.detailChange(from: before), frame.detailChange(from: after))
+        // One object with straight edges may be in several frames.
+        if disturbance.newStraightEdges > (span.count == 1 ? 0.6 : 1.2) { return true }
+        if span.count == 1, disturbance.newSeam > 0.3 { return true }
+        // Noise brightens the dark parts of a picture, and could pass for light.
+        if detail > 0.5 { return true }
+        let kept = max(Continuity(from: before, to: frame).kept, Continuity(from: after, to: frame).kept)
+        // Another picture in the middle of a dark video is brighter, too, but keeps nothing of it.
+        if disturbance.isLight, kept > 0.2 { return false }
+        // Where all edges stay, only wrong colours in nearly the whole frame are damage.
+        return detail > Measure.detail.margin || disturbance.extent > (kept < 0.75 ? 0.3 : 0.7)
     }
 
     /// The content is new, and motion does not explain the change.

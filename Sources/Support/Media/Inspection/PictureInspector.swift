@@ -31,8 +31,13 @@ package struct PictureInspector {
     package init(framesPerSecond: Double) { detector = EventDetector(framesPerSecond: framesPerSecond) }
 
     /// The events and the motion of the frames that were added.
-    package var timeline: VideoTimeline {
-        VideoTimeline(events: detector.events, motion: changes.map { ($0 * 100).rounded() / 100 })
+    package var timeline: VideoTimeline { timeline(from: nil) }
+
+    /// The same for a video that was generated from an image.
+    package func timeline(from inputImage: RGBImage?) -> VideoTimeline {
+        VideoTimeline(
+            events: detector.events(inputImage: inputImage),
+            motion: changes.map { ($0 * 100).rounded() / 100 })
     }
 
     package mutating func add(_ frame: RGBImage) {
@@ -53,7 +58,7 @@ package struct PictureInspector {
         }
         for (border, margin) in summary.margins { margins[border, default: []].append(margin) }
         panels?.add(frame)
-        detector.add(summary.thumbnail, isBlank: summary.isUniform, change: changes.last ?? 0)
+        detector.add(frame, summary, change: changes.last ?? 0)
         previous = summary
         frames += 1
     }

@@ -1,6 +1,8 @@
+import Foundation
+
 /// A frame reduced to 32×32 cells, whatever its size and shape. Averaging removes most of the compression noise.
 ///
-/// Cost: reads at most 128×128 pixels and 2,048 neighbours.
+/// Cost: reads at most 128×128 pixels twice, and 2,048 neighbours.
 struct Thumbnail: Sendable {
     /// Red, green and blue in 0…255. The fourth lane is 0.
     typealias Colour = SIMD4<Float>
@@ -10,11 +12,14 @@ struct Thumbnail: Sendable {
     let cells: [Colour]
     /// The mean absolute difference of adjacent pixels. Noise raises it, and blur lowers it.
     let detail: Float
+    let straightEdges: StraightEdges
 
-    init(_ frame: RGBImage) {
+    /// - Parameter window: lies inside the frame; nil for all of it.
+    init(_ frame: RGBImage, in window: FrameCrop.Window? = nil) {
+        let window = window ?? FrameCrop.Window(x: 0, y: 0, width: frame.width, height: frame.height)
         let side = Self.side
-        let columns = Self.positions(along: frame.width)
-        let rows = Self.positions(along: frame.height)
+        let columns = Self.positions(along: window.width).map { window.x + $0 }
+        let rows = Self.positions(along: window.height).map { window.y + $0 }
         let across = columns.count / side
         let down = rows.count / side
         var cells = [Colour](repeating: .zero, count: side * side)
@@ -42,6 +47,7 @@ struct Thumbnail: Sendable {
         }
         self.cells = cells
         detail = Float(differences) / Float(2 * cells.count)
+        straightEdges = StraightEdges(of: frame, rows: rows, columns: columns)
     }
 
     /// Evenly spaced pixels, one to four for each cell.
@@ -70,8 +76,21 @@ struct Thumbnail: Sendable {
         return (squares / Float(cells.count)).squareRoot()
     }
 
+    /// Pearson's correlation of the cells' brightness; 0 for a plain picture.
+    func correlation(with other: Thumbnail) -> Float {
+        let mean = meanColour.brightness
+        let otherMean = other.meanColour.brightness
+        let products = zip(cells, other.cells).reduce(0) {
+            $0 + ($1.0.brightness - mean) * ($1.1.brightness - otherMean)
+        }
+        return products / Float(cells.count) / max(1, contrast * other.contrast)
+    }
+
     /// The mean distance of the cells from grey.
     var saturation: Float { cells.reduce(0) { $0 + $1.chroma.length } / Float(cells.count) }
+
+    /// The absolute logarithm of the ratio of `detail`.
+    func detailChange(from other: Thumbnail) -> Float { abs(log((detail + 2) / (other.detail + 2))) }
 
     /// How much the cells at the same places differ, 0…255.
     struct Difference {
