@@ -93,6 +93,25 @@ struct EventProcessTests {
             ])
     }
 
+    @Test func theSameVideoHasItsOwnEventsWithEachInputImage() throws {
+        let grey = Self.pan(0)[0]
+        var red = grey
+        for index in stride(from: 0, to: red.pixels.count, by: 3) { red.pixels[index] += 40 }
+        try put("one/a.mkv", Self.pan(0))
+        for (folder, image) in ["grey": grey, "red": red] {
+            try project.write("", to: "\(folder)/a.png")
+            try PNGWriter.write(image, to: project.path("\(folder)/a.png"))
+        }
+        let score = ["score", "one", "--metrics", "temporal_flickering", "--out", "out"]
+        let drift = ["one,a,,colour_drift,0,15,0"]
+        for images in ["grey", "red", nil, "red", "grey"] {
+            try project.run(score + (images.map { ["--images", $0] } ?? []))
+            #expect(try events(in: "out") == (images == "red" ? drift : []))
+            #expect(try texts("SELECT kind FROM current_events") == (images == "red" ? ["colour_drift"] : []))
+            #expect(try texts("SELECT frame FROM current_frames WHERE metric = 'motion'").count == 15)
+        }
+    }
+
     @Test func aStoreInTheFormatBeforeGetsEventsWhenItsCommandIsRepeated() throws {
         try project.run(Self.score)
         let scores = try project.text("out/scores.csv")

@@ -4,14 +4,16 @@ internal import GRDB
 /// What a `VideoTimeline` is computed from.
 package struct InspectionKey: Sendable, Hashable {
     package var sha256: String
-    /// Empty for the whole frame.
+    /// The value of the column `crop`: see `FrameSelection.storedCrop`.
     package var crop: String
     package var rate: Double
 
-    /// - Parameter fileRate: the frame rate that is recorded for the file.
-    package init(sha256: String, fileRate: Double, _ selection: FrameSelection) {
+    /// - Parameters:
+    ///   - fileRate: the frame rate that is recorded for the file.
+    ///   - image: the hash of the input image; nil for none.
+    package init(sha256: String, fileRate: Double, _ selection: FrameSelection, image: String?) {
         self.sha256 = sha256
-        crop = selection.crop?.description ?? ""
+        crop = selection.storedCrop(image: image)
         rate = selection.rate ?? fileRate
     }
 
@@ -19,6 +21,14 @@ package struct InspectionKey: Sendable, Hashable {
         sha256 = row["sha256"]
         crop = row["crop"]
         rate = row["rate"]
+    }
+}
+
+extension FrameSelection {
+    /// The column `crop`, by which the views join a run's videos with their events. It is empty for the whole frame. Events
+    /// depend on the input image as well, so its hash follows the crop if there is one.
+    fileprivate func storedCrop(image: String?) -> String {
+        (crop?.description ?? "") + (image.map { " from image \($0)" } ?? "")
     }
 }
 
@@ -48,11 +58,12 @@ package struct FrameReading: Sendable, Hashable {
     fileprivate var pairStart: Double
     fileprivate var pairSpacing: Double
 
-    package init(of unit: RunUnit, _ selection: FrameSelection, _ pairing: FramePairing) {
+    /// - Parameter image: the hash of the input image; nil for none.
+    package init(of unit: RunUnit, _ selection: FrameSelection, _ pairing: FramePairing, image: String?) {
         system = unit.system
         sample = unit.sample
         seed = unit.seed
-        crop = selection.crop?.description ?? ""
+        crop = selection.storedCrop(image: image)
         rate = selection.rate
         pairStart = pairing.pairStart
         pairSpacing = pairing.pairSpacing
@@ -82,6 +93,27 @@ extension Store {
                     "events": try CanonicalJSON.text(timeline.events),
                     "motion": try CanonicalJSON.text(timeline.motion),
                 ])
+        }
+    }
+
+    /// Keeps what the first version of the detection found, which ignored input images, for a video that cannot be read again.
+    ///
+    /// - Parameter plain: `key` without the input image.
+    package func keepFirstVersion(of plain: InspectionKey, for key: InspectionKey) throws {
+        let isWanted = """
+            FROM inspection WHERE sha256 = :sha256 AND crop = :plain AND rate = :rate AND version = 1
+                AND NOT EXISTS (SELECT 1 FROM inspection WHERE sha256 = :sha256 AND crop = :crop AND rate = :rate)
+            """
+        let arguments: StatementArguments = [
+            "sha256": key.sha256, "plain": plain.crop, "crop": key.crop, "rate": key.rate,
+        ]
+        guard try !fetch("SELECT 1 \(isWanted)", arguments: arguments, { _ in true }).isEmpty else { return }
+        try write { database in
+            try database.execute(
+                sql: """
+                    INSERT INTO inspection (sha256, crop, rate, version, events, motion)
+                    SELECT sha256, :crop, rate, version, events, motion \(isWanted)
+                    """, arguments: arguments)
         }
     }
 

@@ -41,7 +41,10 @@ struct FeatureReader {
         var shown: [Int: RGBImage] = [:]
         var findings = PictureFindings()
         /// nil where the store had everything, and for a set of images.
-        var timeline: VideoTimeline?
+        var inspector: PictureInspector?
+
+        /// Without an input image.
+        var timeline: VideoTimeline? { inspector?.timeline }
 
         /// Of what metrics see.
         var metadata: VideoMetadata { view.metadata(of: file) }
@@ -174,7 +177,7 @@ struct FeatureReader {
         }
         result.file.frames = frames
         result.findings = inspector.findings(crop: view.window(in: result.file))
-        if metadata.areImages != true { result.timeline = inspector.timeline }
+        if metadata.areImages != true { result.inspector = inspector }
         (result.decodeSeconds, result.traits, result.made) = (
             seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }
         )

@@ -26,10 +26,9 @@ struct Reuse {
     /// another file now.
     func takeVideos() throws -> Bool {
         let units = try store.units(run: run)
-        try store.record(units.compactMap(reading), run: run)
-        let changed = units.map { (unit: $0, inputs: inputs.inputs(of: $0)) }.filter {
-            $0.unit.inputs != $0.inputs
-        }
+        let current = units.map { (unit: $0, inputs: inputs.inputs(of: $0)) }
+        try store.record(current.compactMap { reading(of: $0.unit, image: $0.inputs.values.image) }, run: run)
+        let changed = current.filter { $0.unit.inputs != $0.inputs }
         let moved = units.compactMap { unit in newPath(of: unit).map { (video: unit.video, path: $0) } }
         let generated = try generatedBefore(part.units(units))
         guard !changed.isEmpty || !moved.isEmpty || !generated.isEmpty else { return false }
@@ -41,11 +40,11 @@ struct Reuse {
         return generated.contains { $0.unit.file?.sha256 != $0.found.file.sha256 }
     }
 
-    /// nil if the run reads every frame as the file has it.
-    private func reading(of unit: RunUnit) -> FrameReading? {
+    /// nil if the run reads every frame as the file has it, and has no input image to compare them with.
+    private func reading(of unit: RunUnit, image: String?) -> FrameReading? {
         let pairing = resolved.realClips?.pairing(of: unit) ?? FramePairing()
-        guard resolved.plan.frames != nil || pairing != FramePairing() else { return nil }
-        return FrameReading(of: unit, resolved.plan.frameSelection(of: unit), pairing)
+        guard resolved.plan.frames != nil || pairing != FramePairing() || image != nil else { return nil }
+        return FrameReading(of: unit, resolved.plan.frameSelection(of: unit), pairing, image: image)
     }
 
     /// Where a video that came finished is now, if it was read somewhere else.

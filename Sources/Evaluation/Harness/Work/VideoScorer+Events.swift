@@ -1,5 +1,6 @@
 import Media
 import Store
+import Tensor
 
 // Events are found in the pass that scores a video. This is for the videos that no such pass has seen.
 extension VideoScorer {
@@ -9,13 +10,20 @@ extension VideoScorer {
     func inspectMissing() throws {
         let store = run.store
         let inspected = try store.inspectedVideos()
-        let missing = try run.units().filter { unit in
+        var missing: [RunUnit] = []
+        for unit in try run.units() {
             guard let file = unit.file, !file.traits.contains(.setOfImages),
-                let key = inspectionKey(of: unit),
-                !inspected.contains(key), let path = try? run.resolved.path(of: unit, in: store)
-            else { return false }
-            return (try? FileHash.of(path)) == file.sha256
-        }.uniqued(by: inspectionKey)
+                let key = inspectionKey(of: unit), !inspected.contains(key)
+            else { continue }
+            if (try? FileHash.of(run.resolved.path(of: unit, in: store))) == file.sha256 {
+                missing.append(unit)
+            } else {
+                let plain = self.key(
+                    of: unit, sha256: file.sha256, fileRate: file.framesPerSecond, image: nil)
+                try store.keepFirstVersion(of: plain, for: key)
+            }
+        }
+        missing = missing.uniqued(by: inspectionKey)
         guard !missing.isEmpty else { return }
         pipeline.share.observer.note(
             "looking for events in \(CountText.text(missing.count, "video")) whose scores are stored already")
@@ -33,10 +41,40 @@ extension VideoScorer {
         try pipeline.process(missing, as: .score, done: 0, total: missing.count, waits: true, steps)
     }
 
+    /// Stores what a pass has noticed in a video. Its events are stored both with and without the input image, so that a
+    /// command without images need not decode it again.
+    func keepFindings(of pass: FeatureReader.Pass, _ unit: RunUnit, sha256: String, fileRate: Double) throws {
+        let store = run.store
+        try StoredFindings(store: store).keep(
+            pass, for: key(of: unit, sha256: sha256, fileRate: fileRate, image: nil))
+        guard let inspector = pass.inspector, let hash = imageHash(of: unit) else { return }
+        let key = key(of: unit, sha256: sha256, fileRate: fileRate, image: hash)
+        guard try !store.isInspected(key) else { return }
+        try store.keep(inspector.timeline(from: inputImage(of: unit)), for: key)
+    }
+
+    /// nil for an image that cannot be decoded. It must not cost the video its other events, or scores that do not read it.
+    private func inputImage(of unit: RunUnit) throws -> RGBImage? {
+        do {
+            return try pipeline.reader.decoder.firstFrame(
+                of: run.inputs.sample(of: unit), in: run.resolved.suite)
+        } catch  where !error.endsRun {
+            return nil
+        }
+    }
+
+    private func imageHash(of unit: RunUnit) -> String? {
+        (unit.inputs ?? run.inputs.inputs(of: unit)).values.image
+    }
+
+    private func key(of unit: RunUnit, sha256: String, fileRate: Double, image: String?) -> InspectionKey {
+        InspectionKey(
+            sha256: sha256, fileRate: fileRate, run.resolved.plan.frameSelection(of: unit), image: image)
+    }
+
     private func inspectionKey(of unit: RunUnit) -> InspectionKey? {
         unit.file.map {
-            InspectionKey(
-                sha256: $0.sha256, fileRate: $0.framesPerSecond, run.resolved.plan.frameSelection(of: unit))
+            key(of: unit, sha256: $0.sha256, fileRate: $0.framesPerSecond, image: imageHash(of: unit))
         }
     }
 
@@ -44,7 +82,8 @@ extension VideoScorer {
         let path = try run.resolved.path(of: unit, in: run.store)
         let pass = try pipeline.reader.read(
             path, hash: key.sha256, view: run.resolved.plan.view(of: unit), known: nil, [])
-        try StoredFindings(store: run.store).keep(pass, for: key)
+        try keepFindings(
+            of: pass, unit, sha256: key.sha256, fileRate: unit.file?.framesPerSecond ?? key.rate)
         run.store.release(video: unit.video)
     }
 }

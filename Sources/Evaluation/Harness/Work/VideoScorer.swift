@@ -123,8 +123,7 @@ struct VideoScorer {
         shown.keep(pass.shown, of: content, sample: unit.sample)
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
         let rate = unit.file?.framesPerSecond ?? pass.file.framesPerSecond
-        try StoredFindings(store: store).keep(
-            pass, for: InspectionKey(sha256: content, fileRate: rate, video.frames))
+        try keepFindings(of: pass, unit, sha256: content, fileRate: rate)
         try keepPairFindings(of: pass, beside: real, video.inputs, frames)
         var features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
         if let pairing = resolved.realClips?.pairing(of: unit), pairing != FramePairing() {
