@@ -229,7 +229,8 @@ let package = Package(
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], path: "Benchmarks/Performance",
             exclude: [
-                "compare_builds.py", "compare_engines.py", "compare_estimates.py", "compare_score.py",
+                "broken_models.py", "compare_builds.py", "compare_engines.py", "compare_estimates.py",
+                "compare_score.py",
                 "compare_torch.py", "detect_events.py", "requirements.txt", "requirements-engines.txt",
                 "requirements-libraries.txt", "torch_reference",
             ],

@@ -46,13 +46,20 @@ public struct Report: Sendable {
     ///
     /// Throws: ``ReportError`` when the content contradicts itself.
     public init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap()) throws {
+        try self.init(content, bootstrap: bootstrap, isRanked: true)
+    }
+
+    /// - Parameter isRanked: false for a report whose systems are not tested against each other. That takes most of the time.
+    package init(_ content: ReportContent, bootstrap: ClusterBootstrap = ClusterBootstrap(), isRanked: Bool)
+        throws
+    {
         try content.validate()
         var content = content
         content.systems = content.systems.withCheckpointsInOrder(\.self)
         self.content = content
         self.bootstrap = bootstrap
         design = Design(content.systems)
-        ranking = Ranking(content, design, bootstrap)
+        ranking = isRanked ? Ranking(content, design, bootstrap) : nil
         // A system that is alone stands against no other: its means are over all that it has.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
@@ -107,6 +114,9 @@ public struct Report: Sendable {
 
     /// The conclusion that the report begins with.
     package var headline: [Block] { ReportSections(titled).headline }
+
+    /// Says which models were not scored alike.
+    package var unlikeScores: [String] { UnlikeScores.sentences(comparisons.unlike, among: content.metrics) }
 
     /// The charts that the document refers to.
     public var charts: [Chart] { ChartSet(titled).all }

@@ -128,6 +128,15 @@ package struct SetFeatures: FeatureSource {
         SampleBlocks(videos.sampleGroups, reference: reference?.videos.sampleGroups)
     }
 
+    /// The distance that verdicts are based on; nil unless the samples have reference videos of their own.
+    package func unpairedDistance(to reference: SetFeatures, kernel: Kernel = .cubic) throws -> BlockValues? {
+        guard let blocks = blocks(against: reference) else { return nil }
+        let sides = [self, reference].map {
+            UnpairedKernelDistance.Side($0, units: $0.units, groups: $0.videos.sampleGroups)
+        }
+        return try UnpairedKernelDistance.values(sides[0], sides[1], kernel: kernel, blocks: blocks)
+    }
+
     func moments(of members: some Sequence<Int>) throws -> FeatureMoments {
         try videos.moments(key, of: members)
     }

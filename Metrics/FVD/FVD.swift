@@ -70,6 +70,7 @@ extension FrechetMetric {
         value.referenceVideos = videos?.units.count
         value.referenceVectors = reference.count
         value.warn(distance.warnings)
+        value.unpairedKernel = try videos.flatMap { try set.unpairedDistance(to: $0) }
         guard let blocks = set.blocks(against: videos) else {
             value.estimateError(from: nil, over: nil)
             return value

@@ -63,12 +63,13 @@ package struct KernelDistanceMetric: SetMetric {
 
     /// The same for features that are held or read.
     package func evaluate(_ ours: SetFeatures, against theirs: SetFeatures) throws -> SetValue {
+        let kernel: Kernel = form == .cmmd ? .gaussian(width: 10, scale: 1000) : .cubic
         var value =
             switch form {
             case .kid: try kid(ours, theirs)
-            case .kvd: try whole(ours, theirs, .cubic)
-            case .cmmd: try whole(ours, theirs, .gaussian(width: 10, scale: 1000))
+            case .kvd, .cmmd: try whole(ours, theirs, kernel)
             }
+        value.unpairedKernel = try ours.unpairedDistance(to: theirs, kernel: kernel)
         // Pairs of vectors from one sample add a bias that is proportional to 1/N at every size.
         value.correctDistance()
         value.referenceVideos = theirs.units.count

@@ -118,16 +118,16 @@ public struct Aggregates: Sendable {
 
     /// The scores behind a mean.
     func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
-        let all = all(system, metric)
-        let members = category.map { categories[Place(system: system, metric: metric)]?[$0] ?? [] }
-        return (members?.map { all[$0] } ?? all).filter {
+        all(system, metric, category: category).filter {
             common[metric]?.includes($0.video, category: category) != false
         }
     }
 
     /// All scores with a value, sorted by video.
-    func all(_ system: String, _ metric: String) -> [ReportContent.Score] {
-        scores[Place(system: system, metric: metric)] ?? []
+    func all(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
+        let place = Place(system: system, metric: metric)
+        let all = scores[place] ?? []
+        return category.map { (categories[place]?[$0] ?? []).map { all[$0] } } ?? all
     }
 
     /// The group with this system, metric and category (nil for all videos), if it has a value.

@@ -34,6 +34,12 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// Why no result of the test would have counted.
     package private(set) var notTested: Shortfall?
     package private(set) var verdict = Verdict.notEnoughData
+    /// For a sequential test: whether it has met the rule for stopping.
+    package private(set) var isDecided: Bool?
+    /// For a distribution metric with paired reference videos. The p value is then that of this test.
+    package private(set) var kernel: KernelTest?
+    /// How the scores were not computed alike; nil if they were.
+    package internal(set) var differences: [BasisDifference]?
 
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
@@ -51,7 +57,10 @@ package struct Assessment: Sendable, Codable, Equatable {
     }
 
     /// The verdict as tables print it.
-    package var words: String { notTested == nil ? verdict.words : "not tested" }
+    package var words: String {
+        let unlike = differences.map { " (differs in \(Headline.list($0.map(\.kind.rawValue))))" } ?? ""
+        return (notTested == nil ? verdict.words : "not tested") + unlike
+    }
 
     /// The baseline against the model, with the same margin.
     var reversed: Assessment {
@@ -59,8 +68,10 @@ package struct Assessment: Sendable, Codable, Equatable {
         other.mean = baselineMean
         other.baselineMean = mean
         other.difference = 0 - difference
-        other.interval = interval.map { Interval(lower: 0 - $0.upper, upper: 0 - $0.lower, level: $0.level) }
-        other.verdict = other.verdict(margin: margin)
+        other.interval = interval?.negated
+        other.kernel = kernel?.reversed
+        other.differences = differences?.map(\.reversed)
+        other.decide()
         return other
     }
 
@@ -68,14 +79,32 @@ package struct Assessment: Sendable, Codable, Equatable {
     func judged(with margin: EquivalenceMargin) -> Assessment {
         var other = self
         other.margin = margin.width(baseline: baselineMean)
-        other.verdict = verdict(margin: other.margin)
+        other.decide()
         return other
+    }
+
+    /// The margin as a share of the baseline's value.
+    var relativeMargin: Double { baselineMean == 0 ? 0 : margin / abs(baselineMean) }
+
+    private mutating func decide() {
+        if let kernel, notTested == nil || notTested?.reason == .disagreement {
+            let isContradicted = kernel.contradicts(difference) && !kernel.isWithin(relativeMargin)
+            notTested = isContradicted ? Shortfall(reason: .disagreement, samples: kernel.samples) : nil
+        }
+        verdict = verdict(margin: margin)
     }
 
     private func verdict(margin: Double) -> Verdict {
         var test = Verdict.Test.notPossible
         if notTested == nil, let adjustedPValue {
             test = adjustedPValue < Comparison.level ? .significant : .notSignificant
+        }
+        var interval = interval
+        if let kernel {
+            if test == .significant, kernel.contradicts(difference) { test = .notSignificant }
+            // The metric's own interval has the bias that the kernel distance avoids. It serves only to show equivalence.
+            let isSmall = interval.map { -margin <= $0.lower && $0.upper <= margin } ?? false
+            if !isSmall || kernel.isSignificant && !kernel.isWithin(relativeMargin) { interval = nil }
         }
         return Verdict(
             difference: difference, interval: interval, test: test, goal: direction.goal,
@@ -85,12 +114,13 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// Corrects the tests of one question as a family, and gives each its verdict.
     static func corrected(_ family: [Assessment]) -> [Assessment] {
-        // A sequential test has to know its level in advance.
-        guard !family.contains(where: { $0.method == .confidenceSequence }) else { return family }
-        var adjusted = Holm.adjusted(family.compactMap(\.pValue))[...]
+        var adjusted = Holm.adjusted(family.filter { $0.method != .confidenceSequence }.compactMap(\.pValue))[
+            ...]
         let tests = max(1, adjusted.count)
         let needed = Shortfall.fewestSamples(tests: tests)
         return family.map { assessment in
+            // A sequential test has to know its level in advance.
+            guard assessment.method != .confidenceSequence else { return assessment }
             var result = assessment
             result.tests = tests
             result.adjustedPValue = assessment.pValue == nil ? nil : adjusted.popFirst()
@@ -99,7 +129,7 @@ package struct Assessment: Sendable, Codable, Equatable {
             {
                 result.notTested = Shortfall(reason: .fewSamples, samples: samples, needed: needed)
             }
-            result.verdict = result.verdict(margin: result.margin)
+            result.decide()
             return result
         }
     }
@@ -115,8 +145,6 @@ extension Assessment {
         var bootstrap: ClusterBootstrap
         /// The width of the metric's range; nil if it has an open end.
         var range: Double?
-        /// Set for a run with a stopping rule. Its number of samples depends on the scores, which the other tests do not allow.
-        var sequence: Sequence?
 
         init(_ metric: MetricInfo, _ margins: Margins?, _ bootstrap: ClusterBootstrap) {
             direction = metric.direction
@@ -127,36 +155,8 @@ extension Assessment {
         }
     }
 
-    struct Sequence {
-        /// Samples, in the order in which they were taken.
-        var order: [String]
-        /// The size of the family.
-        var comparisons: Int
-    }
-
-    /// Measures a difference. It has a verdict once its family is ``corrected(_:)``.
-    ///
-    /// - Returns: nil if nothing can be paired.
-    init?(_ source: MeanSource, against baseline: MeanSource, _ method: Method) {
-        if let set = source.set, let other = baseline.set {
-            guard method.sequence == nil else { return nil }
-            self.init(set, against: other, samples: min(source.samples, baseline.samples), method)
-        } else {
-            self.init(PairedScores(source.scores, baseline.scores).clusters, method)
-        }
-    }
-
-    /// From the scores of single videos. The seeds of a sample stay together.
-    init?(_ clusters: [PairedScores.Cluster], _ method: Method) {
-        if let sequence = method.sequence {
-            self.init(clusters, in: sequence, method)
-        } else {
-            self.init(fixed: clusters, method)
-        }
-    }
-
-    /// The state at the first test that gives a verdict. Every sample has the same weight.
-    private init?(_ clusters: [PairedScores.Cluster], in sequence: Sequence, _ method: Method) {
+    /// The state at the first test that decides. Every sample has the same weight.
+    init?(_ clusters: [PairedScores.Cluster], in sequence: SampleSequence, _ method: Method) {
         let bySample = Dictionary(clusters.map { ($0.sample, $0) }) { first, _ in first }
         let ordered = sequence.order.map { bySample[$0] }
         var test = SequentialTest(range: method.range)
@@ -164,6 +164,7 @@ extension Assessment {
         test.margin = method.margin
         test.isRate = method.isRate
         test.comparisons = sequence.comparisons
+        test.clearsMargin = sequence.clearsMargin
         guard let outcome = test.outcome(of: ordered.map { $0?.means }) else { return nil }
         mean = outcome.mean
         baselineMean = outcome.baselineMean
@@ -178,9 +179,11 @@ extension Assessment {
         tests = sequence.comparisons
         margin = method.margin.width(baseline: outcome.baselineMean)
         verdict = outcome.verdict
+        isDecided = outcome.isDecided
     }
 
-    private init?(fixed clusters: [PairedScores.Cluster], _ method: Method) {
+    /// From a fixed number of samples. The seeds of a sample stay together.
+    init?(_ clusters: [PairedScores.Cluster], _ method: Method) {
         let pairs = clusters.flatMap(\.pairs)
         guard !pairs.isEmpty else { return nil }
         let differences = clusters.map(\.differences)
@@ -201,7 +204,7 @@ extension Assessment {
     }
 
     /// From the values of two sets. Only sets of the same samples, seeds and reference can be paired.
-    private init?(
+    init?(
         _ set: ReportContent.SetValue, against other: ReportContent.SetValue, samples: Int, _ method: Method
     ) {
         guard set.pairing != nil, set.pairing == other.pairing else { return nil }
@@ -218,7 +221,12 @@ extension Assessment {
         difference = jackknife.difference
         interval = jackknife.interval(level: method.bootstrap.level)
         count = jackknife.blocks
-        pValue = jackknife.pValue
+        kernel = KernelTest(
+            set.unpairedKernel, against: other.unpairedKernel, samples: samples, level: method.bootstrap.level
+        )
+        pValue = kernel?.pValue ?? jackknife.pValue
+        // The kernel distance has no bias that could hide a difference.
+        if kernel != nil, notTested?.reason == .noise { notTested = nil }
     }
 }
 
@@ -241,6 +249,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case smallSet = "too_few_samples_for_distribution"
         /// The bias or the error of a distribution metric is more than half of its value.
         case noise = "mostly_noise"
+        /// The kernel distance significantly prefers the model that has the worse value.
+        case disagreement = "kernel_distance_disagrees"
     }
 
     package var reason: Reason
@@ -253,9 +263,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
 
     /// The fewest samples with which one of so many tests can be significant.
     package static func fewestSamples(tests: Int) -> Int {
-        // Beyond the reach of the exact test, the number of random draws is the limit, and more samples do not help.
-        let test = PairedPermutationTest()
-        return test.minimumClusters(level: Comparison.level, tests: tests) ?? test.exactLimit + 1
+        PairedPermutationTest.minimumClusters(level: Comparison.level, tests: tests)
     }
 
     /// A clause such as `4 samples cannot show a significant difference; at least 8 are needed`.
@@ -266,8 +274,12 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case .fewSamples: "\(count) cannot show a significant difference\(advice)"
         case .smallSet: "\(count) \(samples == 1 ? "is" : "are") too few for a distribution metric\(advice)"
         case .noise: "the values are mostly noise with \(count)"
+        case .disagreement:
+            "\(Self.disagreementText); with \(count), the value rewards copying the input image"
         }
     }
+
+    static let disagreementText = "the kernel distance prefers another model"
 }
 
 extension Shortfall {
@@ -283,20 +295,5 @@ extension Shortfall {
         } else {
             return nil
         }
-    }
-}
-
-/// What a mean is made from: scores of single videos, or the value of a set.
-struct MeanSource {
-    var scores: [ReportContent.Score]
-    var set: ReportContent.SetValue?
-    /// Number of samples in the test set.
-    var samples: Int
-}
-
-extension MeanSource {
-    /// - Parameter scores: those of the system's scores that count.
-    init(_ system: String, _ metric: String, _ content: ReportContent, scores: [ReportContent.Score]) {
-        self.init(scores: scores, set: content.set(system, metric), samples: content.suite.samples)
     }
 }

@@ -30,6 +30,9 @@ public struct Comparisons: Sendable {
         var reversed: Pair { Pair(system: baseline, baseline: system) }
     }
 
+    /// The tested pairs whose scores were not computed alike.
+    private(set) var unlike: [UnlikeScores] = []
+
     /// None, for a system that is alone.
     init() {}
 
@@ -49,6 +52,8 @@ public struct Comparisons: Sendable {
         let awaited = content.stopping?.pairs.map(Pair.init) ?? []
         let common = design.testsAllPairs ? rows.all : rows.ordered(design.steps.map(Pair.init) + awaited)
         alwaysTested = Set(common)
+        let titles = Dictionary(content.systems.withShortTitles.map { ($0.id, $0.title) }) { first, _ in first
+        }
         // A model with another kind of weights than the ranked ones still has its own planned comparisons.
         let apart = Set(
             category == nil ? RankedSystems(content).apart.filter { !$0.isShort }.map(\.system) : [])
@@ -63,28 +68,23 @@ public struct Comparisons: Sendable {
             func isRanked(_ pair: Pair) -> Bool {
                 ranked.contains(pair.system) && ranked.contains(pair.baseline)
             }
-            let rule = content.stopping
-            for family in families(of: rule == nil ? pairs.filter(isRanked) : pairs, design, awaited) {
-                method.sequence = rule.map { Assessment.Sequence(order: $0.order, comparisons: family.count) }
-                assess(family, in: metric.id, method) {
-                    MeanSource(
-                        $0, metric.id, content, scores: aggregates.compared($0, metric.id, category: category)
-                    )
-                }
+            var columns: [String: ScoreColumn] = [:]
+            for system in content.systems {
+                let scores = aggregates.all(system.id, metric.id, category: category)
+                columns[system.id] = ScoreColumn(system.id, metric, in: content, scores: scores)
+            }
+            // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
+            let groups = [pairs.filter(isRanked), category == nil ? pairs.filter { !isRanked($0) } : []]
+            for family in groups.flatMap({ families(of: $0, design) }) {
+                assess(family, among: columns, method, titles: titles)
             }
             guard category == nil else { continue }
-            // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
-            for family in families(of: pairs.filter { rule == nil && !isRanked($0) }, design, []) {
-                assess(family, in: metric.id, method) {
-                    MeanSource($0, metric.id, content, scores: aggregates.all($0, metric.id))
-                }
-            }
             for step in design.steps
             where isRanked(Pair(step)) || apart.isSuperset(of: [step.baseline, step.variant]) {
                 guard let found = assessments[metric.id]?[Pair(step)] else { continue }
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
-            guard rule == nil else { continue }
+            guard !content.isSequential(metric.id) else { continue }
             effects += design.factorials.flatMap {
                 FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
@@ -115,23 +115,35 @@ public struct Comparisons: Sendable {
 
     /// Divides pairs into the families of the planned comparisons, and the rest. A planned comparison keeps its baseline,
     /// whatever the order of the rows.
-    ///
-    /// - Parameter awaited: the comparisons of a stopping rule, which are the one planned family.
-    private func families(of pairs: [Pair], _ design: Design, _ awaited: [Pair]) -> [[Pair]] {
+    private func families(of pairs: [Pair], _ design: Design) -> [[Pair]] {
         let available = Set(pairs + pairs.map(\.reversed))
-        let contrasts = design.families.map { $0.map(Pair.init).filter(available.contains) }
-        let planned = awaited.isEmpty ? contrasts : [awaited]
+        let planned = design.families.map { $0.map(Pair.init).filter(available.contains) }
         let taken = Set(planned.joined())
         return planned + [pairs.filter { !taken.contains($0) && !taken.contains($0.reversed) }]
     }
 
+    /// - Parameter columns: those of one metric, by system.
     private mutating func assess(
-        _ family: [Pair], in metric: String, _ method: Assessment.Method, source: (String) -> MeanSource
+        _ family: [Pair], among columns: [String: ScoreColumn], _ method: Assessment.Method,
+        titles: [String: String]
     ) {
-        let measured = family.compactMap { pair in
-            Assessment(source(pair.system), against: source(pair.baseline), method).map { (pair, $0) }
+        var measured: [Assessment] = []
+        var pairs: [Pair] = []
+        for pair in family {
+            guard let model = columns[pair.system], let baseline = columns[pair.baseline] else { continue }
+            let both = ColumnPair(model, baseline)
+            if !both.differences.isEmpty {
+                unlike.append(
+                    UnlikeScores(
+                        metric: model.metric, system: titles[pair.system] ?? pair.system,
+                        baseline: titles[pair.baseline] ?? pair.baseline, differences: both.differences))
+            }
+            guard let assessment = both.assessment(method) else { continue }
+            measured.append(assessment)
+            pairs.append(pair)
         }
-        for (pair, assessment) in zip(measured.map(\.0), Assessment.corrected(measured.map(\.1))) {
+        guard let metric = columns.first?.value.metric.id else { return }
+        for (pair, assessment) in zip(pairs, Assessment.corrected(measured)) {
             assessments[metric, default: [:]][pair] = assessment
         }
     }
@@ -277,53 +289,6 @@ public struct Comparison: Sendable, Codable, Equatable {
         tests = assessment.tests
         notTested = assessment.notTested
     }
-}
-
-/// The scores of two systems in one metric, video by video.
-struct PairedScores {
-    /// Of one source sample: the system's value and the baseline's, for each pair.
-    struct Cluster {
-        var sample = ""
-        var category: String
-        var pairs: [(value: Double, baseline: Double)]
-
-        var differences: [Double] { pairs.map { $0.value - $0.baseline } }
-
-        var means: SequentialTest.Pair {
-            let count = Double(pairs.count)
-            return SequentialTest.Pair(
-                value: pairs.reduce(0) { $0 + $1.value } / count,
-                baseline: pairs.reduce(0) { $0 + $1.baseline } / count)
-        }
-    }
-
-    /// By sample, in the order of their names.
-    private(set) var clusters: [Cluster] = []
-
-    /// Videos of one sample belong together where their seeds agree. A video without a seed, which came finished, is
-    /// held against every seed of the other side.
-    init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score]) {
-        let baseline = Dictionary(grouping: others.sorted { $0.video < $1.video }) {
-            [$0.video.sample, $0.video.category]
-        }
-        var last: String?
-        for score in scores.sorted(by: { $0.video < $1.video }) {
-            let video = score.video
-            let candidates = baseline[[video.sample, video.category]] ?? []
-            // A seed of its own goes before a video without one.
-            let own = candidates.filter { $0.video.seed == video.seed }
-            let found =
-                own.isEmpty ? candidates.filter { video.seed == nil || $0.video.seed == nil } : own
-            guard !found.isEmpty else { continue }
-            if video.sample != last {
-                clusters.append(Cluster(sample: video.sample, category: video.category, pairs: []))
-            }
-            clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.value ?? 0) }
-            last = video.sample
-        }
-    }
-
-    var differences: [[Double]] { clusters.map(\.differences) }
 }
 
 extension ReportContent.SetValue {

@@ -22,7 +22,7 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
     /// Without reference videos.
     package let variants: [Variant]
     package let decisions: [Decision]
-    /// The number of decisions that lack a verdict.
+    /// The number of decisions that are still open.
     package let undecided: Int
 
     /// nil for a run without a stopping rule.
@@ -49,7 +49,7 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         }
         undecided =
             rule.pairs.count * rule.metrics.count
-            - decisions.count { $0.assessment.verdict != .notEnoughData }
+            - decisions.count { $0.assessment.isDecided == true }
     }
 }
 

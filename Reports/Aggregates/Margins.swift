@@ -4,21 +4,40 @@ import Statistics
 ///
 /// Absolute margins are in the units that tables print, so 0.5 is half a point of a metric that is shown as 97.4.
 package struct Margins: Sendable, Hashable {
-    package var general = EquivalenceMargin.standard
-    /// By the id of the metric.
-    package var byMetric: [String: EquivalenceMargin] = [:]
+    package enum Choice: Sendable, Hashable {
+        /// The one that ``MetricInfo/automaticMargin`` has for the metric.
+        case automatic
+        case given(EquivalenceMargin)
 
-    package static let expected = "a margin such as 1%, 0.5 or psnr=0.5, or several separated by commas"
+        init?(_ text: Substring) {
+            if text.filter({ !$0.isWhitespace }).lowercased() == "auto" {
+                self = .automatic
+            } else if let margin = EquivalenceMargin(String(text)) {
+                self = .given(margin)
+            } else {
+                return nil
+            }
+        }
+
+        var text: String { if case .given(let margin) = self { margin.text } else { "auto" } }
+    }
+
+    package var general = Choice.given(.standard)
+    /// By the id of the metric.
+    package var byMetric: [String: Choice] = [:]
+
+    package static let expected =
+        "a margin such as 1%, 0.5 or psnr=0.5, or several separated by commas; or auto"
 
     package init() {}
 
-    /// Reads `2%`, `psnr=0.5` or `2%,psnr=0.5`; nil for other text. Later entries replace earlier ones.
+    /// Reads `auto`, `2%`, `psnr=0.5` or `2%,psnr=0.5`; nil for other text. Later entries replace earlier ones.
     ///
     /// - Parameter ids: returns the ids of the metrics that a name stands for.
     package init?(_ text: String, ids: (String) -> [String] = { [$0] }) {
         for entry in text.split(separator: ",", omittingEmptySubsequences: false) {
             let parts = entry.split(separator: "=", omittingEmptySubsequences: false)
-            guard parts.count <= 2, let margin = EquivalenceMargin(String(parts[parts.count - 1])) else {
+            guard parts.count <= 2, let margin = Choice(parts[parts.count - 1]) else {
                 return nil
             }
             if parts.count == 1 {
@@ -37,17 +56,47 @@ package struct Margins: Sendable, Hashable {
         return ([general.text] + exceptions).joined(separator: ",")
     }
 
+    /// In the units of the tables.
+    private func shownMargin(of metric: MetricInfo) -> EquivalenceMargin {
+        if case .given(let margin) = byMetric[metric.id] ?? general { margin } else { metric.automaticMargin }
+    }
+
     /// The margin of a metric's unscaled values.
     func margin(of metric: MetricInfo) -> EquivalenceMargin {
-        let margin = byMetric[metric.id] ?? general
+        let margin = shownMargin(of: metric)
         guard case .absolute(let width) = margin else { return margin }
         return .absolute(width / metric.scale)
+    }
+
+    /// Says for which metrics the default margin is less than half of the automatic one, or more than twice; nil for none.
+    ///
+    /// - Parameter assessment: any test of a metric that was made with the default margin.
+    static func advice(_ metrics: [MetricInfo], assessment: (MetricInfo) -> Assessment?) -> String? {
+        func misfits(where isFar: (Double) -> Bool) -> [MetricInfo] {
+            metrics.filter { metric in
+                guard let test = assessment(metric), test.isTested, metric.direction != .neither else {
+                    return false
+                }
+                return isFar(
+                    test.margin * metric.scale
+                        / metric.automaticMargin.width(baseline: test.baselineMean * metric.scale))
+            }
+        }
+        let clauses = zip(["wide", "narrow"], [misfits { $0 > 2 }, misfits { $0 < 0.5 }]).filter {
+            !$1.isEmpty
+        }
+        .map { "far too \($0) for \(Headline.names($1))" }
+        guard !clauses.isEmpty else { return nil }
+        return
+            "The default margin is \(clauses.joined(separator: ", and ")); --margin auto has one for each metric."
     }
 
     /// `±1 %` if the metrics share a margin, otherwise `±1 % (PSNR: ±0.5)`.
     package func words(for metrics: [MetricInfo]) -> String {
         func words(_ margin: EquivalenceMargin) -> String { "±" + margin.text.replacing("%", with: " %") }
-        let used = metrics.map { byMetric[$0.id] ?? general }
+        let metrics = metrics.uniqued(by: \.id)
+        let used = metrics.map(shownMargin)
+        let general = if case .given(let margin) = general { margin } else { used.first ?? .standard }
         guard Set(used).count > 1 else { return words(used.first ?? general) }
         let common = used.contains(general) ? general : used[0]
         let exceptions = zip(metrics, used).filter { $1 != common }.map { "\($0.title): \(words($1))" }

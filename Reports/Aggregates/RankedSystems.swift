@@ -193,7 +193,7 @@ public struct CommonSamples: Sendable {
         for (metric, scores) in Dictionary(grouping: scores, by: \.metric) {
             let samples = Dictionary(grouping: scores, by: \.video.system)
                 .mapValues { Set($0.map(\.video.sample)) }
-            guard content.stopping == nil else {
+            guard !content.isSequential(metric) else {
                 // Models that stop early lack nothing, and each keeps its own samples.
                 found[metric] = common(samples.keys, [:])
                 continue

@@ -72,12 +72,15 @@ package struct Leaders: Sendable {
         case differentVideos
         /// No test holds for these data.
         case noTest
+        /// A distribution metric and its kernel distance prefer different systems.
+        case disagreement
 
         var text: String {
             switch self {
             case .fewSamples(let count): "too few samples: \(count)"
             case .noise(let videos): "mostly noise with \(CountText.text(videos, "video"))"
             case .differentVideos: "different videos"
+            case .disagreement: Shortfall.disagreementText
             case .noTest: Verdict.notEnoughData.words
             }
         }
@@ -95,7 +98,7 @@ package struct Leaders: Sendable {
         _ comparisons: Comparisons
     ) {
         // Means over different numbers of samples are not ranked.
-        guard content.stopping == nil else { return }
+        guard !content.isSequential(metric.id) else { return }
         guard metric.direction != .neither, let common = aggregates.common[metric.id] else { return }
         let groups = common.systems.compactMap {
             aggregates.group(system: $0, metric: metric.id, category: category)
@@ -103,6 +106,15 @@ package struct Leaders: Sendable {
         guard groups.count > 1 else { return }
         let tests = comparisons.assessments(among: common.systems, in: metric.id)
         let sets = groups.compactMap { content.set($0.system, metric.id) }
+        let sign = metric.direction == .higher ? 1.0 : -1.0
+        let order = groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
+        let leads = order.dropFirst().compactMap {
+            comparisons.assessment(of: order[0].system, against: $0.system, in: metric.id)
+        }
+        guard !leads.contains(where: { $0.notTested?.reason == .disagreement }) else {
+            undecided = .disagreement
+            return
+        }
         guard tests.contains(where: \.isTested) else {
             if Shortfall(sets: sets, samples: content.suite.samples) != nil {
                 undecided = .noise(videos: sets[0].videos)
@@ -112,11 +124,6 @@ package struct Leaders: Sendable {
                 undecided = tests.isEmpty ? .differentVideos : .noTest
             }
             return
-        }
-        let sign = metric.direction == .higher ? 1.0 : -1.0
-        let order = groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
-        let leads = order.dropFirst().compactMap {
-            comparisons.assessment(of: order[0].system, against: $0.system, in: metric.id)
         }
         // A test that contradicts the order of the means is about other videos than these are.
         guard leads.count == order.count - 1, leads.allSatisfy({ $0.lead >= 0 }) else {

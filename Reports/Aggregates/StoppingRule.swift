@@ -16,6 +16,9 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     package var seed: UInt64
     /// All samples of the test set, in the order in which they are taken.
     package var order: [String]
+    /// Whether a difference is decided only once its interval lies beyond the margin. Rules of earlier versions have nil: they
+    /// stopped as soon as it excluded zero.
+    package var clearsMargin: Bool?
 
     package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
         let design = Design(systems)
@@ -29,6 +32,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
         self.metrics = metrics
         self.seed = seed
         self.order = order
+        clearsMargin = true
         pairs = (planned + others).map {
             Pair(variant: $0.system, baseline: $0.baseline)
         }
@@ -37,7 +41,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     /// The numbers of samples after which the comparisons are tested.
     package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
 
-    /// The verdict of a comparison after the first `count` samples.
+    /// The verdict of a comparison after the first `count` samples; not enough data until it is decided.
     ///
     /// - Parameters:
     ///   - scores: the values of one model in the metric.
@@ -46,9 +50,12 @@ package struct StoppingRule: Sendable, Hashable, Codable {
         _ scores: [ReportContent.Score], against baseline: [ReportContent.Score], in metric: MetricInfo,
         margins: Margins?, after count: Int
     ) -> Verdict {
-        var method = Assessment.Method(metric, margins, ClusterBootstrap())
-        method.sequence = Assessment.Sequence(order: Array(order.prefix(count)), comparisons: pairs.count)
-        return Assessment(PairedScores(scores, baseline).clusters, method)?.verdict ?? .notEnoughData
+        var sequence = SampleSequence(self, position: 0, among: [""])
+        sequence.order = Array(order.prefix(count))
+        let method = Assessment.Method(metric, margins, ClusterBootstrap())
+        let found = Assessment(PairedScores(scores, baseline).clusters, in: sequence, method)
+        guard let found, found.isDecided == true else { return .notEnoughData }
+        return found.verdict
     }
 }
 

@@ -32,9 +32,14 @@ struct Weakness {
 
     /// Whether a metric tells that a system's videos are spoilt in this way.
     func isShown(by metric: MetricInfo) -> Bool { counterweights.contains(metric.name) }
+
+    /// Whether a metric that finds no such loss is evidence that there is none. FVD of a small set rewards still videos.
+    func isRuledOut(by metric: MetricInfo) -> Bool {
+        isShown(by: metric) && (name != "still" || metric.name == measure)
+    }
 }
 
 extension MetricInfo {
     /// `fvd` of `fvd@i3d-tats`.
-    fileprivate var name: String { String(id.prefix { $0 != "@" }) }
+    var name: String { String(id.prefix { $0 != "@" }) }
 }

@@ -8,11 +8,20 @@ extension RegressionGate {
         }
         let margin = comparison.margins.words(for: checks.map(\.metric))
         guard !checks.isEmpty else { return "Undecided: there is no metric in which a model can be worse." }
+        let flaws = Headline.list(blockingDefects.map(\.kind.title).uniqued())
         switch outcome {
-        case .passed: return "Passed: no worse than the margin of \(margin) in \(names(.passed))."
+        case .passed:
+            let limit = samples.map { count in
+                let rate = 100 * Self.unseenFailureRate(samples: count)
+                return " \(CountText.text(count, "sample")) cannot rule out failures in "
+                    + "\(NumberFormat.fixed(rate, decimals: rate < 3 ? 1 : 0)) % of videos."
+            }
+            return "Passed: no worse than the margin of \(margin) in \(names(.passed))." + (limit ?? "")
         case .failed:
             return
                 "Failed: significantly worse in \(names(.failed)), and not shown to be within the margin of \(margin)."
+        case .undecided where !blockingDefects.isEmpty:
+            return "Undecided: the model cannot pass with \(flaws)."
         case .undecided:
             let advice =
                 samplesNeeded.map { "About \($0) samples are needed." }
@@ -21,8 +30,11 @@ extension RegressionGate {
         }
     }
 
-    /// Why checks are undecided, and which metrics were not checked.
+    /// What is wrong with the videos, why checks are undecided, what was not compared, and how the tests are corrected.
     package var remarks: [String] {
+        let flaws = defects.map {
+            $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind.rawValue) accepts that.")
+        }
         let open = checks.filter { $0.reason != nil }.grouped {
             [$0.reason, $0.samplesNeeded.map(String.init)]
         }.map { alike in
@@ -30,10 +42,45 @@ extension RegressionGate {
             return
                 "\(Headline.names(alike.map(\.metric).uniqued()).withCapital): \(alike[0].reason ?? "")\(estimate)."
         }
-        let others =
+        let others: [String?] = [
             unchecked.isEmpty
-            ? [] : ["Not checked, because neither direction is better: \(Headline.names(unchecked))."]
-        return open + others
+                ? nil : "Not checked, because neither direction is better: \(Headline.names(unchecked)).",
+            comparison.newModels.isEmpty
+                ? nil
+                : "Not checked, because the baseline lacks them: \(ReportSections.listed(comparison.newModels)).",
+            uninspected.isEmpty
+                ? nil
+                : "Not checked for blank or frozen videos, because the run has no events: \(ReportSections.listed(uninspected)).",
+            extraSamples, comparison.marginAdvice, correction,
+        ]
+        return flaws + comparison.unlikeScores + open + others.compactMap(\.self)
+    }
+
+    private var extraSamples: String? {
+        let own = comparison.run.content.scoredSamples
+        let theirs = comparison.baselineRun.content.scoredSamples
+        let extra = comparison.pairs.map { pair in
+            let model = comparison.run.content.system(called: pair.system)?.id ?? ""
+            let baseline = comparison.baselineRun.content.system(called: pair.baseline)?.id ?? ""
+            return own[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
+        }
+        guard let most = extra.max(), most > 0, comparison.columns.allSatisfy({ $0.sequence == nil }) else {
+            return nil
+        }
+        return "Not compared, because the baseline lacks them: \(CountText.text(most, "sample"))."
+    }
+
+    private var correction: String? {
+        let assessments = checks.compactMap(\.assessment)
+        guard let verdicts = VerdictLegend(assessments, margins: nil, metrics: []).correction else {
+            return nil
+        }
+        if assessments.contains(where: { $0.method == .confidenceSequence }) {
+            return "\(verdicts) To fail, the whole interval has to lie beyond the margin."
+        }
+        return tests > 1
+            ? "\(verdicts) To fail, it has to remain significant after Holm's correction over all \(tests) checks."
+            : verdicts
     }
 
     /// The conclusion and a table for each pair of models, short enough for a pull request.
@@ -61,6 +108,7 @@ extension RegressionGate {
                     weights: [baseline?.weights, metric.weights]),
                 Table.Cell(NumberFormat.signed(found?.difference, of: metric)),
                 Table.Cell(NumberFormat.interval(found?.interval, of: metric)),
+                Table.Cell(check.samples.map(String.init) ?? NumberFormat.missing),
                 Table.Cell(found?.words ?? "not compared"),
                 Table.Cell(check.outcome.rawValue, emphasis: check.outcome == .passed ? .none : .best),
             ]
@@ -71,8 +119,8 @@ extension RegressionGate {
             : [pair.system, pair.baseline]
         return Table(
             Table.Names("gate"), "\(names[0]) against \(names[1]).",
-            "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval.",
-            Table.texts("Metric") + Table.numbers("New", "Baseline", "Difference", "Interval")
+            "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval. N: samples.",
+            Table.texts("Metric") + Table.numbers("New", "Baseline", "Difference", "Interval", "N")
                 + Table.texts("Verdict", "Gate"),
             rows
         ).explained(nil)

@@ -1,13 +1,16 @@
+import Foundation
 import Statistics
 
 /// Decides whether a model may replace its baseline: in every metric, it has to be shown no worse than the margin.
+///
+/// Passing needs every check, and so no correction. Failing needs only one, and is corrected over all of them.
 package struct RegressionGate: Sendable {
     /// From best to worst.
     package enum Outcome: String, Sendable, Encodable, CaseIterable {
         /// The interval of the difference ends within the margin on its worse side.
         case passed
         case undecided
-        /// Significantly worse, and not shown to be within the margin.
+        /// Significantly worse after the correction over all checks, and not shown to be within the margin.
         case failed
     }
 
@@ -22,10 +25,29 @@ package struct RegressionGate: Sendable {
         package fileprivate(set) var reason: String?
         /// About how many samples would decide it, if the difference and its spread stay as they are.
         package fileprivate(set) var samplesNeeded: Int?
+        /// How the scores were not computed alike, also where that is allowed.
+        fileprivate var differences: [BasisDifference] = []
+        /// Why no result of the test counts.
+        fileprivate var obstacle: String?
+        fileprivate var missingVideos = 0
+
+        /// The number of samples that were compared.
+        package var samples: Int? { assessment.flatMap { $0.samples ?? setSamples } }
+        fileprivate var setSamples: Int?
+
+        /// nil for a sequential test, and where no test counts.
+        fileprivate var fixedPValue: Double? {
+            obstacle == nil && assessment?.method != .confidenceSequence ? assessment?.pValue : nil
+        }
     }
 
     package let comparison: RunComparison
-    package let checks: [Check]
+    package private(set) var checks: [Check]
+    package private(set) var defects: [VideoDefect] = []
+    /// Titles of the models whose videos could not be checked for defects.
+    private(set) var uninspected: [String] = []
+    /// The number of tests that failing is corrected over.
+    package private(set) var tests = 1
     /// Metrics without a better direction, which cannot fail.
     package let unchecked: [MetricInfo]
 
@@ -43,14 +65,40 @@ package struct RegressionGate: Sendable {
         unchecked = metrics.filter { $0.direction == .neither }
         let compared = comparison.pairs.flatMap { pair in directed.map { Check($0, of: pair, in: comparison) }
         }
-        let incomparable = comparison.apart.flatMap { apart in
+        let absent = comparison.missingModels.map {
+            RunComparison.Apart(system: $0, baseline: $0, reason: "the first run has no model “\($0)”")
+        }
+        let incomparable = (comparison.apart + absent).flatMap { apart in
             directed.map {
                 Check(
                     metric: $0, pair: .init(system: apart.system, baseline: apart.baseline), assessment: nil,
-                    reason: apart.reason)
+                    obstacle: apart.reason)
             }
         }
         checks = compared + incomparable
+        for pair in comparison.pairs {
+            let found = VideoDefect.all(of: pair, in: comparison)
+            defects += found ?? []
+            if found == nil { uninspected.append(pair.system) }
+        }
+        let decided = Self.corrected([self])[0]
+        checks = decided.checks
+        tests = decided.tests
+    }
+
+    /// Decides the checks of several gates as one family, with Holm's correction.
+    static func corrected(_ gates: [RegressionGate]) -> [RegressionGate] {
+        var adjusted = Holm.adjusted(gates.flatMap(\.checks).compactMap(\.fixedPValue))[...]
+        let tests = max(1, adjusted.count)
+        return gates.map { gate in
+            var gate = gate
+            gate.tests = tests
+            for index in gate.checks.indices {
+                let pValue = gate.checks[index].fixedPValue == nil ? nil : adjusted.popFirst()
+                gate.checks[index].decide(adjustedPValue: pValue, tests: tests)
+            }
+            return gate
+        }
     }
 
     /// A metric that every video skips, for example for lack of prompts, was never a requirement.
@@ -62,16 +110,27 @@ package struct RegressionGate: Sendable {
         }
     }
 
-    /// The worst outcome of all checks; undecided if there is none.
+    /// The defects that keep the model from passing.
+    var blockingDefects: [VideoDefect] { defects.filter { !$0.isAllowed } }
+
+    /// The worst outcome of all checks; undecided if there is none, or if the videos have defects.
     package var outcome: Outcome {
-        Outcome.allCases.last { outcome in checks.contains { $0.outcome == outcome } } ?? .undecided
+        let outcomes = checks.map(\.outcome) + blockingDefects.map { _ in .undecided }
+        return Outcome.allCases.last(where: outcomes.contains) ?? .undecided
     }
 
     /// About how many samples would decide all undecided checks; nil if more samples would not help.
     package var samplesNeeded: Int? {
         let open = checks.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
-        return outcome == .undecided && !open.contains(nil) ? open.compactMap(\.self).max() : nil
+        return outcome == .undecided && !open.contains(nil) && blockingDefects.isEmpty
+            ? open.compactMap(\.self).max() : nil
     }
+
+    /// The fewest samples behind a check.
+    package var samples: Int? { checks.compactMap(\.samples).min() }
+
+    /// The share of failing videos that so many samples miss entirely in one run of twenty: 1 − 0.05^(1/N).
+    package static func unseenFailureRate(samples: Int) -> Double { 1 - pow(0.05, 1 / Double(samples)) }
 }
 
 extension RegressionGate.Check {
@@ -80,24 +139,51 @@ extension RegressionGate.Check {
             $0.metric == metric.id && $0.category == nil && $0.system == pair.system
                 && $0.baseline == pair.baseline
         }
-        self.init(metric: metric, pair: pair, assessment: finding?.assessment)
+        let columns = comparison.columns.first { $0.metric.id == metric.id && $0.pair == pair }
+        self.init(
+            metric: metric, pair: pair, assessment: finding?.assessment,
+            differences: columns?.differences ?? [])
+        let open = differences.filter { !comparison.allowed.contains($0.kind) }.map(\.kind)
+        let advice = "--allow \(open.map(\.rawValue).joined(separator: ",")) accepts that"
         guard let assessment else {
-            reason =
-                comparison.gaps.first { $0.metric == metric.id }?.reason
-                ?? "the models have no values for the same videos"
+            let gap = comparison.gaps.first { $0.metric == metric.id }?.reason
+            let canBeAllowed = gap != nil && !open.isEmpty && !open.contains(.reference)
+            obstacle =
+                (gap ?? "the models have no values for the same videos") + (canBeAllowed ? "; \(advice)" : "")
             return
         }
-        let missing = Self.missingVideos(in: metric, of: pair, comparison, samples: assessment.samples ?? 0)
-        if assessment.lead < 0, !assessment.isNoWorseThanMargin {
+        if !open.isEmpty { obstacle = "the scores differ in \(Headline.list(open.map(\.title))); \(advice)" }
+        let model = comparison.run.content.system(called: pair.system)
+        setSamples = comparison.run.content.set(model?.id ?? "", metric.id).map { $0.samples ?? $0.videos }
+        missingVideos = Self.missingVideos(
+            in: metric, of: pair, comparison, columns?.sequence, samples: assessment.samples ?? 0)
+    }
+
+    /// - Parameter adjustedPValue: after the correction over all checks; nil for a sequential test.
+    fileprivate mutating func decide(adjustedPValue: Double?, tests: Int) {
+        outcome = .undecided
+        reason = obstacle
+        samplesNeeded = nil
+        guard let assessment, obstacle == nil else { return }
+        let isWorse = assessment.lead < 0 && !assessment.isNoWorseThanMargin
+        // A sequential interval is wide, and often still reaches into the margin for a model that all samples would pass.
+        let isProven = adjustedPValue.map { $0 < Comparison.level } ?? assessment.isWorseThanMargin
+        if isWorse, isProven {
             outcome = .failed
-        } else if missing > 0 {
-            reason = "\(CountText.text(missing, "video")) failed or missing in only one of the models"
+        } else if missingVideos > 0 {
+            reason = "\(CountText.text(missingVideos, "video")) failed or missing in only one of the models"
         } else if assessment.isNoWorseThanMargin {
             outcome = .passed
+        } else if isWorse, adjustedPValue != nil {
+            reason = "worse, but not significantly after the correction over \(tests) checks"
+            samplesNeeded = samples.map { max($0 + $0 / 2, Shortfall.fewestSamples(tests: tests)) }
+        } else if assessment.isTested, assessment.isIntervalNoWorse {
+            reason =
+                "the kernel distance does not confirm the value, which rewards copying the input image in small sets"
         } else {
             reason = assessment.notTested?.text ?? "the interval reaches beyond the margin"
-            let estimate = assessment.samplesForDecision(
-                from: assessment.samples ?? comparison.run.content.suite.samples)
+            guard assessment.notTested?.reason != .disagreement else { return }
+            let estimate = samples.flatMap(assessment.samplesForDecision)
             samplesNeeded = [estimate, assessment.notTested?.needed].compactMap(\.self).max()
         }
     }
@@ -107,7 +193,8 @@ extension RegressionGate.Check {
     ///
     /// - Parameter samples: how many the test has used.
     private static func missingVideos(
-        in metric: MetricInfo, of pair: RunComparison.Pair, _ comparison: RunComparison, samples: Int
+        in metric: MetricInfo, of pair: RunComparison.Pair, _ comparison: RunComparison,
+        _ sequence: SampleSequence?, samples: Int
     ) -> Int {
         struct Video: Hashable {
             var sample: String
@@ -136,13 +223,13 @@ extension RegressionGate.Check {
         let failedOnOneSide = videos(of: model, in: comparison.run, .failed)
             .symmetricDifference(videos(of: baseline, in: comparison.baselineRun, .failed))
         let missing = lacking.union(failedOnOneSide)
-        guard let rule = comparison.run.content.stopping ?? comparison.baselineRun.content.stopping else {
+        guard let order = sequence?.order else {
             return missing.count
         }
         // Samples after the end of the test were never needed. Each gap before it has moved that end by a sample.
         let gaps = Set(missing.map(\.sample))
-        let end = rule.order.indices.filter { !gaps.contains(rule.order[$0]) }.prefix(samples).last ?? -1
-        let needed = Set(rule.order.prefix(rule.sampleCounts.first { $0 > end } ?? 0))
+        let end = order.indices.filter { !gaps.contains(order[$0]) }.prefix(samples).last ?? -1
+        let needed = Set(order.prefix(SequentialTest.sampleCounts(upTo: order.count).first { $0 > end } ?? 0))
         return missing.count { needed.contains($0.sample) }
     }
 }
@@ -154,7 +241,19 @@ extension Assessment {
     }
 
     /// A test of non-inferiority at 2.5 %, which is one half of the test for ``Verdict/equivalent``.
-    var isNoWorseThanMargin: Bool { isTested && gain.map { $0.lowest >= -margin } == true }
+    var isNoWorseThanMargin: Bool {
+        guard isTested, isIntervalNoWorse else { return false }
+        guard let kernel, !kernel.isNoWorse(than: relativeMargin) else { return true }
+        // A gain that the kernel distance does not share may be bias.
+        return kernel.interval.lower <= 0 && gain?.lowest ?? 0 <= 0
+    }
+
+    fileprivate var isIntervalNoWorse: Bool { gain.map { $0.lowest >= -margin } == true }
+
+    /// Whether the whole interval lies beyond the margin, on its worse side.
+    fileprivate var isWorseThanMargin: Bool {
+        interval.map { direction == .lower ? $0.lower > margin : $0.upper < -margin } == true
+    }
 
     /// The number of samples at which the interval, shrinking with 1/√N, would end at the margin, or at zero if the difference
     /// is beyond the margin. That gives about an even chance of a decision.
@@ -171,7 +270,7 @@ extension Assessment {
 
 extension RegressionGate.Check: Encodable {
     private enum CodingKeys: String, CodingKey {
-        case metric, variant, baseline, outcome, reason, samplesNeeded
+        case metric, variant, baseline, outcome, reason, samplesNeeded, differences
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -183,5 +282,6 @@ extension RegressionGate.Check: Encodable {
         try fields.encodeIfPresent(reason, forKey: .reason)
         try fields.encodeIfPresent(samplesNeeded, forKey: .samplesNeeded)
         try assessment?.encode(to: encoder)
+        if assessment == nil, !differences.isEmpty { try fields.encode(differences, forKey: .differences) }
     }
 }

@@ -6,6 +6,7 @@ extension RunComparison {
     package var document: Document {
         func name(_ run: Report) -> String { "\(run.name) on \(run.content.suite.title)" }
         let nothing = [Block.paragraph(["The runs have no samples in common, so nothing was compared."])]
+        let notices = unlikeScores + notices
         return Document(
             [.heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation])]
                 + (notices.isEmpty
@@ -14,10 +15,10 @@ extension RunComparison {
     }
 
     private var explanation: Span {
-        guard run.content.stopping == nil, baselineRun.content.stopping == nil else {
+        guard columns.allSatisfy({ $0.sequence == nil }) else {
             return .text(
                 "Videos of the same sample and seed are paired. Difference: first minus second. A run has stopped early, "
-                    + "so samples are taken in its order, up to the first test that gives a verdict, and categories are "
+                    + "so samples are taken in its order, up to the first test that decides, and categories are "
                     + "not tested. \(legend.joined(separator: " "))")
         }
         let test = PairedPermutationTest()
@@ -39,6 +40,7 @@ extension RunComparison {
         let metrics = run.content.metrics.filter { metric in overall.contains { $0.metric == metric.id } }
         let legend = VerdictLegend(overall.map(\.assessment), margins: margins, metrics: metrics)
         return ["The verdict is about the first model, compared with the second."] + legend.sentences
+            + [marginAdvice].compactMap(\.self)
     }
 
     private func section(_ pair: Pair) -> [Block] {
@@ -126,13 +128,20 @@ extension RunComparison {
             ].map { Table.Cell($0) }
     }
 
+    /// Names the models that only one of the runs has.
+    package var unpairedModels: [String] {
+        zip(["baseline", "first run"], [missingModels, newModels]).filter { !$1.isEmpty }.map {
+            "Only the \($0) has \(ReportSections.listed($1))."
+        }
+    }
+
     private var unpaired: [Block] {
-        guard !gaps.isEmpty || !apart.isEmpty else { return [] }
+        guard !gaps.isEmpty || !apart.isEmpty || !unpairedModels.isEmpty else { return [] }
         let rows = apart.map { rows -> [Span] in
             let names = [rows.system, rows.baseline].uniqued().map { "“\($0)”" }.joined(separator: " and ")
             return [.text("\(names): \(rows.reason).")]
         }
-        return [.heading(2, "Not compared")]
+        return [.heading(2, "Not compared")] + unpairedModels.map { .paragraph([.text($0)]) }
             + (rows.isEmpty ? [] : [.list(rows), .paragraph([.text(ReportSections.rankingRule)])])
             + (gaps.isEmpty ? [] : [.list(gaps.map { [.code($0.metric), .text(": \($0.reason).")] })])
     }

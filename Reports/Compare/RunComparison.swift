@@ -37,18 +37,43 @@ package struct RunComparison: Sendable {
     /// What a reader must know before trusting a difference: other settings, versions, files.
     package let notices: [String]
     package let margins: Margins
+    /// Titles of the baseline's models that the first run lacks, and the other way round. Empty if the pairs were named.
+    package let missingModels: [String]
+    package let newModels: [String]
+    package let allowed: Allowances
+    /// Says where the default margin does not fit; nil if a margin was chosen.
+    package let marginAdvice: String?
+    /// By pair and metric, also where they were not tested.
+    let columns: [PairedColumns]
+
+    struct PairedColumns: Sendable {
+        var pair: Pair
+        var metric: MetricInfo
+        var differences: [BasisDifference]
+        var sequence: SampleSequence?
+    }
+
+    /// Says in which ways the scores were not computed alike.
+    package var unlikeScores: [String] {
+        let tested = columns.filter { column in !gaps.contains { $0.metric == column.metric.id } }
+        let unlike = tested.map {
+            UnlikeScores(
+                metric: $0.metric, system: $0.pair.system, baseline: $0.pair.baseline,
+                differences: $0.differences)
+        }
+        return UnlikeScores.sentences(unlike, among: run.content.metrics)
+    }
 
     /// - Parameters:
     ///   - named: none for all rows with one title in both runs, or the only row of each.
     ///   - margins: nil for those of the first run.
-    ///   - isPlanned: whether these pairs are the only question. Two systems of one run then get the p values that they would
-    ///     have in two runs, not those of the report, which corrects over all its pairs.
+    ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
     package init(
         _ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil,
-        isPlanned: Bool = false
+        allowed: Allowances = Allowances()
     )
         throws
     {
@@ -78,11 +103,17 @@ package struct RunComparison: Sendable {
             try named.isEmpty
             ? Self.pairs(one, other)
             : named.map { (try system($0.system, one), try system($0.baseline, other)) }
-        // A report has no test for a system against itself or a control, nor for most pairs of many variants.
-        let isOneRun =
-            !isPlanned && one == other && candidates.allSatisfy { run.comparisons.hasTested($0.id, $1.id) }
+        func unpaired(_ content: ReportContent, _ paired: [System]) -> [String] {
+            let ids = Set(paired.map(\.id))
+            return named.isEmpty
+                ? content.systems.filter { $0.competes && !ids.contains($0.id) }.map(\.title) : []
+        }
+        newModels = unpaired(one, candidates.map(\.0))
+        missingModels = unpaired(other, candidates.map(\.1))
+        let isMarginChosen = margins != nil || one.margins != nil
         let margins = margins ?? one.margins ?? Margins()
         self.margins = margins
+        self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         for (system, unlike) in candidates {
             if let reason = Self.obstacle(system, one, unlike, other) {
@@ -90,7 +121,7 @@ package struct RunComparison: Sendable {
             } else {
                 works.append(
                     PairedWork(
-                        run: run, system: system, baselineRun: baseline, baseline: unlike, isOneRun: isOneRun,
+                        run: run, system: system, baselineRun: baseline, baseline: unlike,
                         margins: margins)
                 )
             }
@@ -104,30 +135,40 @@ package struct RunComparison: Sendable {
         }
         self.apart = apart
         pairs = works.map(\.pair)
-        gaps = Self.gaps(one, other)
+        let paired = works.flatMap { work in
+            one.metrics.compactMap { work.columns(in: $0.id).map { (work: work, columns: $0) } }
+        }
+        columns = paired.map {
+            PairedColumns(
+                pair: $0.work.pair, metric: $0.columns.model.metric, differences: $0.columns.differences,
+                sequence: $0.columns.sequence)
+        }
+        gaps = Self.gaps(one, other, columns, allowed)
         notices = Self.notices(one, other)
         let missing = Set(gaps.map(\.metric))
-        let metrics = one.metrics.filter { !missing.contains($0.id) }
-        let sequence = (one.stopping ?? other.stopping).map {
-            Assessment.Sequence(order: $0.order, comparisons: works.count)
-        }
-        findings = Self.corrected(
-            works.flatMap { work in metrics.flatMap { work.findings($0, sequence) } }, isOneRun)
+        let findings = Self.corrected(
+            paired.filter { !missing.contains($0.columns.model.metric.id) }.flatMap {
+                $0.work.findings($0.columns)
+            })
+        self.findings = findings
+        marginAdvice =
+            isMarginChosen
+            ? nil
+            : Margins.advice(one.metrics) { metric in findings.first { $0.metric == metric.id }?.assessment }
         totals =
-            sequence != nil || VBenchTotals.dimensions.contains { missing.contains($0.metric) }
+            columns.contains { $0.sequence != nil }
+                || VBenchTotals.dimensions.contains { missing.contains($0.metric) }
             ? []
             : works.flatMap {
                 VBenchTotals.differences($0.system, run.aggregates, to: $0.baseline, baseline.aggregates)
             }
     }
 
-    /// As in a report: every metric is a question of its own, asked of all pairs of systems, and once more of all
-    /// categories. Two systems of one run have the p values of its report.
-    private static func corrected(_ findings: [PairedFinding], _ isOneRun: Bool) -> [PairedFinding] {
+    /// Every metric is a question of its own, asked of the compared pairs of systems, and once more of all categories.
+    private static func corrected(_ findings: [PairedFinding]) -> [PairedFinding] {
         var findings = findings
-        let open = findings.indices.filter { !isOneRun || findings[$0].category != nil }
         for places in Dictionary(
-            grouping: open,
+            grouping: findings.indices,
             by: { [findings[$0].metric, findings[$0].category == nil ? "all" : "categories"] }
         ).values {
             let corrected = Assessment.corrected(places.map { findings[$0].assessment })
@@ -197,26 +238,33 @@ extension RunComparison {
         } + (codes[0] == codes[1] ? [] : ["The runs were made by \(codes[0]) and \(codes[1])."])
     }
 
-    private static func gaps(_ one: ReportContent, _ other: ReportContent) -> [Gap] {
-        let apart = one.metricsWithOtherReference(than: other)
-        return (one.metrics + other.metrics).map(\.id).uniqued().compactMap { id in
-            let reason =
-                apart.contains(id)
-                ? "computed against other reference videos"
-                : reason(one.metrics.first { $0.id == id }, other.metrics.first { $0.id == id })
-            return reason.map { Gap(metric: id, reason: $0) }
+    private static func gaps(
+        _ one: ReportContent, _ other: ReportContent, _ columns: [PairedColumns], _ allowed: Allowances
+    ) -> [Gap] {
+        (one.metrics + other.metrics).grouped(by: \.id).compactMap { both in
+            let id = both[0].id
+            guard both.count == 2 else { return Gap(metric: id, reason: "only one of the runs has it") }
+            if let unavailable = both[0].unavailable ?? both[1].unavailable {
+                return Gap(metric: id, reason: unavailable.reason)
+            }
+            let differences = columns.filter { $0.metric.id == id }.flatMap(\.differences)
+            // Values against different references have no blocks in common, so that they cannot be tested even on request.
+            return differences.first {
+                $0.changesQuantity && ($0.kind == .reference || !allowed.contains($0.kind))
+            }.map {
+                Gap(metric: id, reason: reason($0))
+            }
         }
     }
 
-    /// Why two columns do not hold the same quantity; nil where they do.
-    private static func reason(_ one: MetricInfo?, _ other: MetricInfo?) -> String? {
-        guard let one, let other else { return "only one of the runs has it" }
-        guard one.version == other.version else {
-            return "computed as version \(one.version) here and version \(other.version) there"
+    private static func reason(_ difference: BasisDifference) -> String {
+        let values = [difference.value, difference.baselineValue]
+        return switch difference.kind {
+        case .version: "computed as version \(values[0]) here and version \(values[1]) there"
+        case .weights:
+            "computed with other weights or arithmetic (\(values[0].prefix(12))… and \(values[1].prefix(12))…)"
+        default: "computed against other reference videos"
         }
-        if let unavailable = one.unavailable ?? other.unavailable { return unavailable.reason }
-        guard let weights = one.identity, let others = other.identity, weights != others else { return nil }
-        return "computed with other weights or arithmetic (\(weights.prefix(12))… and \(others.prefix(12))…)"
     }
 }
 
@@ -271,22 +319,25 @@ private struct PairedWork {
     let system: System
     let baselineRun: Report
     let baseline: System
-    let isOneRun: Bool
     let margins: Margins
 
     var pair: RunComparison.Pair { .init(system: system.title, baseline: baseline.title) }
 
-    /// Over all videos, then by category; none without a pair.
-    ///
-    /// - Parameter sequence: set if a run has stopped early. Categories are then not tested.
-    func findings(_ metric: MetricInfo, _ sequence: Assessment.Sequence?) -> [PairedFinding] {
-        // What a run's report compares, or all scores where the systems come from two runs.
-        func source(_ run: Report, _ system: System) -> MeanSource {
-            let scores =
-                isOneRun
-                ? run.aggregates.compared(system.id, metric.id) : run.aggregates.all(system.id, metric.id)
-            return MeanSource(system.id, metric.id, run.content, scores: scores)
+    /// nil unless both runs have the metric.
+    func columns(in metric: String) -> ColumnPair? {
+        func column(_ run: Report, _ system: System) -> ScoreColumn? {
+            run.content.metrics.first { $0.id == metric }.map {
+                ScoreColumn(system.id, $0, in: run.content, scores: run.aggregates.all(system.id, metric))
+            }
         }
+        guard let model = column(run, system), let other = column(baselineRun, baseline) else { return nil }
+        return ColumnPair(model, other)
+    }
+
+    /// Over all videos, then by category; none without a pair. A sequential test has no categories.
+    func findings(_ columns: ColumnPair) -> [PairedFinding] {
+        let metric = columns.model.metric
+        let method = Assessment.Method(metric, margins, run.bootstrap)
         func finding(_ assessment: Assessment, _ category: String?, _ clusters: [PairedScores.Cluster])
             -> PairedFinding
         {
@@ -295,19 +346,9 @@ private struct PairedWork {
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
-        var method = Assessment.Method(metric, margins, run.bootstrap)
-        method.sequence = sequence
-        let one = source(run, system)
-        let other = source(baselineRun, baseline)
-        let clusters = PairedScores(one.scores, other.scores).clusters
-        let overall =
-            isOneRun
-            ? run.comparisons.assessment(of: system.id, against: baseline.id, in: metric.id)?.judged(
-                with: method.margin)
-            : Assessment(one, against: other, method)
-        guard let overall else { return [] }
-        guard sequence == nil else { return [finding(overall, nil, clusters)] }
-        let categories = Dictionary(grouping: clusters, by: \.category)
+        guard let overall = columns.assessment(method) else { return [] }
+        let clusters = columns.paired.clusters
+        let categories = Dictionary(grouping: columns.sequence == nil ? clusters : [], by: \.category)
         return [finding(overall, nil, clusters)]
             + run.content.suite.categories.compactMap { category in
                 let own = categories[category.name] ?? []

@@ -36,7 +36,10 @@ package struct SuiteComparisons: Sendable {
 
     package init(_ parts: [Part], gaps: [Gap]) {
         precondition(!parts.isEmpty)
-        self.parts = parts
+        var gates = RegressionGate.corrected(parts.compactMap(\.gate))[...]
+        self.parts = parts.map {
+            Part(suite: $0.suite, comparison: $0.comparison, gate: $0.gate == nil ? nil : gates.popFirst())
+        }
         self.gaps = gaps
     }
 
@@ -146,11 +149,15 @@ extension SuiteComparisons {
                 ]
             }
         }
+        let samples = gates.compactMap(\.samples).min()
         let gate = outcome.map { outcome -> JSONObject in
             [
                 "outcome": outcome, "samples_needed": samplesNeeded,
                 "checks": entries { $0.gate?.checks ?? [] },
                 "unchecked": gates.flatMap(\.unchecked).map(\.id).uniqued(),
+                "defects": entries { $0.gate?.defects ?? [] }, "tests": gates[0].tests, "samples": samples,
+                "unseen_failure_rate": samples.map(RegressionGate.unseenFailureRate),
+                "remarks": gates.flatMap(\.remarks).uniqued(),
             ]
         }
         let record: JSONObject = [
@@ -158,7 +165,10 @@ extension SuiteComparisons {
             "format": "i2vbench.comparison", "format_version": 1, "run": facts(last.run),
             "baseline_run": facts(last.baselineRun), "findings": entries(\.comparison.findings),
             "totals": totals.isEmpty ? nil : totals, "gaps": entries(\.comparison.gaps),
-            "apart": apart.isEmpty ? nil : apart, "notices": parts.flatMap(\.comparison.notices).uniqued(),
+            "apart": apart.isEmpty ? nil : apart,
+            "notices": parts.flatMap {
+                $0.comparison.unlikeScores + $0.comparison.unpairedModels + $0.comparison.notices
+            }.uniqued(),
             "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
             "uncompared_suites": suites.isEmpty ? nil : gaps,
         ]

@@ -4,8 +4,12 @@ extension ReportContent {
     /// What a report of several runs calls their systems, so that different ones have different names: by their folders, with as
     /// much of the paths as tells them apart.
     ///
-    /// - Parameter rows: the systems of all runs, each with the place of its store and the number of its run.
-    package static func names(of rows: [(system: System, store: String, run: Int64)]) -> [String] {
+    /// - Parameters:
+    ///   - rows: the systems of all runs, each with the place of its store and the number of its run.
+    ///   - areScoredAlike: whether two of them that have the same videos also have the same scores.
+    package static func names(
+        of rows: [(system: System, store: String, run: Int64)], areScoredAlike: (Int, Int) -> Bool
+    ) -> [String] {
         // Where a run made the videos, its own folder says more.
         let folders = rows.map { system, store, _ -> [String] in
             let own = system.weights == nil ? system.folder : nil
@@ -14,7 +18,9 @@ extension ReportContent {
         var names = rows.map(\.system.id)
         func places(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
         func areDifferent(_ name: String) -> Bool {
-            Set(places(name).compactMap { rows[$0].system.contents }).count > 1
+            let places = places(name)
+            return Set(places.compactMap { rows[$0].system.contents }).count > 1
+                || places.contains { one in places.contains { one < $0 && !areScoredAlike(one, $0) } }
         }
         // The default name of a single system of imported videos says nothing beside others.
         let unnamed = System.unnamed
@@ -26,8 +32,13 @@ extension ReportContent {
             let enough = (1...max(1, places.map { folders[$0].count }.max() ?? 1)).first { length in
                 Set(places.map { folders[$0].suffix(length) }).count == places.count
             }
+            let needsStore = Set(places.map { rows[$0].run }).count < places.count
             for place in places {
-                // Two runs over the same folder differ in what it held.
+                // Two runs over the same folder differ in what it held, or in how it was scored.
+                if enough == nil, needsStore {
+                    names[place] = "\(folders[place].last ?? name) (\(rows[place].store):\(rows[place].run))"
+                    continue
+                }
                 let run = enough == nil ? ["run \(rows[place].run)"] : []
                 let folder = (folders[place].suffix(enough ?? 1) + run).joined(separator: "-")
                 names[place] = folders[place].last == name ? folder : "\(name) (\(folder))"
@@ -76,10 +87,9 @@ extension ReportContent {
 
     /// Takes what several runs have, of which this is the first.
     private mutating func take(_ contents: [ReportContent]) throws {
-        for (place, other) in contents.enumerated() {
-            for one in contents[..<place] { try one.requireSameReference(as: other) }
-        }
-        metrics = try Self.metrics(of: contents)
+        try Self.requireOneQuantityPerMetric(contents)
+        metrics = Self.metrics(of: contents)
+        sequences = Self.sequences(of: contents)
         systems = contents.flatMap(\.systems).uniqued(by: \.id)
         // A value goes before the lack of one, whichever run has it.
         var places = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.place, $0) })
@@ -95,15 +105,20 @@ extension ReportContent {
         failures = contents.flatMap(\.failures).uniqued().filter {
             !scored.contains(Place(video: $0.video, metric: $0.stage))
         }
-        setValues = contents.flatMap(\.setValues).uniqued { [$0.system, $0.metric] }
+        setValues = contents.flatMap { $0.setValues.map($0.withReference) }.uniqued {
+            [$0.system, $0.metric]
+        }
         setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.system, $0.metric) == nil }
         costs = contents.flatMap(\.costs).uniqued(by: \.system)
         curves = contents.flatMap(\.curves).uniqued { Place(video: $0.video, metric: $0.id) }
         timelines = Self.joinedTimelines(of: contents)
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
-        margins = contents.lazy.compactMap(\.margins).first
         notes = contents.flatMap(\.notes).uniqued()
+        if Set(contents.map { $0.margins ?? Margins() }).count > 1 {
+            margins = nil
+            notes.append("The runs have different margins, so the default is used; choose one with --margin")
+        }
         let haveSameFiles = contents.allSatisfy { $0.files == files }
         files = contents.flatMap { content in
             (content.files ?? []).map { files in
@@ -112,8 +127,8 @@ extension ReportContent {
                 return files
             }
         }.uniqued()
-        // One run that stopped early makes all tests sequential. What it waited for concerns that run alone.
-        stopping = contents.lazy.compactMap(\.stopping).first
+        // What a run has waited for concerns that run alone.
+        stopping = sequences.isEmpty ? nil : contents.lazy.compactMap(\.stopping).first
         stopping?.pairs = []
         published = PublishedResults.bundled.selecting(
             contents.flatMap { $0.published?.tables.map(\.id) ?? [] })
@@ -129,38 +144,60 @@ extension ReportContent {
         (provenance.run, provenance.reference) = (nil, nil)
     }
 
-    /// Metrics of sets that both have, computed against different real videos.
-    func metricsWithOtherReference(than other: ReportContent) -> [String] {
-        guard let referenceHash, let hash = other.referenceHash, referenceHash != hash else { return [] }
-        return setValues.filter { value in
-            value.referenceVideos != nil && other.setValues.contains { $0.metric == value.metric }
-        }.map(\.metric)
-    }
-
-    private func requireSameReference(as other: ReportContent) throws {
-        guard let metric = metricsWithOtherReference(than: other).first else { return }
-        throw ReportError.incomparable(
-            what: metric, expected: "one set of reference videos in all runs",
-            found: "“\(reference ?? "")” and “\(other.reference ?? "")”, which differ",
-            advice: "Score all systems with the same --reference.")
-    }
-
-    /// Each metric once. Only runs that have values of it must agree in version and weights.
-    private static func metrics(of contents: [ReportContent]) throws -> [MetricInfo] {
-        let computed = contents.flatMap { content in
-            let ids = Set(content.valueCounts.values.flatMap(\.keys))
-            return content.metrics.filter { ids.contains($0.id) }
+    /// Of each column, that of the first run with values in it. A run that has all samples makes the test a fixed one.
+    private static func sequences(of contents: [ReportContent]) -> [Column: SampleSequence] {
+        var found: [Column: SampleSequence] = [:]
+        var fixed: Set<Column> = []
+        for content in contents {
+            for (system, counts) in content.valueCounts {
+                for metric in counts.keys {
+                    let column = Column(system: system, metric: metric)
+                    if let sequence = content.sequence(of: system, metric) {
+                        found[column] = found[column] ?? sequence
+                    } else {
+                        fixed.insert(column)
+                    }
+                }
+            }
         }
-        return try contents.flatMap(\.metrics).grouped(by: \.id).map { alike in
-            let rivals = computed.filter { $0.id == alike[0].id }
-            let own = (rivals + alike).first { $0.unavailable == nil } ?? alike[0]
-            guard let odd = rivals.first(where: { ($0.version, $0.identity) != (own.version, own.identity) })
-            else { return own }
+        return found.filter { !fixed.contains($0.key) }
+    }
+
+    /// The metrics that have values.
+    private var computedMetrics: [MetricInfo] {
+        let ids = Set(valueCounts.values.flatMap(\.keys))
+        return metrics.filter { ids.contains($0.id) }
+    }
+
+    /// A table has one heading for a metric, and one label for its weights.
+    private static func requireOneQuantityPerMetric(_ contents: [ReportContent]) throws {
+        let columns = contents.flatMap { content in
+            content.computedMetrics.map { metric in
+                let system = content.setValues.first { $0.metric == metric.id }?.system
+                return ScoreColumn(system ?? "", metric, in: content, scores: [])
+            }
+        }
+        for alike in columns.grouped(by: \.metric.id) {
+            let differences = alike.dropFirst().flatMap { ColumnPair(alike[0], $0).differences }
+            guard let difference = differences.first(where: \.changesQuantity) else { continue }
+            let isReference = difference.kind == .reference
+            let references = contents.compactMap(\.reference).uniqued()
             throw ReportError.incomparable(
-                what: own.id, expected: "one version and one set of weights in all runs",
-                found: "versions \(own.version) and \(odd.version), weights "
-                    + "\(own.identity?.prefix(12) ?? "none") and \(odd.identity?.prefix(12) ?? "none")",
-                advice: "Score all systems with the same weights.")
+                what: alike[0].metric.id,
+                expected:
+                    "one \(isReference ? "set of reference videos" : "version and one set of weights") in all runs",
+                found: isReference
+                    ? "\(ReportSections.listed(references)), which differ"
+                    : "a difference in \(difference.text)",
+                advice: "Score all systems with the same \(isReference ? "--reference" : "weights").")
+        }
+    }
+
+    /// Each metric once, as a run that has values of it describes it.
+    private static func metrics(of contents: [ReportContent]) -> [MetricInfo] {
+        let computed = contents.flatMap(\.computedMetrics)
+        return contents.flatMap(\.metrics).grouped(by: \.id).map { alike in
+            (computed.filter { $0.id == alike[0].id } + alike).first { $0.unavailable == nil } ?? alike[0]
         }
     }
 }

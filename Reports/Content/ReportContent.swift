@@ -47,6 +47,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var margins: Margins?
     /// nil unless the run stops when its comparisons are decided.
     package var stopping: StoppingRule?
+    /// The columns that come from runs that stopped early.
+    package var sequences: [Column: SampleSequence] = [:]
 
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
@@ -143,6 +145,8 @@ extension ReportContent {
         package var movements: [CameraMovement]?
         /// The values of the clips that the value is the mean of, for VBench-Long's metrics.
         package var clips: [Double]?
+        /// What it was computed from. Files do not have it.
+        package var basis = ScoreBasis()
 
         var place: Place { Place(video: video, metric: metric) }
 
@@ -176,6 +180,8 @@ extension ReportContent {
         public var result: Statistics.SetValue
         /// Values that agree in it are of the same samples, seeds and reference, block by block.
         public var pairing: String?
+        /// What it was computed from. Files do not have it.
+        package var basis = ScoreBasis()
 
         public init(
             system: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil
@@ -284,9 +290,16 @@ extension ReportContent {
 }
 
 extension ReportContent {
+    package var systemNames: [(name: String, id: String)] { systems.names }
+
+    package func system(called name: String) -> System? { systems.called(name) }
+}
+
+extension [System] {
     /// What people call the systems, with their ids: titles, also as tables shorten them, then ids, numbers from 1 and the
     /// folders of their videos. No name stands for two.
-    package var systemNames: [(name: String, id: String)] {
+    fileprivate var names: [(name: String, id: String)] {
+        let systems = self
         let places = systems.indices
         let short = systems.withShortTitles
         let names: [(String?, Int)] =
@@ -297,12 +310,10 @@ extension ReportContent {
             .uniqued(by: \.name)
     }
 
-    package func system(called name: String) -> System? {
-        systemNames.first { $0.name == name }.flatMap { found in systems.first { $0.id == found.id } }
+    package func called(_ name: String) -> System? {
+        names.first { $0.name == name }.flatMap { found in first { $0.id == found.id } }
     }
-}
 
-extension [System] {
     /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
     /// and a control is labelled.
     package var withShortTitles: [System] {

@@ -28,23 +28,22 @@ package struct FactorialEffect: Sendable, Equatable {
     ) -> [FactorialEffect] {
         let ranked = aggregates.common[metric.id]?.systems ?? []
         guard design.variants.values.allSatisfy(ranked.contains) else { return [] }
-        func average(sign isPositive: Bool, _ components: [Ablation.Component]) -> MeanSource {
+        func average(sign isPositive: Bool, _ components: [Ablation.Component]) -> ScoreColumn {
             let rows = Ablation.factorialRows.filter { row in
                 components.count { !row[$0] }.isMultiple(of: 2) == isPositive
             }
-            return MeanSource(
+            return ScoreColumn(
                 averaging: rows.compactMap { design.variants[$0] }.map {
-                    MeanSource($0, metric.id, content, scores: aggregates.compared($0, metric.id))
+                    ScoreColumn($0, metric, in: content, scores: aggregates.compared($0, metric.id))
                 })
         }
         let measured = Ablation.combinations.compactMap { components -> FactorialEffect? in
             var method = Assessment.Method(metric, content.margins, bootstrap)
             // An interaction is neither good nor bad.
             if components.count > 1 { method.direction = .neither }
-            return Assessment(
-                average(sign: true, components), against: average(sign: false, components), method
-            )
-            .map {
+            return ColumnPair(average(sign: true, components), average(sign: false, components)).assessment(
+                method
+            ).map {
                 FactorialEffect(
                     metric: metric.id, model: design.title, components: components, assessment: $0)
             }
@@ -82,12 +81,13 @@ extension FactorialEffect: Codable {
     }
 }
 
-extension MeanSource {
+extension ScoreColumn {
     /// The average of several variants: video by video where all of them have a score, or block by block.
-    fileprivate init(averaging sources: [MeanSource]) {
+    fileprivate init(averaging sources: [ScoreColumn]) {
         let anonymous = sources.flatMap(\.scores).map { score in
             var score = score
             score.video.system = ""
+            score.basis = ScoreBasis()
             return score
         }
         let scores = anonymous.grouped(by: \.video).filter { $0.count == sources.count }.map { alike in
@@ -95,7 +95,9 @@ extension MeanSource {
             score.value = Self.mean(alike.compactMap(\.value))
             return score
         }
-        self.init(scores: scores, set: Self.average(sources.compactMap(\.set)), samples: sources[0].samples)
+        self.init(
+            metric: sources[0].metric, scores: scores, set: Self.average(sources.compactMap(\.set)),
+            samples: sources[0].samples)
     }
 
     private static func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
@@ -110,6 +112,8 @@ extension MeanSource {
         average.value = Self.mean(sets.map(\.result.value))
         average.biasCorrected = mean { $0.biasCorrected }
         average.standardError = mean { $0.standardError }
+        let kernels = sets.compactMap(\.result.unpairedKernel)
+        average.unpairedKernel = kernels.count == sets.count ? BlockValues.mean(of: kernels) : nil
         let parts = average.blocks.count
         let blocks = (0..<parts).compactMap { part in
             sets.allSatisfy { $0.blocks.count == parts }

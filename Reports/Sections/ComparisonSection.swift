@@ -28,6 +28,10 @@ extension ReportSections {
         let sentences =
             ["\(names).", "Tests: \(methods(of: shown))."]
             + VerdictLegend(shown, margins: content.margins, metrics: metrics).sentences
+            + [
+                content.margins == nil
+                    ? Margins.advice(metrics) { assessments($0).compactMap(\.self).first } : nil
+            ].compactMap(\.self)
             + (omitted > 0
                 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         let table = Table(

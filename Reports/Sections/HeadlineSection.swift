@@ -4,8 +4,10 @@ extension ReportSections {
     /// The result in a few paragraphs: what each factor does, or which model is best.
     var headline: [Block] {
         let headline = Headline(self)
+        let unlike = report.unlikeScores.joined(separator: " ")
         return
             ([stoppingConclusion, bestConclusion].compactMap(\.self) + headline.paragraphs
+            + (unlike.isEmpty ? [] : [[.strong("Not scored alike."), .text(" " + unlike)]])
             + headline.controlParagraphs)
             .map(Block.paragraph)
     }
@@ -117,7 +119,7 @@ extension Headline {
         }
         if !open.isEmpty {
             let unmeasured = open.flatMap(unchecked).filter {
-                !sections.scoredMetrics.contains(where: $0.isShown)
+                !sections.scoredMetrics.contains(where: $0.isRuledOut)
             }
             let missing = unmeasured.map(\.measure).uniqued()
             sentences.append(start(open) + (missing.isEmpty ? "." : "; measure \(Self.list(missing)), too."))
@@ -150,7 +152,10 @@ extension Headline {
     private func unchecked(_ lead: Lead) -> [Weakness] {
         Weakness.all.filter { weakness in
             weakness.improves(lead.metric)
-                && lead.others.contains { checks(of: weakness, lead.winner, against: $0).isEmpty }
+                && lead.others.contains {
+                    !checks(of: weakness, lead.winner, against: $0).map(\.metric).contains(
+                        where: weakness.isRuledOut)
+                }
         }
     }
 }

@@ -7,7 +7,7 @@ extension ReportSections {
         guard !rule.pairs.isEmpty else {
             return [
                 .strong("Includes a run that stopped early."),
-                " Verdicts come from confidence sequences, and published results are left out.",
+                " Its verdicts come from confidence sequences, and published results are left out.",
             ]
         }
         let counts = stopping.variants.map(\.samples).sorted()

@@ -10,14 +10,14 @@ struct VerdictLegend {
         margin = (margins ?? Margins()).words(for: metrics)
     }
 
-    var sentences: [String] { [equivalence, correction, openVerdicts].compactMap(\.self) + reasons }
+    var sentences: [String] { [equivalence, correction, kernel, openVerdicts].compactMap(\.self) + reasons }
 
     private var equivalence: String? {
         guard assessments.contains(where: \.isTested) else { return nil }
         return "Equivalent: the confidence interval lies within the margin, \(margin)."
     }
 
-    private var correction: String? {
+    var correction: String? {
         let sizes = Set(assessments.filter(\.isTested).map(\.tests)).sorted()
         guard let largest = sizes.last else { return nil }
         let rule = "A difference counts if p < \(NumberFormat.exact(Comparison.level))"
@@ -30,6 +30,12 @@ struct VerdictLegend {
         guard largest > 1 else { return "\(rule); each metric has one test, so p needs no correction." }
         let counts = Headline.list(sizes.map(String.init), last: "or")
         return "\(rule), after Holm's correction over \(counts) tests in each metric."
+    }
+
+    private var kernel: String? {
+        guard assessments.contains(where: { $0.kernel != nil && $0.isTested }) else { return nil }
+        return
+            "For distances to paired reference videos, p is that of the kernel distance without pairs of one sample."
     }
 
     private var openVerdicts: String? {

@@ -56,7 +56,6 @@ struct EventsFormatTests {
             "grid",
             "grid A --tau 1000,850 --d0 0.25,0.5 --baseline --weights demo --metrics flicker --steps 1 --frames 4 --width 32 --height 32",
         ],
-        ["stopped", "score calm noisy --metrics flicker --until-decided flicker"],
     ])
     func aRepeatedCommandKeepsEveryScoreAndComputesNothing(_ folderAndCommand: [String]) throws {
         let folder = folderAndCommand[0]
@@ -67,6 +66,15 @@ struct EventsFormatTests {
         #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
         #expect(try rows(Self.scores, in: folder) == before)
         #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 15)
+    }
+
+    @Test func aStoppedRunKeepsItsRuleAndItsScores() throws {
+        let scores = "SELECT variant, sample, value FROM video_scores WHERE run = 1 ORDER BY 1, 2"
+        let before = try rows(scores, in: "stopped")
+        #expect(before.count == 16)
+        try run("score calm noisy --metrics flicker --until-decided flicker --out stopped")
+        #expect(try rows(scores, in: "stopped") == before)
+        #expect(try run("show stopped:1").output.contains("Every comparison is decided"))
     }
 
     @Test func earlierRunsHaveTheirSettingsAndAnOverallReport() throws {

@@ -31,6 +31,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Plan/RunConfiguration": [],
         "Sources/Evaluation/Harness/Plan/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Harness/Plan/DatasetOutline": generating,
+        "Sources/Evaluation/Harness/Plan/Variants": generating,
         "Sources/Evaluation/Harness/Provenance": [],
         "Sources/Evaluation/Harness/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
@@ -49,6 +50,7 @@ struct MessageOptionTests {
         "add prompts with": ["score"],
         "add images with": ["score"],
         "the suite “…” needs its dataset": generating,
+        "--generator-option …=": ["run", "ablate", "grid"],
         "a program under --generator": ["run", "ablate", "grid"],
         "Options of bundled generators": generating,
     ]

@@ -14,7 +14,7 @@ struct PlanProcessTests {
             ])
         #expect(result.status == 0 && result.errors.isEmpty)
         let stable = result.output.split(separator: "\n").filter {
-            !["time", "memory", "disk"].contains($0.prefix { $0 != " " })
+            !["time", "memory", "disk", "fixed"].contains($0.prefix { $0 != " " })
         }
         #expect(
             stable.map(String.init) == [
@@ -25,6 +25,10 @@ struct PlanProcessTests {
                 "           ConsistI2V w/o FrameInit & T.Cond. (demo weights)",
                 "           ConsistI2V w/o FrameInit, T.Cond. & S.Cond. (demo weights)",
                 "           real clips",
+                "factors    FrameInit (on, off)",
+                "           T.Cond (on, off)",
+                "           S.Cond (on, off)",
+                "tests      FrameInit, T.Cond, S.Cond: 3 comparisons",
                 "seeds      0..2",
                 "encoding   h264-crf10",
                 "metrics    temporal_flickering",

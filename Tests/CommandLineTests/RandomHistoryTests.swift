@@ -146,6 +146,7 @@ private final class ScoringHistory {
 private final class SweepHistory {
     enum Edit: CaseIterable {
         case addSeed, addSample, changePrompt, replaceCheckpoint, replaceReference, conditioningFrames
+        case addLevel
     }
 
     /// What a generated video depends on.
@@ -164,6 +165,8 @@ private final class SweepHistory {
     private var seeds = [0]
     private var checkpoint = "first"
     private var conditioningFrames = 1
+    /// The checkpoints of the model `old`; several are a factor.
+    private var levels = ["old"]
     /// The videos in the results folder. Shards do not look there.
     private var merged: Set<Video> = []
 
@@ -172,7 +175,7 @@ private final class SweepHistory {
         suites: [{ suite: samples.csv, name: mine }]
         systems:
           - { system: model.py, name: new, options: { ckpt: new.ckpt } }
-          - { system: model.py, name: old, options: { ckpt: old.ckpt } }
+          - { system: model.py, name: old, options: { ckpt: \(levels.count > 1 ? "\(levels.map { $0 + ".ckpt" })" : "old.ckpt") } }
         seeds: \(seeds)
         metrics: [\(Self.metrics.joined(separator: ", "))]
         weights: demo
@@ -181,7 +184,7 @@ private final class SweepHistory {
     }
 
     /// A text for each variant of the plan, which changes whenever its videos do.
-    private var variants: [String] { [checkpoint, "old"] }
+    private var variants: [String] { [checkpoint] + levels }
 
     private var videos: Set<Video> {
         var videos: Set<Video> = []
@@ -224,6 +227,9 @@ private final class SweepHistory {
         case .replaceCheckpoint: checkpoint = "second"
         case .replaceReference: try project.put("real/\(name).npy", 1000)
         case .conditioningFrames: conditioningFrames = 2
+        case .addLevel:
+            levels.append("older")
+            try project.write("older", to: "older.ckpt")
         }
     }
 

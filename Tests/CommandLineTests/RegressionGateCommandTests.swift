@@ -22,7 +22,10 @@ struct RegressionGateCommandTests {
     }
 
     @Test func theExitCodeIsTheOutcome() throws {
-        try project.run(["compare", "runs/old", "runs/noisy", "--fail-if-worse"], status: 0)
+        try project.run(["compare", "runs/old", "runs/noisy", "--fail-if-worse"], status: 4)
+        try project.run(
+            ["compare", "runs/old", "runs/noisy", "--fail-if-worse", "--allow", "blank,frozen,motion"],
+            status: 0)
         try project.run(["compare", "runs/noisy", "runs/old", "--fail-if-worse"], status: 3)
         try project.run(
             ["compare", "runs/noisy", "runs/old", "--fail-if-worse", "--margin", "90%"], status: 0)

@@ -127,13 +127,13 @@ import Testing
         let pair = RunComparison.Pair(system: "Model", baseline: "Model w/o S.Cond.")
         let comparison = try RunComparison(report, with: report, pairs: [pair])
         #expect(comparison.findings.first?.verdict == .better)
-        #expect(comparison.legend.contains { $0.contains("Holm's correction over 4 tests") })
+        #expect(comparison.legend.contains { $0.contains("each metric has one test") })
         let record =
             try JSONSerialization.jsonObject(with: Data(try comparison.json.utf8)) as? [String: Any]
         let finding = try #require((record?["findings"] as? [[String: Any]])?.first)
         #expect(finding["verdict"] as? String == "better")
         #expect(finding["direction"] as? String == "higher")
-        #expect(finding["tests"] as? Int == 4)
+        #expect(finding["tests"] as? Int == 1)
         let lenient = try RunComparison(report, with: report, pairs: [pair], margins: Margins("50%"))
         #expect(lenient.findings.first?.verdict == .equivalent)
     }

@@ -45,7 +45,7 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
     {
         let run = try report(["new": new, "old": old], direction: direction)
         return RegressionGate(
-            try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")], isPlanned: true)
+            try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")])
         )
     }
 

@@ -55,7 +55,7 @@ extension SampleBlocks {
     @Test(arguments: [(1, 6), (3, 7), (10, 9)])
     func theFewestSamplesCanBeSignificant(tests: Int, expected: Int) throws {
         let test = PairedPermutationTest()
-        #expect(test.minimumClusters(tests: tests) == expected)
+        #expect(PairedPermutationTest.minimumClusters(tests: tests) == expected)
         for samples in [expected - 1, expected] {
             let outcome = try #require(test.outcome(ofDifferences: Array(repeating: [1], count: samples)))
             #expect((outcome.pValue * Double(tests) < 0.05) == (samples == expected))

@@ -178,7 +178,7 @@ struct OpeningTests {
             for _ in 0..<6 { group.addTask { try Store(path: path).rows("PRAGMA user_version") } }
             return try await group.reduce(into: [[String]]()) { $0.append($1) }
         }
-        #expect(versions == Array(repeating: ["14"], count: 6))
+        #expect(versions == Array(repeating: ["15"], count: 6))
     }
 
     @Test("Many who make one store at once get the same one")

@@ -87,6 +87,40 @@ struct DistributionSimulation {
         }
         simulation.printHeader(["Value / bias-corrected / N → ∞, over the population's distance"] + sizes)
         for row in corrections { simulation.printRow(row) }
+        try runKernelTest()
+    }
+
+    private static func isSignificant(_ parts: [(one: BlockValues, other: BlockValues)]) -> Bool {
+        PairedJackknife(parts)?.pValue ?? 1 < 0.05
+    }
+
+    /// The test behind the verdicts of FVD, at the size of I3D's features. Both models have the same distribution, but in the
+    /// second row one of them stays closer to the reference video of its sample.
+    private func runKernelTest() throws {
+        let sizes = [64, 256, 2048]
+        simulation.printHeader(["False positives at 400 dimensions, %"] + sizes.map { "N = \($0)" })
+        for resemblance in [0.8, 0.5] {
+            let name = "kernel test, correlations 0.8 and \(resemblance)"
+            guard simulation.includes(name) else { continue }
+            let models = [0.8, resemblance].map {
+                FeatureModel(dimension: 400, shift: 0.1, resemblance: $0, decay: 1.4, scale: 25)
+            }
+            let cells = try sizes.map { size in
+                var draws = simulation.draws(name, size)
+                var falsePositives = Frequency()
+                for _ in 0..<simulation.repetitions(1000) {
+                    let reference = models[0].reference(samples: size, &draws)
+                    let theirs = try SetFeatures(reference, .i3dTATS)
+                    let distances = try models.compactMap { model in
+                        try SetFeatures(model.videos(samples: size, following: reference, &draws), .i3dTATS)
+                            .unpairedDistance(to: theirs)
+                    }
+                    falsePositives.add(Self.isSignificant([(distances[0], distances[1])]))
+                }
+                return falsePositives.text
+            }
+            simulation.printRow([name] + cells)
+        }
     }
 
     private func padded(_ cells: [String]) -> [String] {
@@ -110,7 +144,9 @@ struct DistributionSimulation {
                 return try scenario.metric.evaluate(videos, against: .videos(reference))
             }
             let parts = zip(pair[0].blocks ?? [], pair[1].blocks ?? []).map { (one: $0, other: $1) }
-            outcome.falsePositives.add((PairedJackknife(parts)?.pValue ?? 1) < 0.05)
+            let kernels = pair.compactMap(\.unpairedKernel)
+            outcome.falsePositives.add(
+                Self.isSignificant(kernels.count == 2 ? [(kernels[0], kernels[1])] : parts))
             outcome.values += pair
         }
         // An interval is meant to cover the mean value of test sets of this size.
@@ -124,8 +160,7 @@ struct DistributionSimulation {
 
 /// Features with independent components, of which the k-th has the variance scale²/k^decay.
 private struct FeatureModel {
-    static let dimension = 32
-
+    var dimension = 32
     /// Of the generated features, in standard deviations of every component.
     var shift = 0.0
     /// Correlation of a generated video with the real clip of its sample.
@@ -139,7 +174,7 @@ private struct FeatureModel {
     var decay = 1.0
     var scale = 1.0
 
-    private var deviations: [Double] { (1...Self.dimension).map { scale * pow(Double($0), -decay / 2) } }
+    private var deviations: [Double] { (1...dimension).map { scale * pow(Double($0), -decay / 2) } }
 
     /// Both populations have the same covariance, so that only their means count.
     var frechetDistance: Double { deviations.reduce(0) { $0 + shift * shift * $1 * $1 } }
@@ -171,7 +206,7 @@ private struct FeatureModel {
     }
 
     private func vector(_ draws: inout Draws) -> [Double] {
-        (0..<Self.dimension).map { _ in isSkewed ? draws.exponential() - 1 : draws.normal() }
+        (0..<dimension).map { _ in isSkewed ? draws.exponential() - 1 : draws.normal() }
     }
 
     /// The vectors of one video, [frames, D].
@@ -186,7 +221,7 @@ private struct FeatureModel {
                 values.append(Float((value + shift) * deviation))
             }
         }
-        return Tensor([frames, Self.dimension], values)
+        return Tensor([frames, dimension], values)
     }
 }
 

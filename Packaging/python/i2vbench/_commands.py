@@ -172,6 +172,7 @@ def compare(
     margin: Optional[str] = None,
     fail_if_worse: bool = False,
     metrics: Optional[Sequence[str]] = None,
+    allow: Optional[Sequence[str]] = None,
 ) -> Comparison:
     """Tests whether two runs over the same samples differ.
 
@@ -183,9 +184,11 @@ def compare(
         fail_if_worse: whether to decide if the first is no worse than the margin. The answer is ``Comparison.outcome``;
             nothing is raised.
         metrics: those that ``fail_if_worse`` checks; by default all of the second run's.
+        allow: differences and defects that need not keep the first from passing, such as ``["length", "motion"]``.
     """
     words = ["compare", _folder(first), _folder(first if second is None else second), "--json"]
     words += command_options(system=system, baseline=baseline, margin=margin, fail_if_worse=fail_if_worse, metrics=metrics)
+    words += command_options(allow=allow)
     return Comparison(json.loads(execute(words)[0]))
 
 

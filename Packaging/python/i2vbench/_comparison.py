@@ -36,6 +36,10 @@ class Finding:
     scale: float = field(default=1, compare=False)
     #: The name of the suite, if sweeps with several suites were compared.
     suite: str | None = None
+    #: The p value before any correction. It is the same in reports and in the gate.
+    uncorrected_p_value: float | None = field(default=None, compare=False)
+    #: How the scores were not computed alike, such as ``"crop"`` or ``"length"``.
+    differences: tuple[str, ...] = ()
 
     @property
     def is_significant(self) -> bool:
@@ -50,12 +54,15 @@ class Comparison:
     outcome: str | None
     #: About how many samples would settle an undecided outcome.
     samples_needed: int | None
+    #: What a reader has to know: the correction, defects of the videos, and what was not compared or not scored alike.
+    remarks: list[str]
 
     def __init__(self, record: Mapping[str, Any]) -> None:
         self._record = dict(record)
         self.findings = [_finding(finding) for finding in record["findings"]]
         self.outcome = record.get("gate", {}).get("outcome")
         self.samples_needed = record.get("gate", {}).get("samples_needed")
+        self.remarks = list(dict.fromkeys([*record.get("gate", {}).get("remarks", []), *record.get("notices", [])]))
 
     def to_dict(self) -> dict[str, Any]:
         """What ``i2vbench compare --json`` prints."""
@@ -90,7 +97,7 @@ class Comparison:
             )
         outcome = [f"outcome: {self.outcome}"] if self.outcome else []
         gaps = [f"not compared: {gap['suite']}: {gap['reason']}" for gap in self._record.get("uncompared_suites", [])]
-        return header, rows, scale_remark([finding.scale for finding in overall]) + gaps + outcome
+        return header, rows, scale_remark([finding.scale for finding in overall]) + gaps + self.remarks + outcome
 
     def __repr__(self) -> str:
         return as_text(*self._table())
@@ -116,4 +123,6 @@ def _finding(record: Mapping[str, Any]) -> Finding:
         verdict=record.get("verdict"),
         scale=record.get("scale", 1),
         suite=record.get("suite"),
+        uncorrected_p_value=record.get("p_value"),
+        differences=tuple(difference["kind"] for difference in record.get("differences", [])),
     )

@@ -8,7 +8,8 @@ import Foundation
 ///     p = share of sign patterns s with |Σ sⱼcⱼ| ≥ |Σ cⱼ|
 ///
 /// All patterns are tested if at most `exactLimit` clusters have a sum other than zero. Otherwise `draws` random
-/// patterns are tested, and p = (1 + hits)/(1 + draws), which is never zero. The same differences in the same order
+/// patterns are tested, and p = (1 + hits)/(1 + draws), which is never zero. Without any hit, Chernoff's bound is
+/// used if it is smaller, so that a correction over thousands of tests can still be passed. The same differences in the same order
 /// always give the same p.
 ///
 /// Source: Fisher (1935), The Design of Experiments, section 21; Phipson and Smyth (2010) for the drawn form.
@@ -59,12 +60,10 @@ public struct PairedPermutationTest: Sendable, Hashable, Codable {
     /// The fewest clusters with which the test can be significant: all of them then differ in one direction.
     ///
     /// - Parameter tests: size of the family that Holm's correction is applied to.
-    /// - Returns: nil if no number suffices, because too few sign patterns are drawn.
-    package func minimumClusters(level: Double = 0.05, tests: Int = 1) -> Int? {
-        (2...exactLimit + 1).first { clusters in
-            let smallest = clusters <= exactLimit ? pow(0.5, Double(clusters - 1)) : 1 / Double(1 + draws)
-            return smallest * Double(tests) < level
-        }
+    package static func minimumClusters(level: Double = 0.05, tests: Int = 1) -> Int {
+        var clusters = 2
+        while pow(0.5, Double(clusters - 1)) * Double(tests) >= level { clusters += 1 }
+        return clusters
     }
 
     /// What counts as reaching the observed sum in spite of rounding.
@@ -104,7 +103,26 @@ public struct PairedPermutationTest: Sendable, Hashable, Codable {
             }
             if abs(total) >= threshold { hits += 1 }
         }
-        return Double(1 + hits) / Double(1 + draws)
+        let estimate = Double(1 + hits) / Double(1 + draws)
+        return hits == 0 ? min(estimate, Self.upperBound(sums)) : estimate
+    }
+
+    /// p ≤ 2·exp(−λS)·Π cosh(λcⱼ) for every λ ≥ 0, with S = |Σ cⱼ|. It is exact if all sums have one sign.
+    private static func upperBound(_ sums: [Double]) -> Double {
+        let largest = sums.map(abs).max() ?? 1
+        let sizes = sums.map { abs($0) / largest }
+        let total = abs(sums.reduce(0, +)) / largest
+        // The best λ solves Σ cⱼ·tanh(λcⱼ) = S; its logarithm is found by bisection.
+        var lower = -20.0
+        var upper = 12.0
+        for _ in 0..<40 {
+            let middle = (lower + upper) / 2
+            let slope = sizes.reduce(0) { $0 + $1 * tanh(exp(middle) * $1) }
+            if slope < total { lower = middle } else { upper = middle }
+        }
+        let rate = exp(lower)
+        let logarithm = sizes.reduce(-rate * total) { $0 + rate * $1 + log1p(exp(-2 * rate * $1)) - log(2) }
+        return max(2 * exp(logarithm), .leastNormalMagnitude)
     }
 }
 

@@ -1,4 +1,5 @@
-/// Compares two models at planned numbers of samples, and ends at the first one that gives a ``Verdict``.
+/// Compares two models at planned numbers of samples, and ends at the first one whose interval lies within the margin, or
+/// wholly beyond it on one side.
 ///
 /// The interval is a ``BettingInterval``, which needs a bound on the differences. At first that is the width of the metric's
 /// range, and the error rate holds for any distribution. Real differences are far smaller than that, and with this bound alone
@@ -17,7 +18,7 @@ package struct SequentialTest: Sendable {
         }
     }
 
-    /// The state at the test that gave a verdict, or at the last one.
+    /// The state at the test that decided, or at the last one.
     package struct Outcome: Sendable {
         /// How many samples of the order were taken, with or without scores.
         package var position: Int
@@ -30,6 +31,8 @@ package struct SequentialTest: Sendable {
         /// Before the correction for the number of comparisons.
         package var pValue: Double?
         package var verdict = Verdict.notEnoughData
+        /// A significant difference is not decided while it may still be within the margin.
+        package var isDecided = false
     }
 
     package static let significance = 0.05
@@ -44,6 +47,8 @@ package struct SequentialTest: Sendable {
     package var isRate = false
     /// The number of comparisons that share the significance level (Bonferroni's correction).
     package var comparisons = 1
+    /// If false, any significant difference ends the test, as in runs of earlier versions.
+    package var clearsMargin = true
 
     package init(range: Double?) { self.range = range }
 
@@ -72,7 +77,7 @@ package struct SequentialTest: Sendable {
             last = totals
             guard mayDecide(totals) else { continue }
             let outcome = outcome(of: totals)
-            if outcome.verdict != .notEnoughData { return outcome }
+            if outcome.isDecided { return outcome }
         }
         return last.map(outcome)
     }
@@ -112,7 +117,8 @@ package struct SequentialTest: Sendable {
     private func mayDecide(_ totals: Totals) -> Bool {
         guard let bets = bets(totals) else { return false }
         let width = margin.width(baseline: totals.baselineMean)
-        return totals.largest == 0 || bets.isAbove(0) || bets.isBelow(0)
+        let limit = clearsMargin ? width : 0
+        return totals.largest == 0 || bets.isAbove(limit) || bets.isBelow(-limit)
             || (bets.isAbove(-width) && bets.isBelow(width))
     }
 
@@ -129,6 +135,10 @@ package struct SequentialTest: Sendable {
             test: pValue * Double(comparisons) < Self.significance ? .significant : .notSignificant,
             goal: goal,
             margin: margin, baseline: outcome.baselineMean)
+        let width = margin.width(baseline: outcome.baselineMean)
+        let isBeyond = outcome.interval.map { $0.lower > width || $0.upper < -width } ?? false
+        outcome.isDecided =
+            outcome.verdict == .equivalent || outcome.verdict.isDifference && (isBeyond || !clearsMargin)
         return outcome
     }
 }

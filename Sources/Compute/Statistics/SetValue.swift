@@ -66,19 +66,24 @@ public struct SetValue: Sendable, Codable, Equatable {
     package var missingError: MissingEstimate?
     /// Why there is no bias-corrected value or no limit.
     package var missingCorrection: MissingEstimate?
+    /// What verdicts are based on if the samples have reference videos of their own; see ``UnpairedKernelDistance``.
+    package var unpairedKernel: BlockValues?
     /// Revision of the methods behind the estimates; nil in results from before they were calibrated.
     package var calibration: Int?
+
+    /// Revision 1 had no kernel distance for verdicts.
+    package static let currentCalibration = 2
 
     private enum CodingKeys: String, CodingKey {
         case value, videos, vectors, referenceVideos, referenceVectors, standardError, biasCorrected, limit,
             limitError, slope, points, parts, cautions = "warnings", blocks, samples, isShare, missingError,
-            missingCorrection, calibration
+            missingCorrection, calibration, unpairedKernel
     }
 
     public init(value: Double, videos: Int, vectors: Int) {
         (self.value, self.videos, self.vectors) = (value, videos, vectors)
         (points, cautions) = ([], [])
-        calibration = 1
+        calibration = Self.currentCalibration
     }
 
     /// Writes estimates that are withheld as null, so that readers still find their keys.
@@ -102,6 +107,7 @@ public struct SetValue: Sendable, Codable, Equatable {
         try fields.encodeIfPresent(isShare, forKey: .isShare)
         try fields.encodeIfPresent(missingError, forKey: .missingError)
         try fields.encodeIfPresent(missingCorrection, forKey: .missingCorrection)
+        try fields.encodeIfPresent(unpairedKernel, forKey: .unpairedKernel)
         try fields.encodeIfPresent(calibration, forKey: .calibration)
     }
 }

@@ -288,13 +288,13 @@ extension Store {
         ) { SetDetails(json: $0["details"], system: $0["label"]) }.first
     }
 
-    /// Whether an earlier program has left a run with error estimates that are known to be unreliable.
-    package func hasUncalibratedSets(run: Int64, code: String?) throws -> Bool {
+    /// Whether an earlier program has left a run with error estimates of an earlier revision.
+    package func hasUncalibratedSets(run: Int64, code: String?, revision: Int) throws -> Bool {
         try !fetch(
             """
             SELECT 1 FROM set_score LEFT JOIN engine ON engine.id = set_score.engine
-            WHERE run = ? AND code IS NOT ? AND details IS NOT NULL AND json_extract(details, '$.value.calibration') IS NULL
-            """, arguments: [run, code]
+            WHERE run = ? AND code IS NOT ? AND details IS NOT NULL AND coalesce(json_extract(details, '$.value.calibration'), 0) < ?
+            """, arguments: [run, code, revision]
         ) { _ in true }.isEmpty
     }
 

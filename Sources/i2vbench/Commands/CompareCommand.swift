@@ -18,7 +18,8 @@ struct CompareCommand: ExampleCommand {
 
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
-            affect the exit code.
+            affect the exit code. A model does not pass with new blank or frozen videos or a large loss of motion, or \
+            if its scores were computed from other frames or inputs; see --allow.
             """)
 
     static let examples = """
@@ -53,6 +54,15 @@ struct CompareCommand: ExampleCommand {
     var metrics: String?
 
     @Option(
+        help: .value(
+            "a,b",
+            "Differences and defects that need not keep the model from passing: \(Allowances.known.joined(separator: ", ")), or all."
+        ))
+    var allow: [String] = []
+
+    private var allowances: Allowances? { Allowances(allow.flatMap(HarnessOptions.list)) }
+
+    @Option(
         help: .value("folder", "Also write the comparison to this folder, as Markdown, LaTeX, CSV and JSON."))
     var out: String?
 
@@ -64,6 +74,7 @@ struct CompareCommand: ExampleCommand {
 
     func validate() throws {
         try require(!(json && markdown), "--json and --markdown cannot be combined.")
+        try require(allowances != nil, "--allow takes \(Allowances.known.joined(separator: ", ")), or all.")
         try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
         if first == second ?? first, system == nil || system == baseline {
             throw ValidationError(
@@ -77,8 +88,13 @@ struct CompareCommand: ExampleCommand {
     func run() throws {
         let pairing = try SuitePairing(
             first.openAll(store: store), baseline: (second ?? first).openAll(store: store))
-        let united = try pairing.pairs.map {
-            try JoinedReport.united([$0.run.report(), $0.baseline.report()])
+        let united = try pairing.pairs.map { pair in
+            let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { found, name in
+                var report = try found.report()
+                if let name { report.keepVideos(of: [name]) }
+                return report
+            }
+            return try JoinedReport.united(runs)
         }
         let result = try compare(united.map(\.reports), of: pairing)
         if let out {
@@ -123,7 +139,7 @@ struct CompareCommand: ExampleCommand {
             do {
                 let comparison = try RunComparison(
                     reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
-                    isPlanned: failIfWorse)
+                    allowed: allowances ?? Allowances())
                 let gate = failIfWorse && isChecked ? RegressionGate(comparison, metrics: checked) : nil
                 parts.append(.init(suite: runs.suite, comparison: comparison, gate: gate))
             } catch let error as ReportError {
@@ -158,7 +174,7 @@ struct CompareCommand: ExampleCommand {
     private static func text(_ gate: RegressionGate) -> String {
         let tables = gate.checks.grouped { [$0.pair.system, $0.pair.baseline] }.map { checks in
             var table = ConsoleTable(
-                ["metric"], numbers: ["new", "baseline", "difference", "interval"], ["verdict", "gate"])
+                ["metric"], numbers: ["new", "baseline", "difference", "interval", "N"], ["verdict", "gate"])
             table.rows = checks.map { check in
                 let metric = check.metric
                 let found = check.assessment
@@ -167,14 +183,18 @@ struct CompareCommand: ExampleCommand {
                         NumberFormat.cell($0, of: metric)
                     }
                     + [
-                        NumberFormat.interval(found?.interval, of: metric), found?.words ?? "not compared",
+                        NumberFormat.interval(found?.interval, of: metric),
+                        check.samples.map(String.init) ?? NumberFormat.missing,
+                        found?.words ?? "not compared",
                         check.outcome.rawValue,
                     ]
             }
             return heading(of: checks[0].pair, in: gate.comparison, "new", "baseline") + "\n" + table.text
                 + "\n"
         }
-        return (tables + gate.comparison.notices + gate.remarks + [gate.conclusion]).joined(separator: "\n")
+        return
+            (tables + gate.comparison.notices
+            + (gate.remarks + [gate.conclusion]).map(\.withoutControlCharacters)).joined(separator: "\n")
     }
 
     private static func heading(
@@ -217,7 +237,9 @@ struct CompareCommand: ExampleCommand {
             comparison.findings.isEmpty && comparison.gaps.isEmpty
             ? ["the runs have no samples in common"] : []
         return
-            (tables + comparison.legend + nothing + comparison.notices
+            (tables + comparison.legend + nothing
+            + (comparison.unlikeScores + comparison.unpairedModels).map(\.withoutControlCharacters)
+            + comparison.notices
             + comparison.apart.map { "not compared: \($0.system) and \($0.baseline): \($0.reason)" }
             + comparison.gaps.map { "not compared: \($0.metric): \($0.reason)" })
             .joined(separator: "\n")

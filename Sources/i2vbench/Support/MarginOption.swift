@@ -9,7 +9,8 @@ struct MarginOption: ParsableArguments {
         help: .value(
             "margin",
             "Largest difference that counts as equivalent: a percentage of the baseline (2%), a number in the "
-                + "units of the tables (0.5), or either for one metric (psnr=0.5); can be repeated (default: 1%)."
+                + "units of the tables (0.5), auto for one that fits each metric, or any of these for one metric "
+                + "(psnr=0.5); can be repeated (default: 1%)."
         ))
     var entries: [String] = []
 

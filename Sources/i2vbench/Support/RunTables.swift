@@ -21,7 +21,9 @@ struct RunTables {
         let table = SummaryTable(report)
         let conclusion = (table.hasFactors || content.stopping != nil) && pending == nil ? headline : []
         let lines =
-            [table.text] + totals + events + notes + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
+            [table.text] + totals + events + notes
+            + (conclusion.isEmpty ? report.unlikeScores.flatMap { $0.wrapped() } : [])
+            + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
         return lines.joined(separator: "\n").withoutControlCharacters
     }
 

@@ -1,4 +1,5 @@
 import Hashing
+import Reports
 import Store
 
 /// A row that a run shows although an earlier command computed it. The store keeps this as JSON, and its scores in `run_score`.
@@ -35,6 +36,13 @@ struct CarriedMetric: Sendable, Codable {
         var isOmission = true
     }
 
+    /// The rule of a source that stopped early, with this run's names of the samples.
+    struct Stopping: Sendable, Codable {
+        var rule: StoppingRule
+        /// Ids of the source's systems.
+        var systems: [String]
+    }
+
     /// As it was computed: with that command's weights.
     var metric: MetricInfo
     var sources: [Source] = []
@@ -51,6 +59,8 @@ struct CarriedMetric: Sendable, Codable {
     var setGaps: [Gap] = []
     /// Set if it stands in for a requested metric whose weights are missing.
     var note: String?
+    /// Set if all sources stopped early: the row keeps their sequential test.
+    var stopping: Stopping?
 }
 
 /// A carried metric with its scores.

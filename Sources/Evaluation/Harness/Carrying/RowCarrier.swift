@@ -1,6 +1,7 @@
 import Benchmarks
 import Foundation
 import Metrics
+import Reports
 import Store
 
 /// Chooses the rows of earlier commands that a run shows beside its own. It is the only code that reads other runs for a report,
@@ -321,6 +322,9 @@ extension RowCarrier {
                 }
             }
         }
+        if used.allSatisfy({ $0.source.run.plan.stopping != nil }) {
+            row.details.stopping = used.first.flatMap(stopping)
+        }
         takeSets(of: parts[0], into: &row.details)
         if let gap = plan.metrics.first(where: { $0.id == details.metric.id })?.unavailable {
             let source = parts[0].source.run
@@ -329,6 +333,15 @@ extension RowCarrier {
                 + "(\(gap.reason) \(gap.remedy))"
         }
         return row
+    }
+
+    private func stopping(of part: Part) -> CarriedMetric.Stopping? {
+        guard var rule = part.source.run.plan.stopping else { return nil }
+        let names = Dictionary(part.matches.map { ($0.theirs.sample, targets[$0.target].unit.sample) }) {
+            first, _ in first
+        }
+        rule.order = rule.order.map { names[$0] ?? $0 }
+        return CarriedMetric.Stopping(rule: rule, systems: part.source.run.plannedIDs)
     }
 
     private func describe(_ source: CarrySource) -> CarriedMetric.Source {

@@ -366,6 +366,7 @@ extension RunPlan {
                 frames: frames,
                 stopping: stopping.map {
                     $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
+                        + ($0.clearsMargin == true ? ["clears the margin"] : [])
                 })
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }

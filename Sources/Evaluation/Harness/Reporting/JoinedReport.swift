@@ -28,7 +28,7 @@ package struct JoinedReport {
         }
         var reports = runs.map(\.report)
         let trials = try Self.leaveOutTrials(&reports)
-        let matching = try Self.nameSamples(of: &reports)
+        let matching = Self.nameSamples(of: &reports)
         let systems = reports.indices.flatMap { run in
             reports[run].plan.systems.indices.map { (run: run, place: $0) }
         }
@@ -38,7 +38,11 @@ package struct JoinedReport {
                 run: reports[run].record.id
             )
         }
-        for ((run, place), name) in zip(systems, ReportContent.names(of: rows))
+        let names = ReportContent.names(of: rows) { one, other in
+            reports[systems[one].run].scoresAlike(
+                systems[one].place, reports[systems[other].run], systems[other].place)
+        }
+        for ((run, place), name) in zip(systems, names)
         where reports[run].plan.systems[place].id != name {
             let system = reports[run].plan.systems[place]
             // The variants of one model stay together, under the model's name with the same addition.
@@ -61,14 +65,14 @@ package struct JoinedReport {
         self.content = content
     }
 
-    /// The reports of several runs, with one name for each sample that they share.
+    /// The reports of several runs, with one name for each sample that they share. Their systems are not ranked.
     ///
     /// - Returns: also how samples with different names were recognised; nil where there are none.
     /// - Throws: `ReportError`.
     package static func united(_ runs: [RunReport]) throws -> (reports: [Report], matching: String?) {
         var runs = runs
-        let matching = try nameSamples(of: &runs)
-        return (try runs.map { try Report($0.content()) }, matching)
+        let matching = nameSamples(of: &runs)
+        return (try runs.map { try Report($0.content(), isRanked: false) }, matching)
     }
 
     /// Writes the report into a folder. That of a single run takes over the contact sheets and input images of the run's own.
@@ -156,14 +160,12 @@ extension JoinedReport {
     /// Lists the samples of all runs in each of them, under the names of the first run that has them.
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.
-    /// - Throws: `ReportError.incomparable` for samples whose prompts or real clips differ, under a metric that reads them.
-    private static func nameSamples(of runs: inout [RunReport]) throws -> String? {
+    private static func nameSamples(of runs: inout [RunReport]) -> String? {
         // Somebody's own files are one suite, whether their videos were generated, scored or rated.
         if runs.allSatisfy(\.plan.suite.areUserFiles) {
             for place in runs.indices { runs[place].plan.suite.id = runs[0].plan.suite.id }
         }
-        let own = runs
-        var (names, rule) = (runs.map { $0.samples.map(\.id) }, SampleMatching.Rule.name)
+        var rule = SampleMatching.Rule.name
         if Set(runs.map(\.plan.suite.id)).count == 1, Set(runs.map(\.samplesHash)).count > 1,
             let found = keys(of: runs)
         {
@@ -175,10 +177,10 @@ extension JoinedReport {
                     all.append(sample)
                 }
             }
-            (names, rule) = (found.keys.map { $0.compactMap { shown[$0] } }, found.rule)
+            let names = found.keys.map { $0.compactMap { shown[$0] } }
+            rule = found.rule
             for place in runs.indices { runs[place].take(all, names: names[place]) }
         }
-        for input in [MetricInput.prompt, .realClip] { try requireSame(input, in: own, names) }
         return rule == .name ? nil : rule.text
     }
 
@@ -202,30 +204,5 @@ extension JoinedReport {
             return nil
         }
         return (rule, matching.places.map { $0.map { "\($0.sample)" } })
-    }
-
-    /// Refuses values of one metric that were computed from different prompts or real clips of a sample.
-    ///
-    /// - Parameter names: what the report calls the samples of each run.
-    private static func requireSame(_ input: MetricInput, in runs: [RunReport], _ names: [[String]]) throws {
-        let (what, option) = input == .prompt ? ("prompts", "--prompts") : ("real clips", "--reference")
-        var known: [String: String] = [:]
-        for (run, names) in zip(runs, names) {
-            let metrics = run.plan.metrics.filter { metric in
-                metric.unavailable == nil
-                    && (try? MetricRegistry.metric(metric.id))?.descriptor.inputs.contains(input) == true
-            }
-            for (metric, (sample, name)) in metrics.lazy.flatMap({ metric in
-                zip(run.samples, names).lazy.map { (metric.id, $0) }
-            }) {
-                guard let value = input == .prompt ? sample.prompt : run.plan.realClips?[sample.id],
-                    let other = known.updateValue(value, forKey: "\(metric) \(name)"), other != value
-                else { continue }
-                throw ReportError.incomparable(
-                    what: metric, expected: "the same \(what) in all runs",
-                    found: "“\(other)” and “\(value)” for the sample “\(name)”",
-                    advice: "Score all systems with the same \(option).")
-            }
-        }
     }
 }

@@ -66,10 +66,11 @@ extension RunReport {
 
     /// Says which rows this run's command did not compute.
     var carriedNotes: [String] {
-        let groups = carried.filter { $0.note == nil }.map(\.metric).grouped(by: \.carriedFrom)
+        let groups = carried.filter { $0.note == nil }.grouped(by: \.metric.carriedFrom)
         return carried.compactMap(\.note)
-            + groups.map { metrics in
-                "\(metrics.map(\.id).joined(separator: ", ")): carried over from \(metrics[0].carriedFrom ?? "")"
+            + groups.map { rows in
+                "\(rows.map(\.metric.id).joined(separator: ", ")): carried over from \(rows[0].metric.carriedFrom ?? "")"
+                    + (rows[0].stopping == nil ? "" : ", which stopped early")
             }
     }
 

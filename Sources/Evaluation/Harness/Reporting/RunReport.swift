@@ -11,6 +11,8 @@ package struct RunReport {
     package let store: Store
     package let record: RunRecord
     var plan: RunPlan
+    /// What the plan itself calls its systems; a report of several runs may rename them.
+    let plannedIDs: [String]
     let machine: MachineDescription
     /// With the prompts, images and labels of the rows that other runs have computed.
     var samples: [SampleRecord]
@@ -48,6 +50,7 @@ package struct RunReport {
         } catch {
             throw RunnerError.damagedPlan(run: run, found: String(describing: error))
         }
+        plannedIDs = plan.systems.map(\.id)
         samples = try store.samples(run: run)
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         units = try store.units(run: run)
@@ -98,6 +101,18 @@ package struct RunReport {
         samplesByID = Dictionary(known) { first, _ in first }
     }
 
+    /// Drops the videos of all other systems, so that a comparison of two does not take longer among many.
+    ///
+    /// - Parameter names: what users call the systems. If one is unknown, nothing is dropped.
+    package mutating func keepVideos(of names: [String]) {
+        let rows = plan.systems.map(row).withCheckpointsInOrder(\.self)
+        let ids = names.compactMap { rows.called($0)?.id }
+        guard ids.count == names.count else { return }
+        units.removeAll { !ids.contains(plan.systems[$0.system].id) }
+        let videos = Set(units.map(\.video))
+        scores = scores.filter { videos.contains($0.key) }
+    }
+
     /// Forgets the files that hold other videos, so that no page or export shows these.
     ///
     /// - Returns: what to tell the user; nil if there are none.
@@ -136,6 +151,7 @@ package struct RunReport {
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
         content.stopping = plan.stopping
+        content.sequences = sequences
         content.timelines = try timelines()
         try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
@@ -188,6 +204,7 @@ extension RunReport {
             let terms = metric.terms == nil ? metric.isRate == true ? 1 : nil : score.terms
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
+            result.basis = basis(of: metric, unit)
             result.movements = unit.file.flatMap {
                 CameraMotionMetric.movements(score.parts, height: $0.height, width: $0.width)
             }
@@ -222,8 +239,12 @@ extension RunReport {
             (value.parts, value.blocks) = (
                 value.parts?.isEmpty == true ? nil : value.parts, value.blocks ?? []
             )
-            return ReportContent.SetValue(
+            var result = ReportContent.SetValue(
                 system: plan.systems[score.system].id, metric: score.metric, value, pairing: details.pairing)
+            if let metric = plan.metrics.first(where: { $0.id == score.metric }) {
+                result.basis = basis(ofSet: metric, system: score.system)
+            }
+            return result
         }
     }
 

@@ -21,6 +21,7 @@ struct StoppingProgress {
     private var laterCounts: ArraySlice<Int>
     /// The number of samples of the coming test.
     private var count = 0
+    private var previousCount = 0
     /// By system: the number of samples with which it has stopped.
     private var ends: [Int: Int] = [:]
 
@@ -43,6 +44,7 @@ struct StoppingProgress {
     /// Moves on to the next test. Returns false if everything is decided or all samples are used.
     mutating func advance() -> Bool {
         guard !open.isEmpty, let next = laterCounts.popFirst() else { return false }
+        previousCount = count
         count = next
         return true
     }
@@ -52,6 +54,9 @@ struct StoppingProgress {
     func includes(_ unit: RunUnit) -> Bool {
         positions[unit.sample].map { $0 < ends[unit.system] ?? count } ?? false
     }
+
+    /// Whether the coming test is the first that needs a video. One that has failed is not asked for again.
+    func isNew(_ unit: RunUnit) -> Bool { includes(unit) && positions[unit.sample] ?? 0 >= previousCount }
 
     /// Tests the open comparisons. Returns a message for each system that stops.
     mutating func test(_ run: RecordedRun) throws -> [String] {

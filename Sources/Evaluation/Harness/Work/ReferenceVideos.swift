@@ -1,4 +1,5 @@
 import Benchmarks
+import Files
 import Foundation
 import Hashing
 import Media
@@ -142,11 +143,30 @@ extension ReferenceVideos {
 
     /// Those with the features that a metric reads.
     ///
-    /// - Parameter system: the position of the system that is compared with them.
-    func members(for metric: MetricDescriptor, system: Int? = nil) -> [SetMember] {
-        videos.filter { $0.system == nil || $0.system == system }
-            .filter { video in metric.frameFeatures.allSatisfy { video.failures[$0] == nil } }
-            .compactMap(\.member).filter { metric.takesImages || $0.metadata.areImages != true }
+    /// - Parameters:
+    ///   - system: the position of the system that is compared with them.
+    ///   - samples: those of its videos, in their order. Error estimates pair two sets by position. Where the names of the
+    ///     files give other pairs, each member gets its sample.
+    func members(for metric: MetricDescriptor, system: Int? = nil, samples: [String] = []) -> [SetMember] {
+        let used = videos.filter { video in
+            (video.system == nil || video.system == system)
+                && metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
+                && video.member.map { metric.takesImages || $0.metadata.areImages != true } == true
+        }
+        let members = used.compactMap(\.member)
+        let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
+        let owners = used.map { video -> String? in
+            let path = video.path.withoutEnding
+            let candidates = byName[path.split(separator: "/").last ?? ""] ?? []
+            return candidates.count == 1 ? candidates[0] : candidates.first { path.hasSuffix("/" + $0) }
+        }
+        let named = Set(owners.compactMap(\.self))
+        guard !named.isEmpty, 2 * named.count >= samples.count, owners != samples else { return members }
+        return members.indices.map { index in
+            var member = members[index]
+            member.sample = owners[index] ?? "reference video \(index)"
+            return member
+        }
     }
 
     /// What changes a value without being visible in the videos, and a line for each reason why some were not used.

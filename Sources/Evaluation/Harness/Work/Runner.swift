@@ -4,6 +4,7 @@ import Hashing
 import Media
 import Metrics
 import Reports
+import Statistics
 import Store
 import Tensor
 
@@ -112,7 +113,8 @@ public final class Runner {
             let read = try references ?? readReferences()
             if !recorded.part.isShard { try evaluateSets(against: read) }
             references = read
-        } else if try recorded.store.hasUncalibratedSets(run: recorded.id, code: recorded.origin.engine?.code)
+        } else if try recorded.store.hasUncalibratedSets(
+            run: recorded.id, code: recorded.origin.engine?.code, revision: SetValue.currentCalibration)
         {
             try recalibrateSets()
         }
@@ -143,7 +145,7 @@ public final class Runner {
         var progress = StoppingProgress(rule, of: recorded.resolved.plan)
         while progress.advance() {
             try share.interruption.check()
-            if delegate == nil { try work(on: progress.includes) }
+            if delegate == nil { try work(on: progress.isNew) }
             for message in try progress.test(recorded) where recordsEnd { share.observer.note(message) }
         }
         guard recordsEnd else { return }

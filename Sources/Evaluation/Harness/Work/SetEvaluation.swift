@@ -108,7 +108,7 @@ struct SetEvaluation {
     private mutating func value(of metric: any SetMetric, system: Int) throws -> SetScore {
         let descriptor = metric.descriptor
         let videos = sets.set(of: system, metric)
-        let reference = reference(of: metric, for: system)
+        let reference = reference(of: metric, for: system, videos)
         let real = reference?.stored
         try requireVideos(videos, of: system, real, metric)
         let referenceHash = sets.hash(of: real)
@@ -169,13 +169,20 @@ struct SetEvaluation {
         return both(metric.form)
     }
 
-    private func reference(of metric: any SetMetric, for compared: Int) -> ReferenceSet? {
+    private func reference(of metric: any SetMetric, for compared: Int, _ videos: StoredFeatureSet)
+        -> ReferenceSet?
+    {
         guard metric.isCompared else { return nil }
         return switch resolved.reference {
         case .none: nil
         case .statistics(_, let statistics): .statistics(statistics)
         case .system(let system): .videos(sets.reference(sets.set(of: system, metric).members))
-        case .videos: .videos(sets.reference(references.members(for: metric.descriptor, system: compared)))
+        case .videos:
+            .videos(
+                sets.reference(
+                    references.members(
+                        for: metric.descriptor, system: compared,
+                        samples: videos.members.compactMap(\.sample).uniqued())))
         }
     }
 

@@ -4,6 +4,7 @@ name: paper
 systems: [consisti2v]
 weights: official
 with_published: true
+margin: auto
 suites:
   - name: table-1-ucf-101
     table: 1

@@ -91,7 +91,7 @@ struct SuiteSettings {
             } else {
                 warnings.append(
                     "the test set's column “\(column)” is not used, because its values differ: all samples share one "
-                        + "negative prompt; set it with --negative-prompt")
+                        + "negative prompt; give it as a setting of the run")
             }
         }
         if let negativePrompt, !negativePrompt.isEmpty {

@@ -1,0 +1,72 @@
+/// What a score was computed from, apart from the video's pixels and the metric itself.
+package struct ScoreBasis: Sendable, Hashable {
+    /// A value that is missing is unknown, or not read by the metric. It counts as equal to any other.
+    package var values: [BasisDifference.Kind: String]
+    /// The run that has the score. Options that one command gives its models are meant to differ.
+    package var run: String?
+    /// Whether the generator's settings ask for this number of frames.
+    package var isLengthStated = false
+    /// What the score's own run calls the sample, if a report of several runs calls it something else.
+    package var ownSample: String?
+
+    package init(_ values: [BasisDifference.Kind: String] = [:]) { self.values = values }
+
+    /// The ways in which two scores were not computed alike, without those that the user intended.
+    func unintendedDifferences(from other: ScoreBasis) -> [BasisDifference.Kind] {
+        guard values != other.values else { return [] }
+        return BasisDifference.Kind.allCases.filter { kind in
+            guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return false }
+            switch kind {
+            case .frames, .crop: return run == nil || run != other.run
+            case .length: return !isLengthStated || !other.isLengthStated
+            default: return true
+            }
+        }
+    }
+}
+
+/// One way in which the scores of two models were not computed alike. It may explain their difference.
+package struct BasisDifference: Sendable, Hashable, Codable {
+    package enum Kind: String, Sendable, Codable, CaseIterable {
+        case version, weights, frames, crop, images, prompts, labels, reference, length
+
+        var title: String {
+            switch self {
+            case .version: "the metric's version"
+            case .weights: "the metric's weights"
+            case .images: "input images"
+            case .reference: "reference videos"
+            case .length: "video length"
+            case .frames, .crop, .prompts, .labels: rawValue
+            }
+        }
+    }
+
+    package var kind: Kind
+    /// Of the first video that differs.
+    package var value: String
+    package var baselineValue: String
+    /// How many pairs of videos differ; nil if the difference is one of the whole columns.
+    package var videos: Int?
+
+    /// Whether the two columns are different quantities. They are then tested only on request, and never share a table.
+    var changesQuantity: Bool { [.version, .weights].contains(kind) || kind == .reference && videos == nil }
+
+    var reversed: BasisDifference {
+        BasisDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
+    }
+
+    /// `video length (5 against 16 frames, in 8 videos)`
+    package var text: String {
+        let values: String? =
+            switch kind {
+            case .images, .reference: nil
+            case .weights: "\(value.prefix(12))… against \(baselineValue.prefix(12))…"
+            case .length: "\(value) against \(baselineValue) frames"
+            case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
+            case .version, .frames, .crop: "\(value) against \(baselineValue)"
+            }
+        let details = [values, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
+        return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
+    }
+}

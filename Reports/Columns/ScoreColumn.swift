@@ -1,0 +1,80 @@
+import Statistics
+
+/// The values of one model in one metric, with all that decides how they may be tested.
+struct ScoreColumn {
+    var metric: MetricInfo
+    /// Those with a value; none for a distribution metric.
+    var scores: [ReportContent.Score]
+    var set: ReportContent.SetValue?
+    /// Number of samples in the test set.
+    var samples: Int
+    /// nil if the number of samples was fixed in advance.
+    var sequence: SampleSequence?
+}
+
+extension ScoreColumn {
+    /// - Parameter metric: as the content has it.
+    init(_ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score]) {
+        self.init(
+            metric: metric, scores: scores, set: content.set(system, metric.id).map(content.withReference),
+            samples: content.suite.samples, sequence: content.sequence(of: system, metric.id))
+    }
+}
+
+/// How the samples of a column were taken in a run that stops early. It stays with the column when runs are joined, and when
+/// a later run carries the column over.
+package struct SampleSequence: Sendable, Equatable {
+    /// All samples of the test set, in the order in which they were taken.
+    package var order: [String]
+    /// The number of comparisons that share the significance level.
+    var comparisons: Int
+    var clearsMargin: Bool
+    /// The position of the model in its run, and those of the models that the run compared it with.
+    var position: Int
+    var baselines: Set<Int>
+
+    /// - Parameter ids: those of the run's systems.
+    package init(_ rule: StoppingRule, position: Int, among ids: [String]) {
+        order = rule.order
+        comparisons = max(1, rule.pairs.count)
+        clearsMargin = rule.clearsMargin == true
+        self.position = position
+        baselines = Set(
+            rule.pairs.filter { $0.variant == ids[position] }.compactMap { ids.firstIndex(of: $0.baseline) })
+    }
+}
+
+extension ReportContent {
+    /// Names a column.
+    package struct Column: Sendable, Hashable {
+        var system: String
+        var metric: String
+
+        package init(system: String, metric: String) {
+            self.system = system
+            self.metric = metric
+        }
+    }
+
+    /// Content that was read from a file has only the rule of the whole run.
+    func sequence(of system: String, _ metric: String) -> SampleSequence? {
+        guard sequences.isEmpty, let stopping else {
+            return sequences[Column(system: system, metric: metric)]
+        }
+        let ids = systems.map(\.id)
+        return ids.firstIndex(of: system).map { SampleSequence(stopping, position: $0, among: ids) }
+    }
+
+    /// Whether some model stopped early in a metric. Its means are then over different samples, and are not ranked.
+    func isSequential(_ metric: String) -> Bool {
+        sequences.isEmpty ? stopping != nil : sequences.keys.contains { $0.metric == metric }
+    }
+
+    /// A value of this content that knows which reference it was computed against.
+    func withReference(_ value: SetValue) -> SetValue {
+        guard value.referenceVideos != nil || value.referenceVectors != nil else { return value }
+        var value = value
+        value.basis.values[.reference] = value.basis.values[.reference] ?? referenceHash
+        return value
+    }
+}

@@ -1,0 +1,17 @@
+/// The differences and defects that the user accepts in a comparison.
+package struct Allowances: Sendable {
+    private var names: Set<String> = []
+
+    package static let known =
+        BasisDifference.Kind.allCases.map(\.rawValue) + VideoDefect.Kind.allCases.map(\.rawValue)
+
+    package init() {}
+
+    /// nil if a name is neither among ``known`` nor `all`.
+    package init?(_ names: [String]) {
+        guard names.allSatisfy((Self.known + ["all"]).contains) else { return nil }
+        self.names = Set(names.contains("all") ? Self.known : names)
+    }
+
+    func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
+}

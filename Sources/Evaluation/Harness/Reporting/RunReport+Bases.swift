@@ -1,0 +1,122 @@
+import Reports
+import Store
+
+// What the scores of a run were computed from, and how its samples were taken.
+extension RunReport {
+    func basis(of metric: MetricInfo, _ unit: RunUnit) -> ScoreBasis {
+        let system = plan.systems[unit.system]
+        let ownSample = ownNames[unit.sample]
+        var inputs = inputs(of: unit).values
+        if let borrowed = carried.first(where: { $0.metric.id == metric.id })?.inputs[
+            ownSample ?? unit.sample]
+        {
+            for input in metric.readInputs where borrowed.has(input) { inputs.take(input, from: borrowed) }
+        }
+        // Whatever a metric reads, a generated video depends on its prompt and its image.
+        let read = inputs.restricted(
+            to: metric.readInputs + (system.kind == .generated ? [.prompt, .firstFrame] : []))
+        var own = unit
+        own.sample = ownSample ?? unit.sample
+        let selection = plan.frameSelection(of: own, for: metric)
+        var basis = ScoreBasis([.frames: selection.timeText, .crop: selection.cropText])
+        basis.values[.images] = read.image
+        basis.values[.prompts] = read.prompt
+        basis.values[.labels] = read.labelText
+        // The rest of a clip's id says how it was fitted to the video.
+        basis.values[.reference] = read.clip.map { String($0.prefix(16)) }
+        basis.values[.length] = unit.file.map { "\($0.frames)" }
+        basis.run = reference
+        basis.ownSample = ownSample
+        // A custom model may return fewer frames than it was asked for.
+        let isBundled = system.kind == .generated && system.generator?.id != GeneratorIdentity.customID
+        basis.isLengthStated =
+            isBundled || system.settings?.contains { $0.value == basis.values[.length] } == true
+        return basis
+    }
+
+    /// For a distribution metric: what any of a system's videos has in the ways that concern whole sets.
+    func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
+        let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
+        var basis = ScoreBasis()
+        for kind in [BasisDifference.Kind.frames, .crop, .length] where !all.isEmpty {
+            basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
+        }
+        basis.run = reference
+        basis.isLengthStated = all.allSatisfy(\.isLengthStated)
+        return basis
+    }
+
+    /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
+    func scoresAlike(_ system: Int, _ other: RunReport, _ otherSystem: Int) -> Bool {
+        let theirs = Dictionary(grouping: other.units.filter { $0.system == otherSystem }, by: \.sample)
+        let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
+        return units.filter { $0.system == system }.allSatisfy { unit in
+            guard let twin = theirs[unit.sample]?.first(where: { $0.seed == unit.seed }) else { return true }
+            return common.filter { hasValue($0, unit) && other.hasValue($0, twin) }.allSatisfy { metric in
+                let values = other.basis(of: metric, twin).values
+                return basis(of: metric, unit).values.allSatisfy { values[$0.key] ?? $0.value == $0.value }
+            }
+        }
+    }
+
+    private func hasValue(_ metric: MetricInfo, _ unit: RunUnit) -> Bool {
+        scores[unit.video]?.contains { $0.metric == metric.id && $0.status == .finished } == true
+    }
+
+    /// The columns whose number of samples depended on their scores.
+    var sequences: [ReportContent.Column: SampleSequence] {
+        let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
+        func renamed(_ rule: StoppingRule) -> StoppingRule {
+            var rule = rule
+            rule.order = rule.order.map { names[$0] ?? $0 }
+            return rule
+        }
+        let own = plan.stopping.map(renamed).map { rule in
+            plannedIDs.indices.map { SampleSequence(rule, position: $0, among: plannedIDs) }
+        }
+        var found: [ReportContent.Column: SampleSequence] = [:]
+        for metric in plan.metrics {
+            let row = carried.first { $0.metric.id == metric.id }
+            let earlier = row?.stopping.map { stopping in
+                let rule = renamed(stopping.rule)
+                return (row?.origins ?? []).map { origin in
+                    origin.map { SampleSequence(rule, position: $0.system, among: stopping.systems) }
+                }
+            }
+            for (system, sequence) in zip(plan.systems, own ?? earlier ?? []) {
+                found[.init(system: system.id, metric: metric.id)] = sequence
+            }
+        }
+        return found
+    }
+}
+
+extension FrameSelection {
+    /// The options that choose frames, without those that state a default.
+    fileprivate var timeText: String {
+        var selection = self
+        selection.crop = nil
+        selection.referenceCrop = nil
+        selection.referenceFit = nil
+        if offset == 0 { selection.offset = nil }
+        if lastConditioningFrames == 0 { selection.lastConditioningFrames = nil }
+        if conditioningFrames == 1, selection.offset == nil { selection.conditioningFrames = nil }
+        return selection.isDefault ? "the default" : selection.text
+    }
+
+    fileprivate var cropText: String {
+        var selection = FrameSelection()
+        selection.crop = crop
+        selection.referenceCrop = referenceCrop
+        selection.referenceFit = referenceFit
+        return selection.isDefault ? "the whole frame" : selection.text
+    }
+}
+
+extension VideoInputs {
+    /// nil without any label.
+    fileprivate var labelText: String? {
+        let all = objects + ([scene, movement?.rawValue] + (labels?.fields ?? [])).compactMap(\.self)
+        return all.isEmpty ? nil : all.joined(separator: ", ")
+    }
+}
