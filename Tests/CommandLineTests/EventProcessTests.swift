@@ -103,7 +103,7 @@ struct EventProcessTests {
             try PNGWriter.write(image, to: project.path("\(folder)/a.png"))
         }
         let score = ["score", "one", "--metrics", "temporal_flickering", "--out", "out"]
-        let drift = ["one,a,,colour_drift,0,15,0"]
+        let drift = ["videos,a,,colour_drift,0,15,0.0"]
         for images in ["grey", "red", nil, "red", "grey"] {
             try project.run(score + (images.map { ["--images", $0] } ?? []))
             #expect(try events(in: "out") == (images == "red" ? drift : []))
