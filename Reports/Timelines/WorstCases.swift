@@ -105,13 +105,13 @@ struct WorstCases: Sendable {
         func deviations(_ timeline: ReportContent.Timeline) -> Double {
             losses[timeline.video]?.deviations ?? 0
         }
-        let ordered = all.filter { hasLost($0) || $0.events?.isEmpty == false }
-            .map { (timeline: $0, deviations: deviations($0)) }
-            .sorted {
-                $0.deviations != $1.deviations
-                    ? $0.deviations > $1.deviations : $0.timeline.video < $1.timeline.video
-            }
-            .map(\.timeline)
+        func precedes(_ one: ReportContent.Timeline, _ other: ReportContent.Timeline) -> Bool {
+            let first: Double = deviations(one)
+            let second: Double = deviations(other)
+            return first == second ? one.video < other.video : first > second
+        }
+        let notable: [ReportContent.Timeline] = all.filter { hasLost($0) || $0.events?.isEmpty == false }
+        let ordered = notable.sorted(by: precedes)
         let byModel = ordered.filter(hasLost).grouped(by: \.video.system)
         let each = max(2, 6 / max(1, byModel.count))
         let candidates = Set(byModel.flatMap { $0.prefix(each).map(\.video) })

@@ -32,9 +32,10 @@ package struct JoinedReport {
         let systems = reports.indices.flatMap { run in
             reports[run].plan.systems.indices.map { (run: run, place: $0) }
         }
+        let rowsOfRuns = reports.map(\.rows)
         let rows = systems.map { run, place in
             (
-                system: reports[run].row(reports[run].plan.systems[place]), store: reports[run].place,
+                system: rowsOfRuns[run][place], store: reports[run].place,
                 run: reports[run].record.id
             )
         }

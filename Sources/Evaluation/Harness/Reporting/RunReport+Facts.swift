@@ -71,12 +71,17 @@ extension RunReport {
 
     var isGenerating: Bool { plan.systems.contains { $0.kind == .generated } }
 
+    /// The systems as reports list them.
+    var rows: [System] {
+        let bySystem = Dictionary(grouping: units, by: \.system)
+        return plan.systems.enumerated().map { row($1, units: bySystem[$0] ?? []) }
+    }
+
     /// What its videos are made with stands under the provenance.
-    func row(_ system: System) -> System {
+    private func row(_ system: System, units: [RunUnit]) -> System {
         var row = system
         if system.kind == .generated { row.settings = system.settings ?? system.generator?.optionValues }
-        let place = plan.systems.firstIndex { $0.id == system.id }
-        let found = units.filter { $0.system == place }.compactMap { unit in unit.file.map { (unit, $0) } }
+        let found = units.compactMap { unit in unit.file.map { (unit, $0) } }
         (row.generator, row.protocols) = (
             nil, system.comparisonProtocols(found.first.map { SuiteProtocol($1) })
         )

@@ -105,7 +105,7 @@ package struct RunReport {
     ///
     /// - Parameter names: what users call the systems. If one is unknown, nothing is dropped.
     package mutating func keepVideos(of names: [String]) {
-        let rows = plan.systems.map(row).withCheckpointsInOrder(\.self)
+        let rows = self.rows.withCheckpointsInOrder(\.self)
         let ids = names.compactMap { rows.called($0)?.id }
         guard ids.count == names.count else { return }
         units.removeAll { !ids.contains(plan.systems[$0.system].id) }
@@ -144,7 +144,7 @@ package struct RunReport {
         pictures: [ReportContent.Picture] = [], withPublished: Bool = false, withPeople: Bool = false
     ) throws -> ReportContent {
         var content = ReportContent(
-            title: suite.title, suite: suite, systems: plan.systems.map(row),
+            title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
             curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
