@@ -27,7 +27,7 @@ import Testing
             of: runs.map { run in
                 let parts = (run.provenance.reference ?? "runs/all:1").split(separator: ":")
                 return (run.systems[0], String(parts[0]), Int64(parts[1]) ?? 0)
-            })
+            }, areScoredAlike: { _, _ in true })
         return try ReportContent.joined(
             zip(runs, names).map { run, name in
                 var run = run

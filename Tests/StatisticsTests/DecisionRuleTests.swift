@@ -34,9 +34,12 @@ import Testing
             $0.map { _ in (0..<3).map { _ in Float.random(in: -1...1, using: &random) } }
         }
         func mean(_ one: Int, _ other: Int) -> Double {
-            let kernels = zip(names[one], vectors[one]).flatMap { name, vector in
-                zip(names[other], vectors[other]).filter { $0.0 != name }.map { _, second in
-                    pow(zip(vector, second).reduce(0) { $0 + Double($1.0) * Double($1.1) } / 3 + 1, 3)
+            var kernels: [Double] = []
+            for (name, first) in zip(names[one], vectors[one]) {
+                for (otherName, second) in zip(names[other], vectors[other]) where otherName != name {
+                    var product = 0.0
+                    for (left, right) in zip(first, second) { product += Double(left) * Double(right) }
+                    kernels.append(pow(product / 3 + 1, 3))
                 }
             }
             return kernels.reduce(0, +) / Double(kernels.count)
