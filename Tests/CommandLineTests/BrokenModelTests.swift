@@ -136,7 +136,7 @@ struct BrokenModelTests {
         try write(Model(name: "fast", speed: 1.1))
         try write(Model(name: "third"))
         try FileManager.default.removeItem(atPath: project.path("third/s0.npy"))
-        try run("score old fast third --metrics flicker --out all")
+        try run("score old fast third --metrics flicker --out all", status: 2)
         try run("score fast --metrics flicker --out runs/fast")
         let expected = try test(in: project.text("all/report.json"), "comparisons")
         for command in [

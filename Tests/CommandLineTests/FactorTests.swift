@@ -107,7 +107,7 @@ struct FactorTests {
             """, to: "plan.yaml")
         for flag in [" --dry-run", ""] {
             let result = try run("sweep plan.yaml --vary steps=1,2 --text-guidance 7" + flag)
-            #expect((result.output + result.errors).contains("--text-guidance 7” has no effect"))
+            #expect((result.output + result.errors).contains("--text-guidance 7 has no effect"))
         }
         let settings = try column(
             """

@@ -43,9 +43,16 @@ import Testing
 
     @Test(.exhaustive, arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
         let workspace = try Workspace()
-        let run = try run(try examples(command), in: workspace.folder)
+        let lines = try examples(command)
+        let serves = lines.contains { $0.contains("i2vbench view") || $0.contains("i2vbench study serve") }
+        if serves { Self.defaultPort.lock() }
+        defer { if serves { Self.defaultPort.unlock() } }
+        let run = try run(lines, in: workspace.folder)
         #expect(run.status == 0, "\(run.output.suffix(500)) \(run.errors.suffix(1000))")
     }
+
+    /// Examples that start a server all use the same port.
+    private static let defaultPort = NSLock()
 
     /// A hub of the test's own has the generator; metrics' files are there already.
     @Test(.exhaustive) func examplesOfWeightsWork() throws {

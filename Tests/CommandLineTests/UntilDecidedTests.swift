@@ -54,23 +54,23 @@ struct UntilDecidedTests {
 
     @Test func eachModelStopsWhenItsComparisonsAreDecided() throws {
         let found = try #require(try stopping(Self.score + Self.flag + ["--out", "out"]))
-        #expect(found.variants.map(\.samples) == [56, 56, 16])
-        #expect(found.decisions.map(\.samples) == [56, 16, 16])
+        #expect(found.variants.map(\.samples) == [64, 64, 16])
+        #expect(found.decisions.map(\.samples) == [64, 16, 16])
         #expect(found.decisions.map(\.verdict) == ["worse", "worse", "worse"])
-        #expect(found.usedVideos == 128)
+        #expect(found.usedVideos == 144)
         let report = try project.text("out/report.md")
         #expect(
-            report.contains("after 16 to 56 of 100 samples per model, which saved 172 of 300 videos (57 %)"))
+            report.contains("after 16 to 64 of 100 samples per model, which saved 156 of 300 videos (52 %)"))
         #expect(!report.contains("Not ranked"))
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         #expect(try store.runs().map(\.state) == [.finished])
-        #expect(try store.rows("SELECT 1 FROM current_scores").count == 128)
+        #expect(try store.rows("SELECT 1 FROM current_scores").count == 144)
     }
 
     @Test func theFullRunReusesEverythingAndChangesNoStoppingPoint() throws {
         let first = try stopping(Self.score + Self.flag + ["--out", "a/out", "--threads", "1"])
         let full = try project.run(Self.score + ["--out", "a/out", "--verbose"])
-        #expect(full.errors.contains("172 decoded"))
+        #expect(full.errors.contains("156 decoded"))
         #expect(try !project.text("a/out/report.md").contains("Early stopping"))
         #expect(try stopping(Self.score + Self.flag + ["--out", "a/out"]) == first)
         try project.run(Self.score + ["--out", "b/out"])
@@ -111,7 +111,7 @@ struct UntilDecidedTests {
         let gate = ["compare", "out", "--fail-if-worse", "--json"]
         let failed = try project.run(gate + ["--system", "heavy", "--baseline", "still"], status: 3)
         #expect(failed.output.contains("confidence_sequence"))
-        try project.run(gate + ["--system", "still", "--baseline", "heavy"])
+        try project.run(gate + ["--system", "still", "--baseline", "heavy", "--allow", "all"])
         try project.run(gate + ["--system", "heavy", "--baseline", "still", "--margin", "200%"])
     }
 

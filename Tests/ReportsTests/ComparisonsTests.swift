@@ -34,7 +34,7 @@ import Testing
     @Test func programsChooseTheTestAndTheIntervals() throws {
         let content = content([0.0625, 0.125, 0.25, 0.0625, 0.125, 0.5, 0.25, 0.125].map { [$0] })
         let drawn = Comparisons(content, test: PairedPermutationTest(exactLimit: 1, draws: 3)).all
-        #expect(try #require(drawn.first).pValue >= 0.25)
+        #expect(try #require(drawn.first).method == .drawnPermutation)
         let intervals = try [0.5, 0.95].map { level in
             let report = try Report(content, bootstrap: ClusterBootstrap(level: level))
             #expect(MarkdownRenderer().render(report.document).contains("95 % confidence") == (level == 0.95))

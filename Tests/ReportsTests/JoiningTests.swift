@@ -46,6 +46,7 @@ import Testing
 
     @Test func onlyRunsWithValuesMustAgreeInWeights() throws {
         var runs = [run("a", folder: "/x/mine", value: 1), run("a", folder: "/x/theirs", value: 2)]
+        runs[0].metrics[0].identity = "trial"
         runs[1].metrics[0].identity = "published"
         #expect(throws: ReportError.self) { try joined(runs) }
         runs[0].scores = runs[0].scores.map {

@@ -72,9 +72,9 @@ import Testing
         let ranked = content(["A": full, "B": full.map { $0 + 0.1 }, "C": Array(full.prefix(18))])
         #expect(ranked.rankedSystems.ranked == ["A", "B", "C"])
         let report = try Report(ranked)
-        // Means, tests and marks are about the eighteen.
+        // Means are about the eighteen, and a test is about all samples of its pair.
         #expect(report.aggregates.all.filter { $0.category == nil }.map(\.summary.count) == [18, 18, 18])
-        #expect(report.comparisons.all.map(\.count) == [18, 18, 18])
+        #expect(report.comparisons.all.map(\.count) == [20, 18, 18])
         #expect(
             content(["A": full, "B": full, "C": Array(full.prefix(17))]).rankedSystems.ranked == ["A", "B"])
         // Of two systems, the one with fewer samples is compared and not ranked.
@@ -180,13 +180,13 @@ import Testing
             try RunComparison(
                 try Report(one), with: try Report(other),
                 pairs: [.init(system: "B", baseline: "A")]
-            ).findings.first { $0.category == nil }?.adjustedPValue
+            ).findings.first { $0.category == nil }?.pValue
         }
         for content in [
             content(["A": values, "B": better]),
             content(["A": values, "B": better, "C": values.map { $0 - 0.001 }]),
         ] {
-            let expected = Comparisons(content).comparison("B", with: "A", in: "clipsim")?.adjustedPValue
+            let expected = Comparisons(content).comparison("B", with: "A", in: "clipsim")?.pValue
             let found = try pValue(content, content)
             #expect(expected != nil && found == expected)
         }

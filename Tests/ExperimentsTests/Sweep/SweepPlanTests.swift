@@ -61,7 +61,7 @@ struct SweepPlanTests {
         let settings = Dictionary(uniqueKeysWithValues: run.settings.map { ($0.name, $0.values[0].text) })
         #expect(
             settings.keys.sorted() == [
-                "eta", "generator-weights", "negative-prompt", "steps", "text-guidance",
+                "eta", "generator-weights", "negative-prompt", "no-frameinit", "steps", "text-guidance",
             ])
         #expect(settings["generator-weights"] == "demo" && settings["negative-prompt"] == "blur")
         #expect(settings["steps"] == "4" && settings["text-guidance"] == "2")
