@@ -45,6 +45,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var people: People?
     /// The largest differences that count as equivalent; nil for the standard margin.
     package var margins: Margins?
+    /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
+    package var mainMetrics: [String] = []
     /// nil unless the run stops when its comparisons are decided.
     package var stopping: StoppingRule?
     /// The columns that come from runs that stopped early.

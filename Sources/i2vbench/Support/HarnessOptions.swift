@@ -284,13 +284,6 @@ extension OutputOptions {
         }
         note(Evaluation.Interrupted(outcome: interrupted).description)
     }
-
-    /// The tables of a report, and where the whole of it is.
-    func text(of report: Report, in folder: URL, perVideo: Bool = false) -> String {
-        let tables = RunTables(report: report, listsFailures: verbose)
-        return (perVideo ? tables.perVideo + "\n\n" : "") + tables.summary
-            + "\nreport: \(folder.appendingPathComponent("report.md").relativePath)"
-    }
 }
 
 extension RunOutcome.Work {
