@@ -25,6 +25,8 @@ public struct Report: Sendable {
     package var worstVideos: [WorstCase] { worstCases.cases }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
+    /// The animated picture of the first page, as a path below the report's folder.
+    package var animationPath: String?
     let seedScatter: [SeedScatter]
     let correlations: [MetricCorrelation]
     /// Ids of the systems whose videos are behind the correlations.
@@ -98,7 +100,7 @@ public struct Report: Sendable {
         return report
     }
 
-    /// The text of the report, independent of the output format.
+    /// The whole text of the report after its first page, independent of the output format.
     public var document: Document { ReportSections(titled).document }
 
     /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
@@ -112,14 +114,22 @@ public struct Report: Sendable {
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { ReportSections(titled).overview }
 
-    /// The conclusion that the report begins with.
-    package var headline: [Block] { ReportSections(titled).headline }
-
     /// Says which models were not scored alike.
     package var unlikeScores: [String] { UnlikeScores.sentences(comparisons.unlike, among: content.metrics) }
 
     /// The charts that the document refers to.
     public var charts: [Chart] { ChartSet(titled).all }
+
+    /// `report.html` with its charts inside, for a server.
+    package func html(gallery: Gallery?) throws -> String {
+        let sections = ReportSections(titled)
+        let page = FirstPage(sections)
+        let chart = page.chart
+        let charts = (sections.charts.all + [chart].compactMap(\.self)).map { ($0.path, Data($0.svg.utf8)) }
+        let files = Dictionary(charts) { first, _ in first }
+        return try HTMLRenderer(title: sections.title, gallery: gallery, report: self) { files[$0] }
+            .render(page, chart: chart, details: sections.document)
+    }
 
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
     /// scripts read is written by `VBenchFiles`, which knows where the videos are.
@@ -136,7 +146,9 @@ public struct Report: Sendable {
         }
         let sections = ReportSections(titled)
         let document = sections.document
-        for chart in sections.charts.all { try write(chart.svg, chart.path) }
+        let page = FirstPage(sections)
+        let chart = page.chart
+        for chart in sections.charts.all + [chart].compactMap(\.self) { try write(chart.svg, chart.path) }
         if formats.contains(.csv) {
             try write(CSVRenderer().render(content), CSVRenderer().fileName)
             try write(TablesCSV().aggregates(self), "aggregates.csv")
@@ -149,18 +161,35 @@ public struct Report: Sendable {
             try Self.write(workbook.bytes, to: folder.appendingPathComponent(workbook.fileName))
         }
         if formats.contains(.json) { try write(JSONRenderer().render(self), JSONRenderer().fileName) }
-        try Self.write(document, to: folder, formats: formats.subtracting([.html]))
+        try Self.write(
+            document, to: folder, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
+        if formats.contains(.markdown) {
+            let animation = animationPath.flatMap { path in
+                page.sideBySide.map { FirstPage.Animation(path: path, videos: $0) }
+            }
+            let text = page.markdown(chart: chart, animation: animation, links: .markdown(formats))
+            try write(text, MarkdownRenderer().fileName)
+        }
         if formats.contains(.html) {
-            let page = try HTMLRenderer(title: document.title, gallery: gallery, report: self) { path in
+            let renderer = try HTMLRenderer(title: document.title, gallery: gallery, report: self) { path in
                 try? Data(contentsOf: folder.appendingPathComponent(path))
             }
-            try write(page.render(document), page.fileName)
+            try write(renderer.render(page, chart: chart, details: document), renderer.fileName)
         }
         return folder.appendingPathComponent(MarkdownRenderer().fileName)
     }
 
     /// Writes the text of a document in those formats that hold text.
     public static func write(_ document: Document, to folder: URL, formats: Set<ReportFormat>) throws {
+        try write(document, to: folder, formats: formats, as: MarkdownRenderer().fileName)
+    }
+
+    /// - Parameter markdownName: of the Markdown file.
+    private static func write(
+        _ document: Document, to folder: URL, formats: Set<ReportFormat>, as markdownName: String
+    )
+        throws
+    {
         let tables = folder.appendingPathComponent("tables")
         var files: [TablesCSV.File] = []
         // CSV and Markdown files cannot say who wrote them, so a list in their folder does.
@@ -185,11 +214,14 @@ public struct Report: Sendable {
         for file in files { try write(file.text, to: folder.appendingPathComponent(file.path)) }
         let renderers: [(ReportFormat, any DocumentRenderer)] = [
             (.latex, LaTeXRenderer()), (.html, try HTMLRenderer(title: document.title)),
-            (.markdown, MarkdownRenderer()),
         ]
         for (format, renderer) in renderers where formats.contains(format) {
             try write(renderer.render(document), to: folder.appendingPathComponent(renderer.fileName))
         }
+        guard formats.contains(.markdown) else { return }
+        // Links cannot lead into a folded section on GitHub.
+        let text = MarkdownRenderer().render(Document(document.unfolded))
+        try write(text, to: folder.appendingPathComponent(markdownName))
     }
 
     /// Removes the events of an earlier report, but not a user's file of that name.
@@ -226,7 +258,7 @@ public struct Report: Sendable {
 
 /// The output formats of a report.
 public enum ReportFormat: String, Sendable, CaseIterable {
-    /// `report.md`, and each table as `tables/*.md`
+    /// `report.md`, `details.md`, and each table as `tables/*.md`
     case markdown
     /// `report.json`
     case json

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks that a demo report is complete: its files, the four ablation rows, the label of the weights, the pictures.
+# Checks that a demo report is complete: its files, the four variants on one page, the label of the weights, the pictures.
 # Usage: scripts/check-report.sh path/to/report.md
 set -euo pipefail
 
@@ -14,7 +14,7 @@ complain() {
 
 check_files() {
     local name
-    for name in report.md report.json scores.csv tables/{summary,ablation,categories}.md; do
+    for name in report.md details.md report.json scores.csv tables/{summary,ablation,categories}.md; do
         [[ -s "$folder/$name" ]] || complain "$folder/$name is missing or empty"
     done
 }
@@ -31,22 +31,22 @@ check_pictures() {
                 "$(tail -c 8 "$picture" | head -c 4)" == IEND ]] || complain "$picture is no complete PNG file" ;;
             *.svg) grep -q '<svg' "$picture" 2>/dev/null && grep -q '</svg>' "$picture" ||
                 complain "$picture is no complete SVG file" ;;
+            *.gif) [[ "$(head -c 6 "$picture" 2>/dev/null)" == GIF89a ]] || complain "$picture is no GIF file" ;;
             *) [[ -s "$picture" ]] || complain "$picture is missing or empty" ;;
         esac
-    done < <(grep -oE '!\[[^]]*\]\([^)]*\)|(src|srcset)="[^"]*"' "$folder/report.md" |
+    done < <(grep -ohE '!\[[^]]*\]\([^)]*\)|(src|srcset)="[^"]*"' "$folder/report.md" "$folder/details.md" |
         sed -E 's/^!\[[^]]*\]\(<?([^)>]*)>?\)$/\1/; s/^(src|srcset)="([^"]*)"$/\2/' | sort -u)
-    ((shown >= 3)) || complain "the report shows $shown pictures, expected the contact sheet, the curve and the bars"
+    ((shown >= 4)) || complain "the report shows $shown pictures, expected two on its first page and more in its details"
 }
 
-# The ablation table has one row of ours per set of switches: FrameInit, T.Cond, S.Cond, each on (✓) or off.
+# The main table has a column for each variant, with its switches: FrameInit, T.Cond and S.Cond, each on (✓) or off.
 check_ablation() {
-    local rows
-    rows="$(awk '/^\|/ && /\| *FrameInit *\| *T\.Cond *\| *S\.Cond *\|/ { inside = 1; next }
-                 inside && /^\|[-: |]*$/ { next }
-                 inside && /^\|/ { if (!/\(published\)/) count++; next }
-                 inside { exit }
-                 END { print count + 0 }' "$folder/report.md")"
-    ((rows == 4)) || complain "the ablation table has $rows rows, expected 4"
+    local variants lines
+    variants="$(awk -F '|' '/^\| FrameInit, T\.Cond, S\.Cond / { for (i = 3; i < NF; i++) count += $i ~ /✓|✗/ }
+                            END { print count + 0 }' "$folder/report.md")"
+    ((variants == 4)) || complain "the main table has $variants variants, expected 4"
+    lines="$(wc -l <"$folder/report.md")"
+    ((lines <= 100)) || complain "the first page has $lines lines, expected at most 100"
 }
 
 check_label() {

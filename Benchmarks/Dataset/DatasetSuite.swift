@@ -163,7 +163,7 @@ package struct DatasetSurvey: Sendable {
     var scopeWarning: String? {
         let consequence = "Scores are not comparable with published ones."
         let found = CountText.text(entries.count, "entry", "entries")
-        let drawing = isShort ? " All of them are used instead of \(files.dataset.count ?? 0)." : ""
+        let drawing = isShort ? " The protocol draws \(files.dataset.count ?? 0)." : ""
         guard let release = files.dataset.release, release != entries.count else {
             return isShort ? "The annotations have only \(found).\(drawing) \(consequence)" : nil
         }

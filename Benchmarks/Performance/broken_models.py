@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Makes broken models from real clips, and counts how often `i2vbench compare --fail-if-worse` lets each pass.
 
-Usage: broken_models.py PROGRAM CLIP... [--metrics A,B] [--weights W] [--samples N] [--runs N] [--seed N] [--keep FOLDER]
+Usage: broken_models.py PROGRAM CLIP... [--metrics A,B] [--weights W] [--models A,B] [--samples N] [--runs N] [--keep FOLDER]
 
 A sample is a square window of a clip, in two takes that start a few pixels and frames apart. In every run, chance decides which
 take is the baseline's. The other is the equally good model, and the broken models are made from it. Needs ffmpeg and NumPy.
@@ -134,6 +134,7 @@ def main() -> None:
     parser.add_argument("clips", type=Path, nargs="+")
     parser.add_argument("--metrics", default="flicker,subject_consistency,background_consistency")
     parser.add_argument("--weights", default="official")
+    parser.add_argument("--models", type=lambda text: text.split(","), default=list(CHANGES), help="rows of the table")
     parser.add_argument("--samples", type=int, default=64)
     parser.add_argument("--runs", type=int, default=40, help="of the equally good model; a quarter as many of each broken one")
     parser.add_argument("--seed", type=int, default=0)
@@ -144,7 +145,8 @@ def main() -> None:
         folder.mkdir(parents=True, exist_ok=True)
         experiment = Experiment(options, folder)
         print("| model | passed | undecided | failed |\n|---|---:|---:|---:|")
-        for model, stops_early in [(model, False) for model in CHANGES] + [("equally good", True)]:
+        early = [(model, True) for model in options.models if model == "equally good"]
+        for model, stops_early in [(model, False) for model in options.models] + early:
             runs = options.runs if model == "equally good" else max(1, options.runs // 4)
             counts = Counter(experiment.outcome(model, stops_early) for _ in range(runs))
             name = model + (", stopping early" if stops_early else "")

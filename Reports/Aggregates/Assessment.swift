@@ -58,7 +58,7 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// The verdict as tables print it.
     package var words: String {
-        let unlike = differences.map { " (differs in \(Headline.list($0.map(\.kind.rawValue))))" } ?? ""
+        let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         return (notTested == nil ? verdict.words : "not tested") + unlike
     }
 

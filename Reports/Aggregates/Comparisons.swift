@@ -16,6 +16,8 @@ public struct Comparisons: Sendable {
     package private(set) var contrasts: [Contrast] = []
     /// The main effects and interactions of factorial ablations, by metric.
     package private(set) var effects: [FactorialEffect] = []
+    /// Whether the effect of a factor depends on another, by metric.
+    private(set) var interactions: [Interaction] = []
     /// By metric. A pair is there in one of its two orders.
     private var assessments: [String: [Pair: Assessment]] = [:]
     private var tested: Set<Pair> = []
@@ -85,9 +87,12 @@ public struct Comparisons: Sendable {
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
             guard !content.isSequential(metric.id) else { continue }
-            effects += design.factorials.flatMap {
+            let factorial = design.factorials.flatMap {
                 FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
+            effects += factorial
+            interactions += Interaction.all(
+                in: metric, design, effects: factorial, content, aggregates, bootstrap)
         }
         pairs = rows.ordered(Array(tested))
         all = pairs.flatMap { pair in

@@ -85,7 +85,7 @@ package struct Margins: Sendable, Hashable {
         let clauses = zip(["wide", "narrow"], [misfits { $0 > 2 }, misfits { $0 < 0.5 }]).filter {
             !$1.isEmpty
         }
-        .map { "far too \($0) for \(Headline.names($1))" }
+        .map { "far too \($0) for \(Phrase.names($1))" }
         guard !clauses.isEmpty else { return nil }
         return
             "The default margin is \(clauses.joined(separator: ", and ")); --margin auto has one for each metric."

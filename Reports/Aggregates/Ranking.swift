@@ -91,6 +91,8 @@ package struct Leaders: Sendable {
     /// How many of them have the best mean.
     private var best = 0
     private(set) var undecided: Undecided?
+    /// Ids of the systems that could not be tested against the best one.
+    private(set) var untested: [String] = []
 
     /// - Parameter category: nil for all videos; the comparisons are of the same videos.
     fileprivate init(
@@ -134,6 +136,7 @@ package struct Leaders: Sendable {
         // Only a test can earn the mark for "not significantly worse".
         let marked = max(best, 1 + leads.prefix { $0.isTested && $0.lead == 0 }.count)
         systems = order[..<marked].map(\.system)
+        untested = zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system)
     }
 
     var isNoise: Bool { if case .noise = undecided { true } else { false } }

@@ -10,23 +10,24 @@ struct Weakness {
     /// The metric of single videos that shows it.
     let measure: String
 
-    static let all = [
-        Weakness(
-            name: "blurred",
-            improved: [
-                "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
-                "psnr", "ssim",
-            ],
-            counterweights: [
-                "imaging_quality", "i2v_subject", "isim_average", "fid", "kid", "fvd", "kvd", "lpips",
-            ], measure: "imaging_quality"),
-        Weakness(
-            name: "still",
-            improved: [
-                "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
-                "i2v_subject", "i2v_background", "isim_first", "isim_average",
-            ], counterweights: ["dynamic_degree", "fvd", "kvd"], measure: "dynamic_degree"),
-    ]
+    static let all = [blurred, still]
+
+    static let blurred = Weakness(
+        name: "blurred",
+        improved: [
+            "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
+            "psnr", "ssim",
+        ],
+        counterweights: [
+            "imaging_quality", "i2v_subject", "isim_average", "fid", "kid", "fvd", "kvd", "lpips",
+        ], measure: "imaging_quality")
+
+    static let still = Weakness(
+        name: "still",
+        improved: [
+            "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
+            "i2v_subject", "i2v_background", "isim_first", "isim_average",
+        ], counterweights: ["dynamic_degree", "fvd", "kvd"], measure: "dynamic_degree")
 
     func improves(_ metric: MetricInfo) -> Bool { improved.contains(metric.name) }
 

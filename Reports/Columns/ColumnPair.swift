@@ -160,7 +160,7 @@ package struct UnlikeScores: Sendable {
             let more =
                 others > 0
                 ? ", and so \(others == 1 ? "does" : "do") \(CountText.text(others, "more pair"))" : ""
-            let scope = affected.count < metrics.count ? Headline.names(affected) : "every metric"
+            let scope = affected.count < metrics.count ? Phrase.names(affected) : "every metric"
             return
                 "\(subject) differ in \(alike[0].difference.text)\(more); this may explain a difference in \(scope)."
         }

@@ -4,11 +4,11 @@ extension RegressionGate {
     /// `Failed: significantly worse in PSNR.`
     package var conclusion: String {
         func names(_ outcome: Outcome) -> String {
-            Headline.names(checks.filter { $0.outcome == outcome }.map(\.metric).uniqued())
+            Phrase.names(checks.filter { $0.outcome == outcome }.map(\.metric).uniqued())
         }
         let margin = comparison.margins.words(for: checks.map(\.metric))
         guard !checks.isEmpty else { return "Undecided: there is no metric in which a model can be worse." }
-        let flaws = Headline.list(blockingDefects.map(\.kind.title).uniqued())
+        let flaws = Phrase.list(blockingDefects.map(\.kind.title).uniqued())
         switch outcome {
         case .passed:
             let limit = samples.map { count in
@@ -40,11 +40,11 @@ extension RegressionGate {
         }.map { alike in
             let estimate = alike[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""
             return
-                "\(Headline.names(alike.map(\.metric).uniqued()).withCapital): \(alike[0].reason ?? "")\(estimate)."
+                "\(Phrase.names(alike.map(\.metric).uniqued()).withCapital): \(alike[0].reason ?? "")\(estimate)."
         }
         let others: [String?] = [
             unchecked.isEmpty
-                ? nil : "Not checked, because neither direction is better: \(Headline.names(unchecked)).",
+                ? nil : "Not checked, because neither direction is better: \(Phrase.names(unchecked)).",
             comparison.newModels.isEmpty
                 ? nil
                 : "Not checked, because the baseline lacks them: \(ReportSections.listed(comparison.newModels)).",

@@ -152,7 +152,7 @@ extension RegressionGate.Check {
                 (gap ?? "the models have no values for the same videos") + (canBeAllowed ? "; \(advice)" : "")
             return
         }
-        if !open.isEmpty { obstacle = "the scores differ in \(Headline.list(open.map(\.title))); \(advice)" }
+        if !open.isEmpty { obstacle = "the scores differ in \(Phrase.list(open.map(\.title))); \(advice)" }
         let model = comparison.run.content.system(called: pair.system)
         setSamples = comparison.run.content.set(model?.id ?? "", metric.id).map { $0.samples ?? $0.videos }
         missingVideos = Self.missingVideos(

@@ -23,9 +23,9 @@ package struct VideoDefect: Sendable, Encodable {
 
     /// The share of the baseline's motion below which a significant loss counts, and below which any loss does.
     private static let lowMotion = 0.75
-    private static let veryLowMotion = 0.5
+    static let veryLowMotion = 0.5
     /// In 8-bit pixel values. Less is the noise of a video codec.
-    private static let leastMotion = 0.25
+    static let leastMotion = 0.25
 
     /// - Returns: nil if none of the model's videos was inspected.
     static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {

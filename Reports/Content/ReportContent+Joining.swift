@@ -89,6 +89,7 @@ extension ReportContent {
     private mutating func take(_ contents: [ReportContent]) throws {
         try Self.requireOneQuantityPerMetric(contents)
         metrics = Self.metrics(of: contents)
+        mainMetrics = contents.flatMap(\.mainMetrics).uniqued()
         sequences = Self.sequences(of: contents)
         systems = contents.flatMap(\.systems).uniqued(by: \.id)
         // A value goes before the lack of one, whichever run has it.

@@ -83,7 +83,7 @@ extension FactorialEffect: Codable {
 
 extension ScoreColumn {
     /// The average of several variants: video by video where all of them have a score, or block by block.
-    fileprivate init(averaging sources: [ScoreColumn]) {
+    init(averaging sources: [ScoreColumn]) {
         let anonymous = sources.flatMap(\.scores).map { score in
             var score = score
             score.video.system = ""

@@ -53,8 +53,12 @@ package struct SettingsSummary {
     }
 
     /// `steps 50` for each setting with one value.
-    package var fixed: [String] {
-        rows.filter { !$0.isFactor && $0.values.count == 1 }.map { "\($0.name) \($0.values[0].text)" }
+    package var fixed: [String] { fixed { _ in true } }
+
+    func fixed(where isIncluded: (Row) -> Bool) -> [String] {
+        rows.filter { !$0.isFactor && $0.values.count == 1 && isIncluded($0) }.map {
+            "\($0.name) \($0.values[0].text)"
+        }
     }
 
     static func list(_ texts: [String]) -> String {

@@ -1,9 +1,13 @@
 extension ReportContent {
+    /// The kinds of weights behind the videos and scores.
+    var usedWeights: [Records.Provenance?] {
+        systems.map(\.weights) + metrics.map(\.weights) + curves.map(\.weights)
+            + provenance.weights.map(\.weightClass)
+    }
+
     /// Says which numbers come from demo or synthetic weights, and what follows from that; empty if none do.
     var weightsLabel: [Span] {
-        let used =
-            systems.map(\.weights) + metrics.map(\.weights) + curves.map(\.weights)
-            + provenance.weights.map(\.weightClass)
+        let used = usedWeights
         let found = Records.Provenance.warnings.filter(used.contains)
         guard !found.isEmpty else { return [] }
         let isMixed = Set(used.compactMap(\.self)).count > 1

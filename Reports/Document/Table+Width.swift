@@ -5,7 +5,10 @@ extension Table {
     /// Splits the table into parts that each fit a page, with the key columns repeated. The parts are as few, and then as
     /// even, as possible. Only the first has the caption, and only the last has the note.
     package func split(toFit width: Double = Table.pageWidth) -> [Table] {
-        let widths = columns.indices.map(narrowestWidth)
+        guard !turnsToFit else {
+            return [narrowestWidth > width && transposed.narrowestWidth < narrowestWidth ? transposed : self]
+        }
+        let widths = columns.indices.map(narrowestWidth(of:))
         let keyCount = keyColumns ?? columns.prefix { $0.alignment == .leading }.count
         let keys = Array(columns.indices.prefix(keyCount))
         let others = columns.indices.dropFirst(keyCount)
@@ -39,6 +42,19 @@ extension Table {
         }
     }
 
+    /// With a row for each column but the first, whose cells become the titles.
+    private var transposed: Table {
+        var table = self
+        table.columns = [Column(columns[0].title)] + Table.numbers(rows.map(\.[0].plain))
+        table.rows = columns.indices.dropFirst().map { column in
+            [Cell(columns[column].title)] + rows.map { $0[column] }
+        }
+        table.groupStarts = []
+        return table
+    }
+
+    var narrowestWidth: Double { columns.indices.map(narrowestWidth(of:)).reduce(1, +) }
+
     /// The pixels that a column needs on GitHub. Browsers break text at spaces, but an interval should stay on one line.
     private func narrowestWidth(of column: Int) -> Double {
         let padding = 27.0
@@ -47,8 +63,11 @@ extension Table {
             let cell = row[column]
             for span in cell.spans {
                 let isBold = if case .strong = span { true } else { cell.emphasis == .best }
+                // What follows without a space stays on the same line.
+                let attached = cell.remarks.margin == nil ? cell.remarks.other.prefix { $0 != " " } : ""
                 widest = max(
-                    widest, TextWidth.ofLongestWord(in: span.plain + cell.remarks.signs, isBold: isBold))
+                    widest,
+                    TextWidth.ofLongestWord(in: span.plain + cell.remarks.signs + attached, isBold: isBold))
             }
             widest = max(
                 widest, TextWidth.pixels((cell.remarks.margin?.text ?? "").dropFirst(), isBold: false),
@@ -68,7 +87,7 @@ enum TextWidth {
     static func pixels(_ text: Substring, isBold: Bool) -> Double {
         let regular = text.reduce(0.0) { sum, character in
             switch character {
-            case "i", "j", "l", "I", ".", ",", " ", "'", ":", ";": sum + 5.1
+            case "i", "j", "l", "I", ".", ",", " ", "\u{A0}", "'", ":", ";": sum + 5.1
             case "f", "r", "t", "/", "-", "(", ")", "[", "]": sum + 6.5
             case "c", "s", "z", "_": sum + 8.6
             case "m", "M", "W", "%", "@": sum + 15.8

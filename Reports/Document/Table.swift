@@ -41,6 +41,13 @@ public struct Table: Sendable, Equatable {
 
         var plain: String { spans.map(\.plain).joined() }
         package var suffix: String { remarks.text }
+
+        /// CSV files have no bold or italics, and so no mark that qualifies them.
+        var csvText: String {
+            var remarks = remarks
+            remarks.isUntested = false
+            return plain + remarks.text
+        }
     }
 
     /// What stands behind a number. Formats with narrow columns set it smaller.
@@ -54,8 +61,12 @@ public struct Table: Sendable, Equatable {
         /// Number of videos, where fewer than expected have a value.
         var count: Int?
         var other = ""
+        /// Whether the number could not be tested against the best one, although others were.
+        var isUntested = false
 
-        var signs: String { marksWeights ? Provenance.warning(weights)?.mark ?? "" : "" }
+        var signs: String {
+            (marksWeights ? Provenance.warning(weights)?.mark ?? "" : "") + (isUntested ? "°" : "")
+        }
         var countText: String { count.map { " (n=\($0))" } ?? "" }
         var text: String { signs + (margin?.text ?? "") + other + countText }
     }
@@ -94,7 +105,19 @@ public struct Table: Sendable, Equatable {
         }
     }
 
+    /// Columns and rows that only the CSV file has, after the others.
+    struct CSVAdditions: Sendable, Equatable {
+        var titles: [String]
+        /// For each row of the table.
+        var cells: [[String]]
+        /// With the cells of the table's columns and of these.
+        var rows: [[String]] = []
+    }
+
     let names: Names
+    var csvAdditions: CSVAdditions?
+    /// Whether Markdown exchanges rows and columns, instead of splitting the table, if it is too wide.
+    var turnsToFit = false
     /// The first sentence of the caption.
     package var title: [Span]
     /// The rest, from the space on: says N and what the marks mean.
@@ -152,9 +175,11 @@ extension Table {
     /// What bold and italic numbers are; nothing where none is.
     func legend(_ bold: Report.Bold) -> String {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
+        let untested =
+            rows.joined().contains(where: \.remarks.isUntested) ? " °: not tested against the best." : ""
         return switch bold {
-        case .best: " Bold: best; italics: not significantly worse."
-        case .ties: " Bold: best, or not significantly worse."
+        case .best: " Bold: best; italics: not significantly worse." + untested
+        case .ties: " Bold: best, or not significantly worse." + untested
         }
     }
 

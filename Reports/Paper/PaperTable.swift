@@ -168,6 +168,8 @@ extension PaperTable {
                 var cell = Table.Cell($0.text)
                 if isRanked($0), !areAllEqual, let leaders {
                     cell.emphasis = leaders.emphasis($0.member.system.id, bold, printed: text)
+                    cell.remarks.isUntested =
+                        cell.emphasis == .none && leaders.untested.contains($0.member.system.id)
                 }
                 cell.remarks.margin = $0.margin
                 cell.remarks.weights = [$0.member.system.weights, $0.metric.weights].compactMap(\.self)

@@ -60,8 +60,12 @@ package struct TablesCSV: Sendable {
     }
 
     package func render(_ table: Table) -> String {
-        let header = table.columns.map { $0.csvTitle ?? $0.title }
-        let rows = table.rows.map { $0.map { $0.plain + $0.suffix } }
+        var header = table.columns.map { $0.csvTitle ?? $0.title }
+        var rows = table.rows.map { $0.map(\.csvText) }
+        if let additions = table.csvAdditions {
+            header += additions.titles
+            rows = zip(rows, additions.cells).map(+) + additions.rows
+        }
         guard let sources = table.rowSources else { return CSVText.lines([header] + rows) }
         return CSVText.lines([header + ["Source"]] + zip(rows, sources).map { $0 + [$1] })
     }

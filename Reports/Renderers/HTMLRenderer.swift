@@ -9,6 +9,7 @@ package struct HTMLRenderer: DocumentRenderer {
     private let title: String
     private let anchors: String
     private let gallery: String?
+    private let items: [Gallery.Item]
     private let picture: @Sendable (String) -> Data?
 
     /// - Parameters:
@@ -21,12 +22,63 @@ package struct HTMLRenderer: DocumentRenderer {
     ) throws {
         (self.title, self.anchors) = (title, anchors)
         self.picture = picture
+        items = gallery?.items ?? []
         self.gallery = try gallery.flatMap { gallery in
             try report.map { try gallery.json($0) }
         }
     }
 
-    package func render(_ document: Document) -> String {
+    package func render(_ document: Document) -> String { render(document, after: "") }
+
+    /// The first page, with videos in place of its animated picture, and the details below it.
+    func render(_ page: FirstPage, chart: Chart?, details: Document) -> String {
+        let animation =
+            items.isEmpty ? nil : page.sideBySide.map { FirstPage.Animation(path: "", videos: $0) }
+        let links = FirstPage.Links(
+            details: FirstPage.Links.detailsAnchor, categories: { _ in FirstPage.Links.categoriesAnchor },
+            files: gallery == nil ? [] : [.reference("Play all videos", to: "#gallery")])
+        let first = firstPage(
+            page.document(chart: chart, animation: animation, links: links), videos: animation?.videos)
+        return render(Document([.heading(1, "Details")] + details.blocks.dropFirst()), after: first)
+    }
+
+    /// - Parameter videos: take the place of the figure without a path.
+    func firstPage(_ document: Document, videos: SideBySide? = nil) -> String {
+        let parts = document.blocks.map { block -> String in
+            switch (block, videos) {
+            // The details have sections of the same names, which links lead to.
+            case (.heading(let level, let text), _): "<h\(level)>\(HTMLText.escaped(text))</h\(level)>"
+            case (.figure("", _, _), let videos?): grid(videos)
+            default: self.block(block)
+            }
+        }
+        return "<section class=\"first-page\">\n\(parts.joined(separator: "\n"))\n</section>\n"
+    }
+
+    private func grid(_ videos: SideBySide) -> String {
+        func tile(_ video: ReportContent.VideoKey?, title: String) -> String {
+            let clips = items.first { $0.sample == video?.sample }?.clips ?? []
+            let path = clips.first { $0.system == video?.system && $0.seed == video?.seed }?.path
+            let media = path.map { path in
+                let isImage = ["gif", "webp", "apng", "png"].contains(
+                    (path as NSString).pathExtension.lowercased())
+                let source = HTMLText.address(path)
+                return isImage
+                    ? "<img src=\"\(source)\" alt=\"\">"
+                    : "<video src=\"\(source)\" autoplay loop muted playsinline></video>"
+            }
+            return "<div><span>\(HTMLText.escaped(title))</span>\(media ?? "")</div>"
+        }
+        let rows = videos.rows.map { row in
+            (row.title.isEmpty ? "" : "<p>\(HTMLText.escaped(row.title))</p>")
+                + "<div class=\"tiles\">\(zip(row.videos, videos.columns).map(tile).joined())</div>"
+        }
+        return
+            "<figure class=\"videos\">\(rows.joined())<figcaption>\(HTMLText.escaped(videos.caption))</figcaption></figure>"
+    }
+
+    /// - Parameter firstPage: HTML that goes before the document.
+    private func render(_ document: Document, after firstPage: String) -> String {
         let content = gallery == nil ? document.blocks : Self.foldingPictures(document.blocks)
         let split = Self.galleryPlace(in: content)
         let videos = """
@@ -53,7 +105,8 @@ package struct HTMLRenderer: DocumentRenderer {
             } ?? "",
         ]
         return Self.page(
-            title: title, body: body.filter { !$0.isEmpty }.joined(separator: "\n"), scripts: scripts.joined()
+            title: title, body: firstPage + body.filter { !$0.isEmpty }.joined(separator: "\n"),
+            scripts: scripts.joined()
         )
     }
 
@@ -160,7 +213,8 @@ package struct HTMLRenderer: DocumentRenderer {
     }
 
     private func figure(_ path: String, _ alternative: String, _ caption: [Span]) -> String {
-        let type = path.hasSuffix(".svg") ? "image/svg+xml" : "image/png"
+        let type =
+            path.hasSuffix(".svg") ? "image/svg+xml" : path.hasSuffix(".gif") ? "image/gif" : "image/png"
         let source =
             picture(path).map { "data:\(type);base64,\($0.base64EncodedString())" } ?? HTMLText.address(path)
         let style = path.hasPrefix("assets/worst-") ? " class=\"strip\"" : ""

@@ -3,6 +3,8 @@
 /// Links to places in the same page are printed as text, because they would lead nowhere once a table is pasted elsewhere.
 package struct MarkdownRenderer: DocumentRenderer {
     package let fileName = "report.md"
+    /// Everything that the first page leaves out.
+    package static let detailsFileName = "details.md"
     private let splitsTables: Bool
 
     /// - Parameter splitsTables: whether tables that are wider than a page on GitHub are printed in parts.

@@ -65,8 +65,10 @@ enum MarkdownText {
         let scheme = ["https://", "http://", "#"].first { path.hasPrefix($0) } ?? ""
         let letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/"
         let plain = CharacterSet(charactersIn: letters + (scheme.isEmpty ? "" : ":?&=#%@+"))
-        let rest = String(path.dropFirst(scheme.count))
-        return scheme + (rest.addingPercentEncoding(withAllowedCharacters: plain) ?? "")
+        // A section of another page of the report.
+        let section = path.firstMatch(of: #/\.(?:md|html)(#[a-z-]+)$/#)?.1 ?? ""
+        let rest = String(path.dropFirst(scheme.count).dropLast(section.count))
+        return scheme + (rest.addingPercentEncoding(withAllowedCharacters: plain) ?? "") + section
     }
 
     /// Keeps the first characters of a line from starting a list, heading, quotation, rule, code block or link definition.

@@ -56,7 +56,7 @@ extension ReportSections {
         let share = "the best value in \(most) of \(CountText.text(all.count, "metric"))"
         guard winners.count == 1, let won = winners.first else {
             let ids = Set(winners.map { $0[0].best })
-            let listed = Headline.list(names(of: design.variants.map(\.id).filter(ids.contains)))
+            let listed = Phrase.list(names(of: design.variants.map(\.id).filter(ids.contains)))
             return [.strong("No single best \(noun):"), .text(" \(listed) each have \(share).")]
         }
         let best = won[0].best
@@ -68,7 +68,7 @@ extension ReportSections {
             let listed = tied.count > 5 ? tied.prefix(4) + ["\(tied.count - 4) more"] : tied
             if !tied.isEmpty {
                 sentences.append(
-                    "Tied with it, because not significantly worse there: \(Headline.list(listed)).")
+                    "Tied with it, because not significantly worse there: \(Phrase.list(listed)).")
             }
         } else {
             sentences.append("There are too few samples to test the differences.")
@@ -77,7 +77,7 @@ extension ReportSections {
             comparisons.assessment(of: best, against: $0.best, in: $0.metric.id)?.lead == -1
         }
         if !lost.isEmpty {
-            sentences.append("Another is significantly better in \(Headline.names(lost.map(\.metric))).")
+            sentences.append("Another is significantly better in \(Phrase.names(lost.map(\.metric))).")
         }
         return [.strong("Best \(noun): \(names(of: [best])[0]),"), .text(sentences.joined(separator: " "))]
     }

@@ -34,7 +34,7 @@ extension ReportSections {
             ].compactMap(\.self)
             + (omitted > 0
                 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
-        let table = Table(
+        var table = Table(
             Table.Names("differences", latex: "differences-between-systems", csv: "paired-differences"),
             "Paired differences.", sentences.joined(separator: " "),
             Table.texts("Metric")
@@ -44,6 +44,19 @@ extension ReportSections {
                     + zip(pairs, assessments(metric)).map { cell($1, of: metric, $0) }
             }, note: rankingNote(compared, explainsScope: true)
         ).explained(nil)
+        // Earlier versions had every pair in the CSV file, or all against the first row if there were many.
+        let all = comparisons.pairs
+        let others = all.filter { pair in
+            !pairs.contains(pair) && (all.count <= Self.printedPairs || pair.baseline == all[0].baseline)
+        }
+        table.csvAdditions = Table.CSVAdditions(
+            titles: others.map { "\(letter($0.system)) − \(letter($0.baseline))" },
+            cells: metrics.map { metric in
+                others.map { pair in
+                    let test = comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id)
+                    return cell(test, of: metric, pair).csvText
+                }
+            })
         return [.heading(2, "Differences between \(noun)s"), .table(table)]
     }
 

@@ -3,9 +3,10 @@ extension ReportSections {
     static let worstCasesTitle = "Worst cases"
     static let eventsTable = Table.Names("events")
 
-    /// For the first screen.
+    /// The first videos with events, by model.
     var eventNotices: [Block] {
-        report.eventNotices.map { .paragraph([.strong($0.title + ":"), .text(" \($0.videos).")]) }
+        let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }
+        return items.isEmpty ? [] : [.list(items)]
     }
 
     /// Goes under the summary table.

@@ -83,7 +83,9 @@ extension ReportSections {
             bestTable(names), contrastTable(steps.filter { $0.component == nil }),
             contrastTable(steps.filter { $0.component != nil }), effectTable,
         ]
-        return [.heading(2, names.heading), .table(variantTable(names))] + charts.factors.flatMap(figure)
+        let best = bestConclusion.map { [Block.paragraph($0)] } ?? []
+        return [.heading(2, names.heading), .table(variantTable(names))] + best
+            + charts.factors.flatMap(figure)
             + tables.compactMap(\.self).map(Block.table) + comparisonWithPaper + costs
     }
 
@@ -122,7 +124,49 @@ extension ReportSections {
                 + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows,
             note: note.isEmpty ? [] : [.text(note)])
         table.keyColumns = 1 + levels.count
+        table.turnsToFit = true
+        if names.table.name == "ablation" { table.csvAdditions = earlierColumns(of: table, systems, metrics) }
         return table.explained(report.bold)
+    }
+
+    /// What the ablation's CSV file had in earlier versions: other titles for its first columns, the costs, and the paper's rows.
+    private func earlierColumns(of table: Table, _ systems: [System], _ metrics: [MetricInfo])
+        -> Table.CSVAdditions
+    {
+        func names(_ title: String, _ toggles: Ablation?) -> [String] {
+            [title]
+                + Ablation.Component.allCases.map { component in
+                    toggles.map { $0[component] ? "✓" : "✗" } ?? NumberFormat.missing
+                }
+        }
+        let published = content.published?.table(PublishedResults.TableID.ablation)
+        let settings = LevelColumn.all(content.systems, design).count { !$0.isComponent }
+        let rows = (published?.rows ?? []).map { row -> [String] in
+            func text(unit: String = "", where isWanted: (PublishedTable.Column) -> Bool) -> String {
+                guard let column = published?.columns.first(where: isWanted),
+                    let value = row.values[column.id]
+                else {
+                    return NumberFormat.missing
+                }
+                return NumberFormat.fixed(value, decimals: column.decimals ?? 2) + unit
+            }
+            let keys = names(Self.published(row.name), row.toggles)
+            var cells =
+                [keys[0]] + [String](repeating: NumberFormat.missing, count: settings) + keys.dropFirst()
+            cells += metrics.map { metric in text { $0.metric == metric.id } }
+            cells += [String](repeating: "", count: max(0, table.columns.count - cells.count))
+            let costs = [
+                text { $0.cost == .seconds }, text(unit: " MB") { $0.cost == .memory }, NumberFormat.missing,
+                text { $0.cost == .tflop },
+            ]
+            return cells + keys + costs
+        }
+        return Table.CSVAdditions(
+            titles: [
+                "System", "F.I.", "T.Cond.", "S.Cond.", "Seconds per video ↓", "Peak memory, GiB ↓",
+                "U-Net TFLOP ↓",
+                "U-Net TFLOP, paper's count ↓",
+            ], cells: systems.map { names($0.title, $0.toggles) + cost(of: $0).map(\.plain) }, rows: rows)
     }
 
     /// The definitions of some suites have the same sentence.
@@ -133,7 +177,7 @@ extension ReportSections {
     private var unrankedNotes: [String?] {
         func reason(_ metric: MetricInfo) -> String { leaders[metric.id]?.undecided?.text ?? "" }
         return scoredMetrics.filter { !reason($0).isEmpty }.grouped(by: reason).map {
-            "Not ranked: \(Headline.names($0)) (\(reason($0[0])))."
+            "Not ranked: \(Phrase.names($0)) (\(reason($0[0])))."
         }
     }
 }
@@ -245,7 +289,7 @@ extension ReportSections {
         let finding: Block = .paragraph([
             .strong("Compared with the paper."),
             .text(
-                " \(Headline.list(metrics)) \(metrics.count == 1 ? "moves" : "move") in the same direction as in the "
+                " \(Phrase.list(metrics)) \(metrics.count == 1 ? "moves" : "move") in the same direction as in the "
                     + "paper in \(steps.count - others.count) of \(CountText.text(steps.count, "ablation step"))"
                     + (others.isEmpty ? "." : "; the others are listed below.")),
         ])

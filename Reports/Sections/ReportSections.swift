@@ -2,10 +2,11 @@ import Foundation
 import Statistics
 
 /// Builds the blocks of a report from its facts; one extension for each section.
-struct ReportSections {
+final class ReportSections {
     let report: Report
     let content: ReportContent
-    let charts: ChartSet
+    /// Drawn on first use; the terminal needs none.
+    private(set) lazy var charts = ChartSet(report)
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
@@ -13,7 +14,7 @@ struct ReportSections {
     /// By the ids of the systems.
     let titles: [String: String]
     /// By system: the N of captions.
-    private var videoCounts: [String: Int] = [:]
+    private(set) var videoCounts: [String: Int] = [:]
     /// By the ids of the metrics.
     private var columnFacts: [String: ColumnFacts] = [:]
 
@@ -33,7 +34,8 @@ struct ReportSections {
 
     /// - Parameter report: with the names that tables show.
     init(_ report: Report) {
-        (self.report, content, charts) = (report, report.content, ChartSet(report))
+        self.report = report
+        content = report.content
         scoredMetrics = report.content.metrics.filter { metric in
             report.content.systems.contains {
                 report.aggregates.group(system: $0.id, metric: metric.id) != nil
@@ -55,7 +57,7 @@ struct ReportSections {
         }
     }
 
-    /// The result, the details, then folded sections.
+    /// Everything about the run: all findings, the main tables, then folded sections.
     var document: Document {
         let factors = factors
         let intervals = intervals
@@ -92,10 +94,13 @@ struct ReportSections {
     /// What the report calls the things that it compares.
     var noun: String { comparesVariants ? "variant" : "model" }
 
+    /// The same, or `checkpoint` or `setting` where that is what they are.
+    var rowNoun: String { comparesVariants ? FactorNames(content.systems, design).noun : noun }
+
     /// The column with their names.
     var systemColumn: Table.Column { .systems(comparesVariants ? "Variant" : "Model") }
 
-    private static func folded(_ blocks: [Block]) -> [Block] {
+    static func folded(_ blocks: [Block]) -> [Block] {
         guard case .heading(_, let title)? = blocks.first else { return blocks }
         return [.details(title, Array(blocks.dropFirst()))]
     }
@@ -166,6 +171,7 @@ extension ReportSections {
         let facts = category == nil ? columnFacts[metric.id] : nil
         if facts?.differs == true, let leaders = leaders[metric.id] {
             cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }
+            cell.remarks.isUntested = cell.emphasis == .none && leaders.untested.contains(system.id)
         }
         if let end = facts?.rangeEnd {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)

@@ -3,10 +3,17 @@ import Statistics
 extension ReportSections {
     static let summaryTitle = "Summary"
 
-    var opening: [Block] { [.heading(1, title)] + headline + eventNotices + warning }
+    var opening: [Block] { [.heading(1, title)] + warning + Self.folded(allFindings) }
+
+    /// In all metrics and variants, the most important first.
+    private var allFindings: [Block] {
+        let findings = Finding.ranked(PageSuite(whole: self).findings).map(\.spans)
+        let items = findings + report.unlikeScores.map { [Span.text($0)] }
+        return items.isEmpty ? [] : [.heading(2, "All findings"), .list(items)]
+    }
 
     /// The report's own title, or the suite's with the names of the systems.
-    private var title: String {
+    var title: String {
         let systems = content.systems.filter(\.competes)
         let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
         guard !isNamed, let first = systems.first else { return content.title }
@@ -15,13 +22,14 @@ extension ReportSections {
             let models = design.variants.map(\.model).uniqued()
             let swept = (varied + (isAblation(systems) ? ["ablation"] : [])).joined(separator: " × ")
             return
-                "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Headline.list(models))"
+                "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
         }
         if isAblation(systems) {
             return "\(content.title): ablation of \(first.title)"
         }
         return content.title + ": "
-            + (systems.count > 4 ? "\(systems.count) models" : systems.map(\.title).joined(separator: ", "))
+            + (systems.count > 4
+                ? "\(systems.count) \(rowNoun)s" : systems.map(\.title).joined(separator: ", "))
     }
 
     private var warning: [Block] {
@@ -77,7 +85,9 @@ extension ReportSections {
     }
 
     var summary: [Block] {
-        let blocks = means.map { [.table($0)] + eventCounts + figure(charts.overview) + explanation }
+        let blocks = means.map {
+            [.table($0)] + eventCounts + eventNotices + figure(charts.overview) + explanation
+        }
         return [.heading(2, Self.summaryTitle)]
             + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])] + eventCounts)
     }
@@ -147,7 +157,7 @@ extension ReportSections {
     }
 
     private var explanation: [Block] {
-        let cells = scoredMetrics.lazy.flatMap { metric in
+        let cells = scoredMetrics.flatMap { metric in
             content.systems.compactMap { address("summary", $0, metric) }
         }
         guard let cell = cells.first else { return [] }

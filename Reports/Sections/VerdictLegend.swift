@@ -22,13 +22,13 @@ struct VerdictLegend {
         guard let largest = sizes.last else { return nil }
         let rule = "A difference counts if p < \(NumberFormat.exact(Comparison.level))"
         guard !assessments.contains(where: { $0.method == .confidenceSequence }) else {
-            let family = "the \(Headline.list(sizes.map(String.init), last: "or")) comparisons of each metric"
+            let family = "the \(Phrase.list(sizes.map(String.init), last: "or")) comparisons of each metric"
             return
                 "\(rule). Intervals and p values come from a betting confidence sequence, which allows for repeated "
                 + (largest > 1 ? "tests, with Bonferroni's correction over \(family)." : "tests.")
         }
         guard largest > 1 else { return "\(rule); each metric has one test, so p needs no correction." }
-        let counts = Headline.list(sizes.map(String.init), last: "or")
+        let counts = Phrase.list(sizes.map(String.init), last: "or")
         return "\(rule), after Holm's correction over \(counts) tests in each metric."
     }
 

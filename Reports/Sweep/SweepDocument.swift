@@ -1,8 +1,8 @@
 import Foundation
 
-/// The report of a sweep over all its suites: one table, and a link to the report of each suite.
+/// The report of a sweep over all its suites: a first page, and the means of all suites in its details.
 package struct SweepDocument {
-    package struct Suite {
+    package struct Suite: Sendable {
         package var name: String
         /// nil for a suite that has not been run yet.
         package var report: Report?
@@ -38,22 +38,78 @@ package struct SweepDocument {
         design = Design(suites.flatMap { $0.report?.content.systems ?? [] }.uniqued(by: \.id))
     }
 
-    /// Writes `report.md` and `report.html`, if they are among the formats. A file that would not change keeps its date.
+    /// nil if no suite has been run yet.
+    package var page: FirstPage? {
+        guard !parts.isEmpty else { return nil }
+        let isAlone = parts.count + missing.count == 1
+        let sources = parts.map { MainTable.Source(name: isAlone ? nil : $0.name, sections: $0.sections) }
+        return FirstPage(
+            title: isAlone ? parts[0].sections.title : title, sources, design: design, missing: missing)
+    }
+
+    /// Writes `report.md`, `details.md` and `report.html`, if they are among the formats. A file that would not change keeps
+    /// its date.
     ///
     /// The report of each suite has to be in a folder of its name.
     package func write(to folder: URL, formats: Set<ReportFormat> = ReportFormat.standard) throws {
-        let renderers: [ReportFormat: any DocumentRenderer] = [
-            .markdown: MarkdownRenderer(splitsTables: false), .html: try HTMLRenderer(title: title),
-        ]
-        for (format, renderer) in renderers where formats.contains(format) {
-            let text = renderer.render(document { "\($0)/\(renderer.fileName)" })
-            let file = folder.appendingPathComponent(renderer.fileName)
+        func write(_ text: String, _ name: String) throws {
+            let file = folder.appendingPathComponent(name)
             if (try? String(contentsOf: file, encoding: .utf8)) != text { try Report.write(text, to: file) }
+        }
+        guard let page, !formats.isDisjoint(with: [.markdown, .html]) else { return }
+        let chart = page.chart
+        let animation = animation(of: page, in: folder)
+        if let chart { try write(chart.svg, chart.path) }
+        if formats.contains(.markdown) {
+            let renderer = MarkdownRenderer(splitsTables: false)
+            let name = MarkdownRenderer.detailsFileName
+            let links = links(details: name, page: renderer.fileName, ofSuite: name)
+            try write(page.markdown(chart: chart, animation: animation, links: links), renderer.fileName)
+            try write(renderer.render(details { "\($0)/\(renderer.fileName)" }), name)
+        }
+        if formats.contains(.html) {
+            let renderer = try HTMLRenderer(title: title) {
+                try? Data(contentsOf: folder.appendingPathComponent($0))
+            }
+            let name = renderer.fileName
+            let links = links(details: FirstPage.Links.detailsAnchor, page: name, ofSuite: name)
+            let body =
+                renderer.firstPage(page.document(chart: chart, animation: animation, links: links))
+                + renderer.part([.heading(1, "Details")] + details { "\($0)/\(name)" }.blocks.dropFirst())
+            try write(HTMLRenderer.page(title: title, body: body), name)
         }
     }
 
+    /// - Parameters:
+    ///   - page: the name of a suite's first page.
+    ///   - ofSuite: the name of its details.
+    private func links(details: String, page: String, ofSuite: String) -> FirstPage.Links {
+        let only = parts.count + missing.count == 1 ? parts[0].name : nil
+        let first = parts[0].name
+        return FirstPage.Links(
+            details: only.map { "\($0)/\(ofSuite)" } ?? details,
+            categories: { "\($0 ?? first)/\(ofSuite)\(FirstPage.Links.categoriesAnchor)" },
+            suite: { "\($0)/\(page)" },
+            files: only.map { [.reference("Report of \($0)", to: "\($0)/\(page)")] } ?? [])
+    }
+
+    /// That of the featured suite's own page.
+    private func animation(of page: FirstPage, in folder: URL) -> FirstPage.Animation? {
+        let part = parts.first { $0.name == page.featuredSuite } ?? parts[0]
+        let assets = "\(part.name)/assets"
+        let names =
+            (try? FileManager.default.contentsOfDirectory(atPath: folder.appendingPathComponent(assets).path))
+            ?? []
+        guard let name = names.sorted().first(where: { $0.hasPrefix(SideBySide.filePrefix) }),
+            let videos = FirstPage(part.sections).sideBySide
+        else { return nil }
+        return FirstPage.Animation(path: "\(assets)/\(name)", videos: videos)
+    }
+
+    /// All means, all settings, and the first finding of each suite.
+    ///
     /// - Parameter link: the address of a suite's report, by the suite's name.
-    package func document(link: (String) -> String) -> Document {
+    package func details(link: (String) -> String) -> Document {
         let labels = parts.map(\.sections.content.weightsLabel).filter { !$0.isEmpty }
         let notices = labels.uniqued { $0.map(\.plain) }.map(Block.notice)
         let results = table.map { [Block.table($0)] } ?? [.paragraph(["No metric has a value yet."])]
@@ -67,7 +123,7 @@ package struct SweepDocument {
                 sections.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
                 isUnfinished ? "unfinished" : nil,
             ]
-            guard case .paragraph(let conclusion)? = sections.headline.first else {
+            guard let conclusion = Finding.ranked(PageSuite(whole: sections).findings).first?.spans else {
                 return [
                     .link(part.name, to: link(part.name)),
                     .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),

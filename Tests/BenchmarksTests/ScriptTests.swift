@@ -144,11 +144,11 @@ import Testing
     /// The check that continuous integration makes of a report accepts a complete one and nothing less.
     @Test func reportCheck() throws {
         let folder = try TemporaryFolder()
-        let row = "| ✓ | ✓ | ✓ | 1 |\n"
         let head = "# Demo (synthetic weights)\nN = 32\n![a](a.png)\n![b](b.svg)\n![c](c.svg)\n\n"
-        let table = "| FrameInit | T.Cond | S.Cond | x |\n|:-:|:-:|:-:|---|\n"
-        let report = try folder.write(
-            head + table + row + row + row + row + "\nend\n", to: "report.md")
+        let table = "| FrameInit, T.Cond, S.Cond | ✓ ✓ ✓ | ✗ ✓ ✓ | ✗ ✗ ✓ |"
+        let report = try folder.write(head + table + " ✗ ✗ ✗ | |\n", to: "report.md")
+        try folder.write("![d](d.gif)\n", to: "details.md")
+        try folder.write("GIF89a", to: "d.gif")
         try folder.write("{}", to: "report.json")
         for name in ["summary", "ablation", "categories"] { try folder.write(table, to: "tables/\(name).md") }
         try folder.write(String(repeating: "1,2\n", count: 40), to: "scores.csv")
@@ -160,8 +160,9 @@ import Testing
         }
         #expect(try check().status == 0)
 
-        try folder.write(head + table + row + row + row + "\nend\n", to: "report.md")
-        #expect(try check().errors.contains("3 rows, expected 4"))
+        try folder.write(head + table + String(repeating: "\n", count: 100), to: "report.md")
+        #expect(try check().errors.contains("3 variants, expected 4"))
+        #expect(try check().errors.contains("lines, expected at most 100"))
         try folder.write("<svg>", to: "c.svg")
         #expect(try check().errors.contains("c.svg is no complete SVG"))
         try folder.write("PNG", to: "a.png")

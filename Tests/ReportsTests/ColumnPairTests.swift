@@ -58,7 +58,7 @@ struct ColumnPairTests {
         // What is unknown counts as equal.
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
-        #expect(joined.headlineParagraphs.contains { $0.hasPrefix("Not scored alike.") })
+        #expect(joined.allFindings.contains { $0.hasPrefix("Not scored alike.") })
     }
 
     /// Without a correction, an equally good model fails in about 18 % of the runs with eight metrics.

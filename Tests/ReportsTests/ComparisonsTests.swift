@@ -141,18 +141,20 @@ import Testing
         }
         content.systems.indices.forEach { content.systems[$0].toggles = nil }
         let text = MarkdownRenderer().render(try Report(content).document)
-        #expect(text.contains("**w/o FrameInit** is better than 1 other model in subject consistency ("))
-        #expect(text.contains("; it is equivalent to third within ±1 %."))
+        #expect(
+            text.contains(
+                "**w/o FrameInit leads in subject consistency,** significantly ahead of ConsistI2V ("))
+        #expect(text.contains(", but not of third."))
     }
 
     @Test func theFirstSentenceNeverDeniesASignificantDifference() throws {
-        let small = try Report(content((0..<8).map { _ in [0.001] })).headlineText
-        #expect(small.hasSuffix("within ±1 % in subject consistency (a significant but small difference)."))
+        let small = try Report(content((0..<8).map { _ in [0.001] })).findingsText
+        #expect(small.hasSuffix("makes no practical difference to subject consistency (within ±1 %)."))
         var several = content((0..<8).map { _ in [-0.1] })
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         #expect(
-            try Report(several).headlineText.hasPrefix(
-                "ConsistI2V is significantly best in subject consistency ("))
+            try Report(several).findingsText.hasPrefix(
+                "Full model is significantly better than w/o FrameInit, T.Cond in subject consistency ("))
     }
 
     /// Titles of the systems with bold numbers in the summary table.

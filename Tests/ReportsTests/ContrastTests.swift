@@ -30,12 +30,12 @@ import Testing
         #expect(contrasts.map(\.assessment.verdict) == [.notEnoughData, .equivalent, .worse, .worse])
         #expect(contrasts.map(\.assessment.tests) == [4, 4, 4, 4])
         #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
-        let paragraphs = report.headlineParagraphs.map { $0.replacing(#/\.0+\b/#, with: "") }
+        let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
         #expect(
             paragraphs == [
-                "Spatial conditioning (S.Cond) matters most. Removing it makes QUALITY (88 → 65) worse.",
-                "FrameInit. There is not enough data to tell its effect on QUALITY.",
-                "Temporal conditioning (T.Cond). With and without it, results are equivalent within ±1 % in QUALITY.",
+                "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse. Its other comparisons agree.",
+                "T.Cond makes no practical difference to QUALITY (within ±1 %).",
+                "Not enough data to tell whether FrameInit makes a difference.",
             ])
     }
 
@@ -51,9 +51,9 @@ import Testing
         let report = try Report(content(samples: 6))
         #expect(report.comparisons.contrasts.allSatisfy { $0.assessment.verdict == .notEnoughData })
         #expect(
-            report.headlineText
-                == "Not enough data to test any component. Not tested: QUALITY (6 samples cannot "
-                + "show a significant difference; at least 8 are needed).")
+            report.findingsText
+                == "No difference was tested: 6 samples cannot show a significant difference; at least 8 are needed."
+        )
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })
     }
@@ -94,7 +94,7 @@ import Testing
         let contrast = try #require(report.comparisons.contrasts.last)
         #expect(contrast.assessment.words == (samples == 8 ? "not tested" : "better"))
         #expect((report.ranking?.unranked["fid"] != nil) == (samples == 8))
-        #expect(report.headlineText.contains("Not tested: FID") == (samples == 8))
+        #expect(try WrittenPage(report).text.contains("FID ↓ °") == (samples == 8))
     }
 
     @Test func variantsOfDifferentModelsAreNoContrast() {
@@ -177,7 +177,7 @@ import Testing
         }
         let verdicts = report.comparisons.effects.prefix(6).map(\.assessment.verdict)
         #expect(verdicts == [.better, .worse, .better, .higher, .higher, .equivalent])
-        #expect(report.headlineText.contains("The components interact in QUALITY and FID"))
+        #expect(report.findingsText.contains("S.Cond helps QUALITY only when FrameInit is on"))
     }
 
     @Test func effectsAndContrastsAreInTheJSONFile() throws {

@@ -76,9 +76,9 @@ struct DesignTests {
         var still = System(id: "still")
         still.isControl = true
         let report = try report(systems(guidance: [1, 4, 7.5]) + [still])
-        #expect(report.headlineParagraphs[0].hasPrefix("Best variant: Model (guidance 4),"))
+        #expect(report.allFindings[0].hasPrefix("guidance 4 is significantly best"))
         #expect(
-            report.headlineParagraphs.contains {
+            report.allFindings.contains {
                 $0.hasPrefix("A still image scores better than every variant")
             })
         #expect(!report.comparisons.all.contains { [$0.system, $0.baseline].contains("still") })

@@ -33,11 +33,6 @@ import Testing
         return Array(row.dropFirst().prefix(report.content.systems.count))
     }
 
-    private func firstParagraph(_ report: Report) -> String {
-        for case .paragraph(let spans) in report.document.blocks { return spans.map(\.plain).joined() }
-        return ""
-    }
-
     /// On the twenty samples that all three have, A is better; on the other eighty, B is, and by more.
     private func example(scatter: Double = 0) -> ReportContent {
         func values(_ early: Double, _ late: Double, _ count: Int) -> [Double] {
@@ -58,7 +53,7 @@ import Testing
         let cells = try cells(report)
         #expect(cells.map(\.emphasis) == [.none, .best, .none])
         #expect(cells[2].suffix.contains("(n=20)"))
-        #expect(firstParagraph(report).hasPrefix("B is significantly best in CLIPSIM (88"))
+        #expect(report.findingsText.hasPrefix("B is significantly better than A in CLIPSIM (88"))
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("Not ranked with the others: “C” (20 of 100 samples)."))
         #expect(text.contains("differences are over the samples that both models have"))
@@ -99,7 +94,7 @@ import Testing
         #expect(tests.comparison("steady", with: "first", in: "clipsim")?.isSignificant == true)
         #expect(tests.comparison("scattered", with: "first", in: "clipsim")?.isSignificant == false)
         #expect(try cells(report).map(\.emphasis) == [.best, .none, .none])
-        #expect(!firstParagraph(report).contains("significantly best"))
+        #expect(!report.findingsText.contains("significantly best"))
     }
 
     @Test func tiesAreUnderlinedOrBold() throws {
@@ -166,7 +161,7 @@ import Testing
                 }
             }
         }
-        let sentence = firstParagraph(report)
+        let sentence = report.findingsText
         for name in names where sentence.contains("\(name) is significantly best") {
             #expect(ranked.subtracting([name]).allSatisfy { lead(name, $0) > 0 }, "\(sentence)")
         }
@@ -210,7 +205,7 @@ import Testing
         }
         apart.suite.categories[0].samples = 5
         let report = try Report(apart)
-        #expect(firstParagraph(report) == "The models have different videos and are not ranked.")
+        #expect(report.findingsText == "No difference was tested: the models have different videos.")
         #expect(try cells(report).map { $0.suffix.contains("n=") || $0.emphasis != .none } == [false, false])
         #expect(report.ranking?.systems.apart == [])
         #expect(report.aggregates.all.allSatisfy { $0.isComplete })
@@ -233,22 +228,22 @@ import Testing
         ablation.systems[0].toggles = Ablation()
         ablation.systems[1].toggles = Ablation(spatialConditioning: false)
         #expect(
-            try Report(ablation).headlineParagraphs.last
-                == "CLIPSIM can favour blurry or static videos; measure imaging_quality and dynamic_degree, too."
+            try Report(ablation).allFindings.last
+                == "CLIPSIM can favour blurry or static videos. Measure imaging_quality and dynamic_degree, too."
         )
         // A metric that neither blur nor lack of motion improves needs no others.
         ablation.metrics[0].id = "clipsim"
         for place in ablation.scores.indices { ablation.scores[place].metric = "clipsim" }
-        #expect(try Report(ablation).headlineParagraphs.count == 1)
+        #expect(try Report(ablation).allFindings.count == 1)
     }
 
     @Test func blurAndStillnessWinNothingAlone() throws {
         let values = (0..<12).map { 0.5 + 0.01 * Double($0 % 5) }
         var still = content(["A": values, "B": values.map { $0 + 0.1 }], metric: "i2v_subject")
-        let unchecked = firstParagraph(try Report(still))
-        #expect(unchecked.hasPrefix("B has the best CLIPSIM ("))
+        let unchecked = try Report(still).findingsText
+        #expect(unchecked.hasPrefix("B is significantly better than A in CLIPSIM ("))
         #expect(
-            unchecked.hasSuffix("CLIPSIM can favour blurry or static videos; measure dynamic_degree, too."))
+            unchecked.hasSuffix("CLIPSIM can favour blurry or static videos. Measure dynamic_degree, too."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
@@ -258,15 +253,13 @@ import Testing
                 score.value = score.video.system == "A" ? motion.one : motion.other
                 return score
             }
-            return firstParagraph(try Report(content))
+            return try Report(content).findingsText
         }
-        #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly best in CLIPSIM ("))
-        #expect(try add(motion: (0.9, 0.1)).hasPrefix("A is significantly best in motion ("))
-        #expect(
-            try add(motion: (0.9, 0.1)).hasSuffix(
-                "CLIPSIM can favour blurry or static videos, and the lead comes with a loss in motion."))
+        #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
+        #expect(try add(motion: (0.9, 0.1)).contains("A is significantly better than B in motion ("))
+        #expect(try add(motion: (0.9, 0.1)).contains("B may lead in CLIPSIM only because it moves less."))
         still.metrics[0].id = "clipsim"
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
-        #expect(firstParagraph(try Report(still)).hasPrefix("B is significantly best in CLIPSIM ("))
+        #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))
     }
 }

@@ -60,9 +60,10 @@ import Testing
         defer { try? FileManager.default.removeItem(at: folder) }
         let page = try Report(SampleContent.demo).write(to: folder)
         #expect(page.lastPathComponent == "report.md")
-        let text = try String(contentsOf: page, encoding: .utf8)
-        let links = text.components(separatedBy: "](").dropFirst().map { $0.prefix { $0 != ")" } }
-        #expect(links.count == SampleContent.metrics.count + 3)
+        let text = try [page, folder.appendingPathComponent("details.md")]
+            .map { try String(contentsOf: $0, encoding: .utf8) }.joined()
+        let links = text.components(separatedBy: "](").dropFirst().map { $0.prefix { !")#".contains($0) } }
+        #expect(links.count == 6 + SampleContent.metrics.count + 3)
         for link in links where !link.hasSuffix(".png") {
             let file = folder.appendingPathComponent(String(link)).path
             #expect(FileManager.default.fileExists(atPath: file), "\(link)")

@@ -12,9 +12,9 @@ struct SchemaTests {
         // Parts of the content are indented once, in the first column.
         let listed = list.matches(of: /\n  (\S+(?: \S+)*)/).flatMap { $0.1.split(separator: ",") }
             .map { String($0.filter(\.isLetter)) }
-        // The file has only what follows from the timelines and the sequences.
+        // The file has only what follows from the timelines and the sequences, and nothing about the first page.
         let fields = Mirror(reflecting: SampleContent.small).children.compactMap(\.label)
-            .filter { !["timelines", "sequences"].contains($0) }
+            .filter { !["timelines", "sequences", "mainMetrics"].contains($0) }
             .map { $0 == "systems" ? "variants" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }

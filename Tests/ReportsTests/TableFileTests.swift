@@ -192,7 +192,7 @@ import Testing
         let page = try HTMLRenderer(title: "t").render(try Report(SampleContent.demo).document)
         let contents = try #require(page.firstMatch(of: #/<nav .*</nav>/#)).output
         let targets = contents.matches(of: #/href="#([^"]+)"/#).map(\.output.1)
-        #expect(targets.first == "ablation")
+        #expect(targets.prefix(2) == ["all-findings", "ablation"])
         #expect(targets.contains("by-category"))
         for target in targets { #expect(page.ranges(of: "id=\"\(target)\"").count == 1, "\(target)") }
     }

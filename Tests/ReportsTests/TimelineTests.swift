@@ -92,8 +92,11 @@ struct TimelineTests {
         #expect(report.worstVideos.map(\.video.system) == ["b"])
         #expect(report.worstVideos.map(\.frame) == [9])
         let text = markdown(report)
-        let opening = try #require(text.components(separatedBy: "## Summary").first)
-        #expect(opening.contains("**Events in 1 of 6 videos of b:** s3 (freeze in frames 9–19)."))
+        #expect(
+            try WrittenPage(report).findings.contains {
+                $0.hasPrefix("1 of 6 videos of b looks faulty: freeze.")
+            })
+        #expect(text.contains("**Events in 1 of 6 videos of b:** s3 (freeze in frames 9–19)."))
         #expect(!text.contains("Nothing failed"))
     }
 

@@ -15,15 +15,19 @@ enum VerdictContent {
         rows.map { System(id: $0.title(of: model), toggles: $0) }
     }
 
-    /// - Parameter score: of a system, a metric and a sample; nil for a missing video.
+    /// - Parameters:
+    ///   - categories: their number. The samples take turns.
+    ///   - score: of a system, a metric and a sample; nil for a missing video.
     static func make(
-        _ systems: [System], metrics: [MetricInfo] = [metric("quality")], samples: Int,
+        _ systems: [System], metrics: [MetricInfo] = [metric("quality")], samples: Int, categories: Int = 1,
         score: (System, MetricInfo, Int) -> Double?
     ) -> ReportContent {
         var scores: [ReportContent.Score] = []
+        let names = (0..<samples).map { categories == 1 ? "all" : "kind-\($0 % categories)" }
         for system in systems {
             for sample in 0..<samples {
-                let video = ReportContent.VideoKey(sample: "s\(sample)", category: "all", system: system.id)
+                let video = ReportContent.VideoKey(
+                    sample: "s\(sample)", category: names[sample], system: system.id)
                 for metric in metrics {
                     guard let value = score(system, metric, sample) else { continue }
                     scores.append(ReportContent.Score(video: video, metric: metric.id, value: value))
@@ -31,7 +35,8 @@ enum VerdictContent {
             }
         }
         let suite = ReportContent.Suite(
-            id: "folder", version: "1", title: "Test set", categories: [.init(name: "all", samples: samples)])
+            id: "folder", version: "1", title: "Test set",
+            categories: names.grouped(by: \.self).map { .init(name: $0[0], samples: $0.count) })
         return ReportContent(
             title: suite.title, suite: suite, systems: systems, metrics: metrics, scores: scores,
             provenance: SampleContent.provenance)
@@ -54,17 +59,15 @@ enum VerdictContent {
 }
 
 extension Report {
-    /// The paragraphs between the title and the first other block.
-    var headlineParagraphs: [String] {
-        var paragraphs: [String] = []
-        for block in document.blocks.dropFirst() {
-            guard case .paragraph(let spans) = block else { break }
-            paragraphs.append(spans.map(\.plain).joined())
+    /// In all metrics and variants, the most important first.
+    var allFindings: [String] {
+        for case .details("All findings", let blocks) in document.blocks {
+            for case .list(let items) in blocks { return items.map { $0.map(\.plain).joined() } }
         }
-        return paragraphs
+        return []
     }
 
-    var headlineText: String { headlineParagraphs.joined(separator: " ") }
+    var findingsText: String { allFindings.joined(separator: " ") }
 
     /// The first table whose caption begins with some words, folded or not.
     func table(titled start: String) -> Table? {

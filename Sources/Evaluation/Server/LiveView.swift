@@ -228,13 +228,7 @@ extension LiveView {
 
     private func report(_ place: Place) throws -> String {
         let status = try Self.status(place, withPeople: true)
-        let charts = Dictionary(
-            status.report.charts.map { ($0.path, Data($0.svg.utf8)) }, uniquingKeysWith: { first, _ in first }
-        )
-        let document = status.report.document
-        return try HTMLRenderer(
-            title: document.title, gallery: status.gallery, report: status.report
-        ) { charts[$0] }.render(document)
+        return try status.report.html(gallery: status.gallery)
     }
 
     /// All suites of the sweep that a store holds; nil if it holds none.
@@ -242,7 +236,7 @@ extension LiveView {
         guard let results = try SweepResults(in: place.store) else { return nil }
         let suites = try place.store.currentRuns().suites
         let store = place.name.prefix { $0 != ":" }
-        let document = results.document.document { name in
+        let document = results.document.details { name in
             "report?run=\(store):\(suites.first { $0.name == name }?.run ?? place.run)"
         }
         let body = try HTMLRenderer(title: "").part(document.blocks)

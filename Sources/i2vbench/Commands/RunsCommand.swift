@@ -128,9 +128,9 @@ struct ShowCommand: ExampleCommand {
         if perFrame { return try printFrames(of: results) }
         if json || summary { return try printJSON(of: results) }
         var texts = try results.runs.map { found in
-            let tables = RunTables(report: try found.report().report())
-            let name = results.sweep == nil ? "" : found.name.withoutControlCharacters + "\n\n"
-            return name + (perVideo ? tables.perVideo + "\n\n" : "") + tables.summary
+            var screen = ResultScreen(try found.report().report(), isWhole: true)
+            screen.perVideo = perVideo
+            return (results.sweep == nil ? "" : found.name.withoutControlCharacters + "\n\n") + screen.text
         }
         texts += results.missingSuites.map { "\($0.withoutControlCharacters): not run yet" }
         print(texts.joined(separator: "\n\n"))

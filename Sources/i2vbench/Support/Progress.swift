@@ -94,15 +94,36 @@ final class ProgressReporter: @unchecked Sendable {
         return elapsedSeconds / Double(done - doneAtStart) * Double(total - done)
     }
 
-    /// Seconds between two lines. Programs that show the progress themselves, such as the Python package, want more of
-    /// them.
-    private static let lineSeconds = environment["I2VBENCH_PROGRESS_SECONDS"].flatMap(Double.init) ?? 10
+    /// Seconds between two lines, for programs that show the progress themselves, such as the Python package.
+    private static let lineSeconds = environment["I2VBENCH_PROGRESS_SECONDS"].flatMap(Double.init)
 
-    /// A bar redraws at most ten times a second; lines come every ten seconds. First and last always show, once.
+    /// What all reporters of the process have written to a log.
+    private struct Log {
+        var titles: Set<String> = []
+        var first = ContinuousClock.now
+        var last = ContinuousClock.now
+    }
+
+    private static let log = Mutex(Log())
+
+    /// A bar redraws at most ten times a second. Programs get the first and the last state, and lines in between.
     private func isDue(done: Int) -> Bool {
+        guard style == .bar || MessageRecord.isWanted || Self.lineSeconds != nil else { return isLineDue }
         guard let lastShown, done < total else { return done != lastDone }
         return ContinuousClock.now - lastShown
-            >= (style == .bar ? .milliseconds(100) : .seconds(Self.lineSeconds))
+            >= (style == .bar ? .milliseconds(100) : .seconds(Self.lineSeconds ?? 10))
+    }
+
+    /// A log gets a line when a kind of work first begins. Further lines come every half minute, and in a long run up to ten
+    /// minutes apart.
+    private var isLineDue: Bool {
+        Self.log.withLock { log in
+            let now = ContinuousClock.now
+            let pause = min(.seconds(600), max(.seconds(30), (now - log.first) / 5))
+            guard log.titles.insert(title).inserted || now - log.last >= pause else { return false }
+            log.last = now
+            return true
+        }
     }
 
     private func bar(done: Int) -> String {

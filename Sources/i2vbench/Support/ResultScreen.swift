@@ -1,28 +1,85 @@
 import Foundation
 import I2VBenchKit
+import Reports
 
-extension OutputOptions {
-    /// The tables of a report, and where the whole of it is.
-    func text(of report: Report, in folder: URL, perVideo: Bool = false) -> String {
-        let tables = RunTables(report: report, listsFailures: verbose)
-        return (perVideo ? tables.perVideo + "\n\n" : "") + tables.summary
-            + "\nreport: \(folder.appendingPathComponent("report.md").relativePath)"
+/// What a command prints of its results: the remarks on its runs, each once, then the findings and the main table.
+struct ResultScreen {
+    /// One suite, with its name if there are several.
+    struct Run {
+        var name: String?
+        var report: Report
+    }
+
+    var runs: [Run]
+    var page: FirstPage
+    /// Replaces the page's table.
+    var table: MainTable?
+    var listsFailures = false
+    var perVideo = false
+
+    /// The remarks say these in full.
+    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .events, .unlike]
+
+    var text: String {
+        let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }
+        let scores =
+            perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
+        let findings = page.findings.filter { !Self.remarked.contains($0.kind) }.flatMap { finding in
+            finding.plain.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
+                ($0 == 0 ? "- " : "  ") + $1
+            }
+        }
+        let results = [SummaryTable(table ?? page.table).text] + once(tables.map(\.totals))
+        let parts =
+            scores + [once(tables.map(\.remarks)), findings, results].map { $0.joined(separator: "\n") }
+        return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
+    }
+
+    /// Each line once, after the names of its suites unless all have it.
+    private func once(_ lines: [[String]]) -> [String] {
+        lines.flatMap(\.self).uniqued().map { line in
+            let names = zip(runs, lines).filter { $1.contains(line) }.compactMap(\.0.name)
+            return names.isEmpty || names.count == runs.count
+                ? line : "\(names.joined(separator: ", ")): \(line)"
+        }
+    }
+}
+
+extension ResultScreen {
+    /// - Parameter isWhole: whether the table has every metric and variant.
+    init(_ report: Report, isWhole: Bool) {
+        self.init(
+            runs: [Run(report: report)], page: FirstPage(report),
+            table: isWhole ? MainTable(whole: report) : nil)
     }
 }
 
 extension OutputOptions {
-    /// Prints the tables of every suite of a sweep, then those of the paper.
+    /// The results of a run, and where its report is.
+    func text(of report: Report, in folder: URL, perVideo: Bool = false) -> String {
+        var screen = ResultScreen(report, isWhole: verbose)
+        screen.listsFailures = verbose
+        screen.perVideo = perVideo
+        return screen.text + "\nreport: \(folder.appendingPathComponent("report.md").relativePath)"
+    }
+
+    /// Prints the first page of a sweep, and where its report and the paper's tables are.
     func show(_ sweep: SweepReport, perVideo: Bool) throws {
-        let suites = zip(sweep.names, sweep.runs).map { name, run in
-            (sweep.runs.count > 1 ? name + "\n\n" : "")
-                + text(of: run.report, in: run.folder, perVideo: perVideo)
-        }
-        let paper = sweep.paperTables.map { "\($0)\ntables: \(sweep.folder.path)/table-*.md" }
-        let overall =
-            sweep.runs.count > 1
-            ? "all suites: \(sweep.folder.appendingPathComponent("report.md").path)" : nil
         try show(
             sweep.runs.map { JSONResult($0.report, folder: $0.folder, perVideo: perVideo) },
-            (suites + [overall, paper].compactMap(\.self)).joined(separator: "\n\n"))
+            text(of: sweep, perVideo: perVideo)
+                + (sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"))
+    }
+
+    private func text(of sweep: SweepReport, perVideo: Bool) -> String {
+        guard sweep.runs.count > 1, !verbose, let page = sweep.results?.document.page else {
+            return zip(sweep.names, sweep.runs).map { name, run in
+                (sweep.runs.count > 1 ? name + "\n\n" : "")
+                    + text(of: run.report, in: run.folder, perVideo: perVideo)
+            }.joined(separator: "\n\n")
+        }
+        let runs = zip(sweep.names, sweep.runs).map { ResultScreen.Run(name: $0, report: $1.report) }
+        return ResultScreen(runs: runs, page: page, perVideo: perVideo).text
+            + "\nreport: \(sweep.folder.appendingPathComponent("report.md").path)"
     }
 }

@@ -16,31 +16,21 @@ struct RunTables {
         self.listsFailures = listsFailures
     }
 
-    /// The summary table with its notes. A run with factors, or one that stops early, ends with the conclusion that its report begins with.
-    var summary: String {
-        let table = SummaryTable(report)
-        let conclusion = (table.hasFactors || content.stopping != nil) && pending == nil ? headline : []
-        let lines =
-            [table.text] + totals + events + notes
-            + (conclusion.isEmpty ? report.unlikeScores.flatMap { $0.wrapped() } : [])
-            + (conclusion.isEmpty ? [] : [""] + conclusion + [""])
-        return lines.joined(separator: "\n").withoutControlCharacters
+    /// What to know about the files, the failures and the events of the run. It goes before the findings.
+    var remarks: [String] {
+        let notices = report.eventNotices
+        let listed = listsFailures ? notices : Array(notices.prefix(Self.mostEventNotices))
+        let rest = notices.count - listed.count
+        let events =
+            listed.map { "\($0.title): \($0.videos)." }
+            + (rest > 0 ? ["Events in \(rest) more: see \(EventSummary.fileName)."] : [])
+        return notes + events + [report.events?.gap].compactMap(\.self) + report.unlikeScores
     }
 
-    private var events: [String] {
-        report.eventNotices.flatMap { "\($0.title): \($0.videos).".wrapped() }
-            + (report.events?.gap?.wrapped() ?? [])
-    }
-
-    private var headline: [String] {
-        report.headline.flatMap { block -> [String] in
-            guard case .paragraph(let spans) = block else { return [] }
-            return spans.map(\.plain).joined().wrapped()
-        }
-    }
+    private static let mostEventNotices = 2
 
     /// The totals of VBench's leaderboards, a line for each system.
-    private var totals: [String] { report.vbenchScoreLines + i2vTotals }
+    var totals: [String] { report.vbenchScoreLines + i2vTotals }
 
     private var i2vTotals: [String] {
         report.shownTotals.map { totals in
@@ -61,7 +51,7 @@ struct RunTables {
         let seeded = content.systems.contains { !$0.seeds.isEmpty }
         // Distribution metrics have no value for a single video.
         let metrics = content.metrics.filter { $0.describesSets != true }
-        let marks = WeightMarks(content)
+        let marks = WeightMarks([content])
         var table = ConsoleTable(
             ["video"] + (several ? ["model"] : []), numbers: (seeded ? ["seed"] : []) + metrics.map(\.title))
         let scores = Dictionary(grouping: content.scores, by: \.video)

@@ -3,142 +3,140 @@ import I2VBenchKit
 import Reports
 import Statistics
 
-/// The summary of a run for the terminal: a row for each metric, a column for each model, and a legend.
+/// The main table for the terminal, with its legend. Metrics go by the ids that commands take.
 struct SummaryTable {
-    private let report: Report
-    private let content: ReportContent
-    private let marks: WeightMarks
-    private let levels: [LevelColumn]
+    private let main: MainTable
+    private let weights: WeightMarks
 
     /// What the table shows. The first layout that fits the line is used.
-    private struct Layout {
-        var hasIntervals = false
-        /// Whether variants are headed by their numbers; the rows of factors then tell them apart.
-        var isNumbered = false
+    private enum Layout {
+        case withIntervals
+        case named
+        /// Variants are headed by their numbers; the rows of factors then tell them apart.
+        case numbered
+        case variantRows
     }
 
-    init(_ report: Report) {
-        self.report = report
-        content = report.shown
-        marks = WeightMarks(content)
-        levels = LevelColumn.all(content.systems, report.design)
+    init(_ main: MainTable) {
+        self.main = main
+        weights = WeightMarks(main.measures.map { main.report(of: $0).content })
     }
-
-    /// Whether the models are variants that differ in components or settings of the generator.
-    var hasFactors: Bool { !levels.isEmpty }
 
     var text: String {
-        let layout = layouts.first { table($0).fitsLine } ?? layouts[layouts.count - 1]
-        let legend = legend(layout).flatMap { $0.wrapped() }
-        return ([table(layout).text(repeatingLeading: 2, trailing: 1)] + legend).joined(separator: "\n")
+        var layouts: [Layout] = hasIntervals ? [.withIntervals, .named] : [.named]
+        if main.labels.keysIdentify(main.systems) { layouts.append(.numbered) }
+        let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
+        let lines =
+            [
+                layout == .variantRows
+                    ? table(layout).text : table(layout).text(repeatingLeading: 2, trailing: 1)
+            ]
+            + legend(layout).joined(separator: " ").wrapped()
+        return (lines + weights.legend.flatMap { $0.wrapped() }).filter { !$0.isEmpty }.joined(
+            separator: "\n"
+        )
+        .replacing("\u{A0}", with: " ")
     }
 
-    private var layouts: [Layout] {
-        var layouts = [Layout()]
-        if hasIntervals { layouts.insert(Layout(hasIntervals: true), at: 0) }
-        let variants = content.systems.filter { $0.isControl != true }
-        let keys = variants.map { system in levels.compactMap { $0.texts[system.id] } }
-        if hasFactors, !keys.contains([]), Set(keys).count == keys.count {
-            layouts.append(Layout(isNumbered: true))
+    private var hasIntervals: Bool {
+        main.measures.contains { measure in main.systems.contains { main.group(measure, $0)?.interval != nil }
         }
-        return layouts
     }
-
-    private var hasIntervals: Bool { report.aggregates.all.contains { $0.interval != nil } }
 
     private func table(_ layout: Layout) -> ConsoleTable {
-        let systems = content.systems
-        var titles = systems.count == 1 ? ["value"] : systems.map(\.title)
-        if layout.isNumbered {
-            titles = systems.indices.map { systems[$0].isControl == true ? titles[$0] : "\($0 + 1)" }
+        let systems = main.systems
+        guard layout != .variantRows else {
+            let titles = main.measures.map { name($0.metric.shortTitle, of: $0) + $0.metric.direction.arrow }
+            let columns = main.measures.map { measure in aligned(systems.map { cell(measure, $0) }) }
+            var table = ConsoleTable([main.labels.keys.isEmpty ? "model" : "variant"], numbers: titles)
+            table.rows = systems.indices.map { row in [main.labels[systems[row].id]] + columns.map { $0[row] }
+            }
+            return table
+        }
+        var titles = systems.count == 1 ? ["value"] : systems.map(main.heading)
+        if layout == .numbered {
+            titles = systems.indices.map { systems[$0].competes ? "\($0 + 1)" : titles[$0] }
         }
         var table = ConsoleTable(["metric", "better"], numbers: titles + ["videos"])
-        let factors = levels.map { level in
-            [level.title, ""] + systems.map { level.texts[$0.id].map { $0 + " " } ?? "" } + [""]
+        if layout == .numbered || main.labels.isAblation {
+            table.rows = main.labels.keys.map { key in
+                [key.title, ""] + systems.map { key.texts[$0.id] ?? "" } + [""]
+            }
         }
-        let columns = systems.map { column(of: $0, layout) }
-        table.descriptionRows = factors.count
-        table.rows = factors
-        for (row, metric) in content.metrics.enumerated() {
-            let arrow = metric.direction.arrow.trimmingCharacters(in: .whitespaces)
-            table.rows.append([metric.id, arrow] + columns.map { $0[row] } + [videos(metric)])
+        table.descriptionRows = table.rows.count
+        let columns = systems.map { system in
+            aligned(main.measures.map { cell($0, system, withInterval: layout == .withIntervals) })
+        }
+        for (row, measure) in main.measures.enumerated() {
+            let arrow = measure.metric.direction.arrow.trimmingCharacters(in: .whitespaces)
+            table.rows.append(
+                [name(measure.metric.id, of: measure), arrow] + columns.map { $0[row] } + [videos(measure)])
         }
         return table
     }
 
-    /// One model's cells. Marks and intervals are padded, so that the last digits of the values are aligned.
-    private func column(of system: System, _ layout: Layout) -> [String] {
+    private func name(_ text: String, of measure: MainTable.Measure) -> String {
+        (measure.suite.map { $0 + ": " } ?? "") + text + (main.isUntested(measure) ? " °" : "")
+    }
+
+    private struct Cell {
+        var value: String
+        var marks = ""
+        var interval = ""
+    }
+
+    private func cell(_ measure: MainTable.Measure, _ system: System, withInterval: Bool = false) -> Cell {
+        guard let group = main.group(measure, system) else { return Cell(value: NumberFormat.missing) }
+        let shown = main.cell(measure, system)
+        var cell = Cell(value: NumberFormat.cell(group.summary.mean, of: measure.metric))
+        cell.marks = weights.mark(measure.metric, system) + (shown.emphasis == .best ? "*" : "")
+        if !main.isUntested(measure), let mark = main.mark(measure, system) {
+            cell.marks += " " + mark.rawValue
+        }
+        let isCompared =
+            main.report(of: measure).aggregates.common[measure.metric.id]?.limits(system.id) == true
+        if main.systems.count > 1, !isCompared, !group.isComplete {
+            cell.marks += " (n=\(group.summary.count))"
+        }
+        if withInterval, let interval = group.interval {
+            cell.interval = " " + NumberFormat.interval(interval, of: measure.metric)
+        }
+        return cell
+    }
+
+    /// Marks and intervals are padded, so that the last digits of the values are aligned.
+    private func aligned(_ cells: [Cell]) -> [String] {
         func padded(_ texts: [String]) -> [String] {
             let width = texts.map(\.count).max() ?? 0
             return texts.map { $0 + String(repeating: " ", count: width - $0.count) }
         }
-        let metrics = content.metrics
-        let suffixes = padded(metrics.map { suffix(system, $0) })
-        let intervals = padded(
-            metrics.map { metric in
-                guard layout.hasIntervals, let interval = group(system, metric)?.interval else { return "" }
-                return " " + NumberFormat.interval(interval, of: metric)
-            })
-        return metrics.indices.map { row in
-            let value = NumberFormat.cell(group(system, metrics[row])?.summary.mean, of: metrics[row])
-            return value + suffixes[row] + intervals[row]
-        }
-    }
-
-    private func group(_ system: System, _ metric: MetricInfo) -> Aggregate? {
-        report.aggregates.group(system: system.id, metric: metric.id)
-    }
-
-    /// The marks of the weights and of the best, and ` (n=3)` where a model's mean is of fewer videos than it should have.
-    private func suffix(_ system: System, _ metric: MetricInfo) -> String {
-        guard let group = group(system, metric) else { return "" }
-        let weights = marks.mark(metric, system)
-        guard let leaders = report.ranking?.leaders[metric.id] else { return weights }
-        let rank =
-            switch leaders.emphasis(system.id) {
-            case .best: "*"
-            case .second: "≈"
-            case .none: " "
-            }
-        let isCompared = report.aggregates.common[metric.id]?.limits(system.id) == true
-        return weights + rank + (isCompared || group.isComplete ? "" : " (n=\(group.summary.count))")
+        let marks = padded(cells.map(\.marks))
+        let intervals = padded(cells.map(\.interval))
+        return cells.indices.map { cells[$0].value + marks[$0] + intervals[$0] }
     }
 
     /// The number of videos. If several models are ranked, only theirs count; the others show their own.
-    private func videos(_ metric: MetricInfo) -> String {
-        let ranked = Set(report.aggregates.common[metric.id]?.systems ?? [])
-        let systems = content.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
-        let counts = Set(systems.compactMap { group($0, metric)?.summary.count }).sorted()
+    private func videos(_ measure: MainTable.Measure) -> String {
+        let ranked = Set(main.report(of: measure).aggregates.common[measure.metric.id]?.systems ?? [])
+        let systems = main.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
+        let counts = Set(systems.compactMap { main.group(measure, $0)?.summary.count }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
     private func legend(_ layout: Layout) -> [String] {
-        var symbols: [String] = []
-        if report.ranking?.hasLeaders == true { symbols.append("* best, ≈ not significantly worse") }
-        if layout.hasIntervals {
-            symbols.append("[…] \(NumberFormat.short(report.bootstrap.level * 100)) % confidence interval")
-        } else if hasIntervals {
-            symbols.append("confidence intervals are in the report")
+        var sentences = main.legend(hasVariantRows: layout == .variantRows)
+        if main.measures.contains(where: { measure in
+            main.systems.contains { main.cell(measure, $0).emphasis == .best }
+        }) {
+            sentences.append("*\u{A0}Best.")
         }
-        let reasons = hasIntervals ? report.reasonsForMissingIntervals : []
-        return (symbols.isEmpty ? [] : [symbols.joined(separator: "; ")]) + reasons + rankingNotes
-            + marks.legend
-    }
-
-    private var rankingNotes: [String] {
-        guard let ranking = report.ranking else { return [] }
-        let unranked = content.metrics.map(\.id).filter { ranking.unranked[$0] != nil }
-        var notes = unranked.grouped { ranking.unranked[$0] }.map { alike in
-            "Not ranked (\(ranking.unranked[alike[0]] ?? "")): \(alike.joined(separator: ", "))"
+        if layout == .withIntervals, let report = main.measures.first.map(main.report) {
+            sentences.append("[…] \(NumberFormat.short(report.bootstrap.level * 100)) % confidence interval.")
+            sentences += main.measures.uniqued(by: \.suite).flatMap {
+                main.report(of: $0).reasonsForMissingIntervals
+            }.uniqued()
         }
-        if let shortage = ranking.shortage { notes.append(shortage) }
-        if report.aggregates.common.values.contains(where: \.isPartial) {
-            notes.append("Means are over the samples that all ranked models have.")
-        }
-        return notes
-            + ranking.systems.apart.filter(\.isShort).map {
-                "\($0.system) is not ranked with the others: it has only \($0.reason)"
-            }
+        return sentences + (main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [])
     }
 }
 
@@ -148,9 +146,11 @@ struct WeightMarks {
     private let kinds: [Provenance]
     private let marksCells: Bool
 
-    init(_ content: ReportContent) {
-        let cells = content.metrics.filter { $0.unavailable == nil }.flatMap { metric in
-            content.systems.map { [metric.weights, $0.weights] }
+    init(_ contents: [ReportContent]) {
+        let cells = contents.flatMap { content in
+            content.metrics.filter { $0.unavailable == nil }.flatMap { metric in
+                content.systems.map { [metric.weights, $0.weights] }
+            }
         }
         // A value that depends on no network, such as flickering of finished videos, is of no kind.
         let found = Set(cells.filter { $0.contains { $0 != nil } }.map(Provenance.warning))

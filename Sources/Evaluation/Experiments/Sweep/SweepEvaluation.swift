@@ -136,7 +136,7 @@ public struct SweepEvaluation: Sendable {
         try tables?.write(to: home)
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
-            paperTables: tables?.markdown)
+            paperTables: tables?.markdown, results: results.sweep)
     }
 }
 
@@ -152,6 +152,8 @@ public struct SweepReport: Sendable {
     public let folder: URL
     /// The paper's tables as Markdown; nil unless the plan's suites name some.
     public let paperTables: String?
+    /// All suites of the folder, also those that this command did not work on.
+    package let results: SweepResults?
 
     /// 0, 2 (some samples or metrics are missing), 69 (no metric of any suite has its weights), 130 (interrupted).
     public var exitCode: Int32 {

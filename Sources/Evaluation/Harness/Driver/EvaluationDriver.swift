@@ -35,6 +35,8 @@ package struct EvaluationDriver: Sendable {
         /// What the report of each suite of a sweep shows, by the suite's name. That includes suites and variants that
         /// the command did not work on.
         package var shown: [String: Report] = [:]
+        /// All suites of the results folder; nil unless the run is a sweep.
+        package var sweep: SweepResults?
 
         package var interrupted: RunOutcome? { outcomes.first(where: \.isInterrupted) }
     }
@@ -145,6 +147,7 @@ package struct EvaluationDriver: Sendable {
             let sweep = try SweepResults(in: store, known: results.shown, withPublished: withPublished)
         {
             try sweep.document.write(to: home)
+            results.sweep = sweep
             for suite in sweep.suites { results.shown[suite.name] = suite.report }
         }
         store.discardCopyBeforeUpgrade()

@@ -107,6 +107,9 @@ package struct JoinedReport {
             report.worstCasePictures = try WorstCasePictures(runs: runs, folder: folder).write(
                 report.worstVideos)
         }
+        if formats.contains(.markdown) {
+            report.animationPath = try SideBySidePicture(runs: runs, folder: folder).write(for: report)
+        }
         if formats.contains(.frames) { try RunReport.writeFrames(of: runs.map(\.report), to: folder) }
         for (run, _) in runs where runs.count == 1 {
             if formats.contains(.vbench) { try run.writeVBenchFiles(report, to: folder) }

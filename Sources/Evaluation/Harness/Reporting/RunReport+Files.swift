@@ -108,7 +108,7 @@ extension RunReport {
     private static func files(in folder: URL) -> [URL] {
         [
             "scores.csv", "aggregates.csv", "scores.xlsx", "report.json", "report.tex", "report.md",
-            "report.html",
+            "details.md", "report.html",
         ]
         .map { folder.appendingPathComponent($0) }
     }

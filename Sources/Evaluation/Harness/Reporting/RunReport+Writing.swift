@@ -10,8 +10,9 @@ extension RunReport {
         let requested = plan.metrics.filter { $0.carriedFrom == nil }.map(\.id)
         let all = Set(MetricRegistry.ids(named: "all"))
         guard all.isSubset(of: requested) else { return requested }
-        // A custom suite is not among the bundled ones, and then has no main metrics.
-        let defaults = (try? SuiteRegistry().definition(plan.suite.id))?.metrics ?? []
+        // The user's own files and suites have no main metrics.
+        let suite = plan.suite.areUserFiles ? nil : try? SuiteRegistry().definition(plan.suite.id)
+        let defaults = suite?.metrics ?? []
         let ofSuite = defaults.filter { $0 != "all" }.flatMap(MetricRegistry.ids(named:))
         return (ofSuite.isEmpty ? MetricInfo.usualIDs : ofSuite) + requested.filter { !all.contains($0) }
     }
@@ -36,6 +37,8 @@ extension RunReport {
         var report = try report(withPublished: withPublished, pictures: pictures)
         report.worstCasePictures = try WorstCasePictures(runs: [(self, folder)], folder: folder).write(
             report.worstVideos)
+        report.animationPath = try SideBySidePicture(runs: [(self, folder)], folder: folder).write(
+            for: report)
         let files = GalleryFiles(report: self, decoder: decoder, folder: folder)
         try files.writeInputs(resolved)
         try report.write(to: folder, gallery: try files.gallery(home: folder))

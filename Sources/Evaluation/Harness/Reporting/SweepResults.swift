@@ -3,7 +3,7 @@ import Reports
 import Store
 
 /// The reports of all suites that a results folder stands for, whichever of them a command has worked on.
-package struct SweepResults {
+package struct SweepResults: Sendable {
     package let title: String
     package let suites: [SweepDocument.Suite]
 

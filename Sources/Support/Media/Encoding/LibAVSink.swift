@@ -6,6 +6,29 @@ import Tensor
 
 /// A video file written by libav.
 final class LibAVSink: FrameSink {
+    enum Format {
+        case h264(quality: Double)
+        case ffv1
+        case gif(Palette)
+
+        var encoder: String {
+            switch self {
+            case .h264: "libx264"
+            case .ffv1: "ffv1"
+            case .gif: "gif"
+            }
+        }
+
+        var container: String {
+            switch self {
+            case .h264: "mp4"
+            case .ffv1: "matroska"
+            case .gif: "gif"
+            }
+        }
+    }
+
+    private let format: Format
     private let path: String
     private let keepsOther: Bool
     private let partial: PartialFile
@@ -16,14 +39,14 @@ final class LibAVSink: FrameSink {
     private var packet: UnsafeMutablePointer<AVPacket>?
     private var frames: Int64 = 0
 
-    /// - Parameter encoding: one that has a container.
     init(
-        path: String, width: Int, height: Int, frameRate: FrameRate, encoding: VideoEncoding,
+        path: String, width: Int, height: Int, frameRate: FrameRate, format: Format,
         comment: String? = nil,
         keepsOther: Bool
     ) throws {
         (self.path, self.keepsOther) = (path, keepsOther)
-        if case .h264 = encoding, width % 2 != 0 || height % 2 != 0 {
+        self.format = format
+        if case .h264 = format, width % 2 != 0 || height % 2 != 0 {
             throw MediaError.unencodable(
                 path: path,
                 found: "frames of \(width)×\(height) as H.264, whose 4:2:0 chroma needs even sizes",
@@ -32,8 +55,8 @@ final class LibAVSink: FrameSink {
         partial = try PartialFile.translating(MediaError.init) { try PartialFile(for: path) }
         do {
             LibAV.clearLog()
-            try openEncoder(width: width, height: height, frameRate: frameRate, encoding: encoding)
-            try openContainer(encoding: encoding, comment: comment)
+            try openEncoder(width: width, height: height, frameRate: frameRate)
+            try openContainer(comment: comment)
             try prepareFrame()
         } catch {
             close()
@@ -52,8 +75,8 @@ final class LibAVSink: FrameSink {
         container = nil
     }
 
-    private func openEncoder(width: Int, height: Int, frameRate: FrameRate, encoding: VideoEncoding) throws {
-        let name = if case .h264 = encoding { "libx264" } else { "ffv1" }
+    private func openEncoder(width: Int, height: Int, frameRate: FrameRate) throws {
+        let name = format.encoder
         guard let codec = libav.avcodec_find_encoder_by_name(name) else {
             throw MediaError.unencodable(
                 path: path, found: "video with the encoder \(name), which this libavcodec lacks",
@@ -71,7 +94,7 @@ final class LibAVSink: FrameSink {
         encoder!.pointee.thread_count = 1
         var options: OpaquePointer?
         defer { libav.av_dict_free(&options) }
-        switch encoding {
+        switch format {
         case .h264(let quality):
             encoder!.pointee.pix_fmt = AV_PIX_FMT_YUV420P
             encoder!.pointee.colorspace = AVCOL_SPC_SMPTE170M
@@ -81,14 +104,15 @@ final class LibAVSink: FrameSink {
             // On frames of few macroblocks x264's macroblock tree reads memory that nobody wrote, and the bytes
             // differ from one encoding to the next.
             _ = libav.av_dict_set(&options, "mbtree", "0", 0)
-        case .ffv1, .pngFolder:
+        case .gif: encoder!.pointee.pix_fmt = AV_PIX_FMT_PAL8
+        case .ffv1:
             encoder!.pointee.pix_fmt = AV_PIX_FMT_BGR0
             // Version 3 adds checksums, but cuts the frame into slices, which lose rows of frames this small.
             let isTiny = min(width, height) < 16
             encoder!.pointee.level = isTiny ? 1 : 3
             if !isTiny { _ = libav.av_dict_set(&options, "slicecrc", "1", 0) }
         }
-        // Both containers keep the codec's headers apart from the packets.
+        // MP4 and Matroska keep the codec's headers apart from the packets.
         encoder!.pointee.flags |= AV_CODEC_FLAG_GLOBAL_HEADER
         let status = libav.avcodec_open2(encoder, codec, &options)
         guard status >= 0 else {
@@ -98,9 +122,8 @@ final class LibAVSink: FrameSink {
         }
     }
 
-    private func openContainer(encoding: VideoEncoding, comment: String?) throws {
-        let name = if case .h264 = encoding { "mp4" } else { "matroska" }
-        var status = libav.avformat_alloc_output_context2(&container, nil, name, partial.path)
+    private func openContainer(comment: String?) throws {
+        var status = libav.avformat_alloc_output_context2(&container, nil, format.container, partial.path)
         guard status >= 0, let container else { throw unwritable(status) }
         container.pointee.flags |= AVFMT_FLAG_BITEXACT
         if let comment { _ = libav.av_dict_set(&container.pointee.metadata, "comment", comment, 0) }
@@ -141,6 +164,19 @@ final class LibAVSink: FrameSink {
             return
         }
         let (planes, strides) = (frame!.pointee.data, frame!.pointee.linesize)
+        if case .gif(let palette) = format {
+            let pixels = image.pixels
+            let colours = UnsafeMutableRawPointer(planes.1!).bindMemory(to: UInt32.self, capacity: 256)
+            for index in 0..<256 { colours[index] = palette.colours[min(index, palette.colours.count - 1)] }
+            for row in 0..<image.height {
+                let out = planes.0! + row * Int(strides.0)
+                for column in 0..<image.width {
+                    let pixel = (row * image.width + column) * 3
+                    out[column] = palette.entry(pixels[pixel], pixels[pixel + 1], pixels[pixel + 2])
+                }
+            }
+            return
+        }
         image.pixels.withUnsafeBufferPointer { pixels in
             for row in 0..<image.height {
                 let out = planes.0! + row * Int(strides.0)

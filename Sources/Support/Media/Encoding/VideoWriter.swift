@@ -37,13 +37,17 @@ public final class VideoWriter {
                 path: path, found: "video under this extension",
                 advice: "Use .mp4 (H.264), .mkv (FFV1, lossless) or a folder name (PNG, lossless).")
         }
+        func file(_ format: LibAVSink.Format) throws -> LibAVSink {
+            try LibAVSink(
+                path: path, width: width, height: height, frameRate: frameRate, format: format,
+                comment: comment,
+                keepsOther: keepsOther)
+        }
         sink =
             switch encoding {
             case .pngFolder: try FolderSink(path: path, keepsOther: keepsOther)
-            case .h264, .ffv1:
-                try LibAVSink(
-                    path: path, width: width, height: height, frameRate: frameRate, encoding: encoding,
-                    comment: comment, keepsOther: keepsOther)
+            case .h264(let quality): try file(.h264(quality: quality))
+            case .ffv1: try file(.ffv1)
             }
     }
 

@@ -1,0 +1,270 @@
+import Statistics
+
+/// Where a variant gains or loses most, or where a single model is weakest.
+///
+/// Some category always has the largest loss. It counts as a finding only if a rank-sum test tells its samples from those of
+/// the other categories, after Bonferroni's correction over all categories, comparisons and metrics of the page.
+struct CategoryResults {
+    /// One value for each sample: a score, or the difference between two variants.
+    struct Column {
+        struct Sample {
+            var name: String
+            var category: String
+            var value: Double
+        }
+
+        var metric: MetricInfo
+        /// nil for the scores of `system`.
+        var change: PageSuite.Change?
+        var system: String
+        var samples: [Sample]
+        /// The categories that differ significantly from the rest.
+        var distinct: [String] = []
+
+        func mean(in category: String?) -> Double? {
+            Summary(samples.filter { category == nil || $0.category == category }.map(\.value))?.mean
+        }
+    }
+
+    private let suite: PageSuite
+    private var columns: [Column] = []
+
+    /// With fewer samples, a category cannot be told from the rest.
+    private static let fewestSamples = 3
+    private static let mostRows = 8
+    private static let mostColumns = 4
+    private static let mark = "◆"
+
+    init(_ suite: PageSuite) {
+        self.suite = suite
+        let metrics = suite.metrics.filter(suite.sections.videoMetrics.contains)
+        columns = metrics.flatMap { metric in suite.changes(in: metric).compactMap { column(metric, $0) } }
+        if columns.isEmpty {
+            columns = metrics.flatMap { metric in suite.variants.compactMap { column(metric, of: $0) } }
+        }
+        let tests = columns.map(pValues)
+        let count = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
+        for index in columns.indices {
+            let column = columns[index]
+            columns[index].distinct = tests[index].filter { $0.value * count < Comparison.level }.keys
+                .sorted()
+                .filter { size(of: $0, in: column) > 1 }
+                .sorted { weight(of: $0, in: column) > weight(of: $1, in: column) }
+        }
+    }
+
+    /// With two categories, the test of one is also that of the other.
+    private var isSplitInTwo: Bool { suite.content.suite.categories.count == 2 }
+
+    private func column(_ metric: MetricInfo, _ change: PageSuite.Change) -> Column? {
+        let aggregates = suite.sections.aggregates
+        guard suite.test(change, metric) != nil else { return nil }
+        let paired = PairedScores(
+            aggregates.compared(change.variant, metric.id), aggregates.compared(change.baseline, metric.id))
+        let samples = paired.clusters.map {
+            Column.Sample(name: $0.sample, category: $0.category, value: $0.means.value - $0.means.baseline)
+        }
+        return samples.isEmpty
+            ? nil : Column(metric: metric, change: change, system: change.variant, samples: samples)
+    }
+
+    private func column(_ metric: MetricInfo, of system: String) -> Column? {
+        let samples = suite.sections.aggregates.compared(system, metric.id).grouped(by: \.video.sample).map {
+            Column.Sample(
+                name: $0[0].video.sample, category: $0[0].video.category,
+                value: Summary($0.compactMap(\.value))?.mean ?? 0)
+        }
+        return samples.isEmpty ? nil : Column(metric: metric, system: system, samples: samples)
+    }
+
+    /// By category, for those with enough samples.
+    private func pValues(_ column: Column) -> [String: Double] {
+        let test = RankSumTest(column.samples.map(\.value))
+        let members = Dictionary(grouping: column.samples.indices) { column.samples[$0].category }
+        return members.filter { min($1.count, column.samples.count - $1.count) >= Self.fewestSamples }
+            .mapValues(test.pValue(of:))
+    }
+
+    /// The distance of a category from the others, in multiples of the metric's automatic margin.
+    private func size(of category: String, in column: Column) -> Double {
+        let others = Summary(column.samples.filter { $0.category != category }.map(\.value))?.mean ?? 0
+        return column.metric.size(
+            of: (column.mean(in: category) ?? 0) - others, from: suite.mean(column.system, column.metric) ?? 0
+        )
+    }
+
+    /// Among distinct categories, the one with the largest change or the worst score is of most interest.
+    private func weight(of category: String, in column: Column) -> Double {
+        let mean = column.mean(in: category) ?? 0
+        return column.change == nil ? -column.metric.sign * mean : abs(mean)
+    }
+
+    /// The column with the largest significant difference between categories.
+    private var distinctColumn: Column? {
+        columns.filter { !$0.distinct.isEmpty }.max {
+            size(of: $0.distinct[0], in: $0) < size(of: $1.distinct[0], in: $1)
+        }
+    }
+
+    var finding: Finding? {
+        guard let column = distinctColumn, let category = column.distinct.first else { return nil }
+        let metric = column.metric
+        let mean = column.mean(in: category) ?? 0
+        let overall = column.mean(in: nil) ?? 0
+        let place = Phrase.abridged(category)
+        let name = suite.name(metric)
+        var title =
+            "\(name.withCapital)\(suite.variants.count > 1 ? " of \(suite.labels[column.system])" : "") is "
+            + "\(mean < overall ? "low" : "high") in the category \(place):"
+        if let change = column.change {
+            let subject =
+                change.step?.component.map { "Removing \($0.rawValue)" } ?? suite.labels[change.variant]
+            let isLoss = metric.sign * mean < 0
+            let verb =
+                change.step?.component == nil ? (isLoss ? "loses" : "gains") : (isLoss ? "costs" : "gains")
+            title =
+                abs(mean) > abs(overall) || mean * overall < 0
+                ? "\(subject) \(verb) \(name) especially in the category \(place):"
+                : "\(subject) changes \(name) less in the category \(place):"
+        }
+        return Finding(
+            kind: .category, size: size(of: category, in: column), title: title,
+            text:
+                "\(text(mean, in: column)) against \(text(overall, in: column)) overall, a significant difference.",
+            metric: metric)
+    }
+
+    /// The column that orders the table and chooses the videos.
+    ///
+    /// - Parameter metric: that of the page's first finding.
+    func leadingColumn(preferring metric: MetricInfo?) -> Column? {
+        if let distinctColumn { return distinctColumn }
+        // A rate is 0 or 1 for a single video, which says little about a small category.
+        let wanted =
+            columns.first { $0.metric == metric }?.metric
+            ?? (columns.first { $0.metric.isRate != true } ?? columns.first)?.metric
+        let candidates = columns.filter { $0.metric == wanted }
+        let planned = candidates.filter { $0.change?.step != nil }
+        return (planned.isEmpty ? candidates : planned).max { overallSize($0) < overallSize($1) }
+    }
+
+    private func overallSize(_ column: Column) -> Double {
+        column.change == nil ? 0 : abs(column.mean(in: nil) ?? 0)
+    }
+
+    private func text(_ value: Double?, in column: Column) -> String {
+        column.change == nil
+            ? NumberFormat.cell(value, of: column.metric) : NumberFormat.signed(value, of: column.metric)
+    }
+}
+
+// MARK: - The table
+
+extension CategoryResults {
+    private var isOfOneModel: Bool { suite.variants.count == 1 }
+
+    /// The leading column and those of its kind, in the order of the main table.
+    private func shownColumns(beside leading: Column) -> [Column] {
+        let alike = columns.indices.filter { index in
+            let column = columns[index]
+            return isOfOneModel
+                || column.metric == leading.metric
+                    && (column.change?.step == nil) == (leading.change?.step == nil)
+        }
+        func priority(_ column: Column) -> Double {
+            let isLeading =
+                column.metric == leading.metric && column.change == leading.change
+                && column.system == leading.system
+            return isLeading ? .infinity : overallSize(column)
+        }
+        let chosen = alike.sorted { priority(columns[$0]) > priority(columns[$1]) }
+        return chosen.prefix(Self.mostColumns + (isOfOneModel ? 2 : 0)).sorted().map { columns[$0] }
+    }
+
+    /// Empty without categories, or without scores of single videos.
+    ///
+    /// - Parameter details: the address of the tables of all metrics and categories.
+    func blocks(led leading: Column, details: String) -> [Block] {
+        let groups = leading.samples.grouped(by: \.category)
+        guard groups.count > 1 else { return [] }
+        let metric = leading.metric
+        let counts = Dictionary(uniqueKeysWithValues: groups.map { ($0[0].category, $0.count) })
+        let means = Dictionary(
+            uniqueKeysWithValues: groups.map { ($0[0].category, Summary($0.map(\.value))?.mean ?? 0) })
+        let ordered = groups.map(\.[0].category).sorted {
+            metric.sign * (means[$0] ?? 0) < metric.sign * (means[$1] ?? 0)
+        }
+        let ends = leading.distinct.prefix(2) + ordered.suffix(Self.mostRows / 3) + ordered
+        let rows = ordered.filter(Set(ends.uniqued().prefix(Self.mostRows)).contains)
+        let shown = shownColumns(beside: leading)
+        let baselines = shown.compactMap(\.change?.baseline)
+        let base =
+            (suite.reference == .previous
+            ? suite.variants.first : Set(baselines).count == 1 ? baselines[0] : nil)
+            .flatMap { leading.change == nil ? nil : column(metric, of: $0) }
+        let all = [base].compactMap(\.self) + shown
+        func row(_ category: String?) -> [Table.Cell] {
+            let name = category.map { Table.Cell(Phrase.abridged($0)) } ?? Table.Cell([.strong("All")])
+            return [name, "\(category.flatMap { counts[$0] } ?? leading.samples.count)"]
+                + all.map { column in
+                    let isDistinct = category.map(column.distinct.contains) ?? false
+                    return Table.Cell(
+                        text(column.mean(in: category), in: column),
+                        suffix: isDistinct ? "\u{A0}" + Self.mark : "")
+                }
+        }
+        let isMarked = shown.contains { $0.distinct.contains(where: rows.contains) }
+        let notes = [
+            "N: samples.", isMarked ? "\(Self.mark) Significantly different from the other categories." : nil,
+            rows.count < ordered.count ? "\(ordered.count - rows.count) more categories, and" : "There are",
+        ]
+        let table = Table(
+            Table.Names("main-categories"), title: [],
+            columns: Table.texts("Category") + Table.numbers(["N"] + all.map(title)),
+            rows: rows.map(row) + [row(nil)],
+            groupStarts: [rows.count],
+            note: [
+                .text(
+                    notes.compactMap(\.self).joined(separator: " ")
+                        + " tables for all metrics\(rows.count < ordered.count ? ", are" : "") in the "),
+                .reference("details", to: details), ".",
+            ])
+        let conclusion = conclusion(leading, ordered: ordered, counts: counts)
+        return [.paragraph([.text("\(subject(leading, base: base)) \(conclusion)")]), .table(table)]
+    }
+
+    private func title(of column: Column) -> String {
+        if isOfOneModel { return column.metric.shortTitle + column.metric.direction.arrow }
+        return column.change.map(suite.title) ?? suite.labels[column.system]
+    }
+
+    private func subject(_ leading: Column, base: Column?) -> String {
+        let name = suite.name(leading.metric).withCapital
+        guard let change = leading.change else {
+            return isOfOneModel ? "Means by category." : "\(name) by category."
+        }
+        guard let base else { return "Change in \(suite.name(leading.metric)) with each removal." }
+        let others =
+            change.step?.component == nil ? "how far the others are from it" : "its change with each removal"
+        let owner = suite.labels[base.system] == "Full model" ? "the full model" : suite.labels[base.system]
+        return "\(name) of \(owner), and \(others)."
+    }
+
+    private func conclusion(_ leading: Column, ordered: [String], counts: [String: Int]) -> String {
+        let isGain = leading.change != nil && leading.metric.sign * (leading.mean(in: nil) ?? 0) > 0
+        let category = isGain ? ordered[ordered.count - 1] : ordered[0]
+        let extreme =
+            leading.change.map { "The largest \(isGain ? "gain" : "loss") of “\(suite.title(of: $0))” is in" }
+            ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest") in"
+        let start = "\(extreme) \(Phrase.abridged(category))"
+        if leading.distinct.contains(category) {
+            return "\(start), which differs significantly from the other categories."
+        }
+        guard leading.distinct.isEmpty else {
+            return "\(start), but only the marked differences are significant."
+        }
+        return counts.values.allSatisfy({ $0 < Self.fewestSamples })
+            ? "\(start), but with so few samples in a category, this may be noise."
+            : "\(start), but this may be noise: no category differs significantly from the others."
+    }
+}

@@ -1,0 +1,167 @@
+/// The first page of a report, for one suite or all suites of a sweep: up to three findings, the main table, one chart, the
+/// categories, the videos and the set-up. Its length does not grow with the run.
+package struct FirstPage {
+    /// Where the page's links lead.
+    struct Links {
+        /// The details of the page itself.
+        var details: String
+        /// The tables by category, by the name of a suite; nil is the report's own.
+        var categories: (String?) -> String
+        /// The report of a suite, by its name.
+        var suite: (String) -> String = { $0 }
+        /// Links to further files.
+        var files: [Span] = []
+
+        static let detailsAnchor = "#details"
+        static let categoriesAnchor = "#by-category"
+
+        /// To the files beside `report.md`.
+        static func markdown(_ formats: Set<ReportFormat>) -> Links {
+            let details = MarkdownRenderer.detailsFileName
+            let files: [Span?] = [
+                formats.contains(.html) ? .reference("Play all videos", to: "report.html") : nil,
+                .reference("Tables", to: "tables/"),
+                formats.contains(.csv) ? .reference("All scores", to: "scores.csv") : nil,
+            ]
+            return Links(
+                details: details, categories: { _ in details + categoriesAnchor },
+                files: files.compactMap(\.self))
+        }
+    }
+
+    package let table: MainTable
+    /// Those that the page has room for.
+    package let findings: [Finding]
+    private let title: String
+    private let ranked: [Finding]
+    private let categories: [CategoryResults]
+    private let design: Design
+    /// Suites that have not been run yet.
+    private let missing: [String]
+
+    private static let wordsBeforeTable = 120
+
+    package init(_ report: Report) { self.init(ReportSections(report.titled)) }
+
+    init(_ sections: ReportSections) {
+        self.init(title: sections.title, [MainTable.Source(sections: sections)], design: sections.design)
+    }
+
+    /// - Parameter sources: at least one.
+    init(title: String, _ sources: [MainTable.Source], design: Design, missing: [String] = []) {
+        self.title = Phrase.start(of: title, words: 14)
+        self.design = design
+        self.missing = missing
+        let table = MainTable(sources, design: design)
+        self.table = table
+        categories = table.suites.map(CategoryResults.init)
+        var offered = zip(table.suites, categories).flatMap { suite, categories in
+            (suite.findings + [categories.finding].compactMap(\.self)).map { finding in
+                var finding = finding
+                finding.suite = suite.name
+                return finding
+            }
+        }
+        if !missing.isEmpty {
+            let names = Phrase.list(missing.map { Phrase.abridged($0) }, atMost: 2, of: "suite")
+            offered.append(Finding(kind: .unfinished, title: "Not run yet:", text: names + "."))
+        }
+        // The page has one table of categories, so it can show the numbers of only one such finding.
+        var hasCategory = false
+        ranked = Finding.ranked(offered).filter { finding in
+            defer { hasCategory = hasCategory || finding.kind == .category }
+            return finding.kind != .category || !hasCategory
+        }
+        let opening = "# \(self.title) " + Self.introduction(table.suites).map(\.plain).joined()
+        findings = Finding.top(of: ranked, words: Self.wordsBeforeTable - Phrase.wordCount(opening))
+    }
+
+    /// The position of the suite that the chart, the categories and the videos are about.
+    private var featured: Int {
+        let leading = ranked.first { $0.kind == .category } ?? ranked.first { $0.metric != nil }
+        let suites = table.suites
+        return leading.flatMap { finding in suites.firstIndex { $0.name == finding.suite } }
+            ?? suites.indices.max { suites[$0].variants.count < suites[$1].variants.count } ?? 0
+    }
+
+    private var featuredFindings: [Finding] { ranked.filter { $0.suite == table.suites[featured].name } }
+
+    private func leadingColumn(of suite: Int) -> CategoryResults.Column? {
+        let metrics = ranked.filter { $0.suite == table.suites[suite].name }.compactMap(\.metric)
+        return categories[suite].leadingColumn(
+            preferring: metrics.first(where: table.suites[suite].sections.videoMetrics.contains))
+    }
+
+    /// nil on the page of a single suite.
+    var featuredSuite: String? { table.suites[featured].name }
+
+    var chart: Chart? { table.suites[featured].chart(for: featuredFindings) }
+
+    package var sideBySide: SideBySide? { table.suites[featured].sideBySide(by: leadingColumn(of: featured)) }
+
+    /// An animated picture of videos.
+    struct Animation {
+        var path: String
+        var videos: SideBySide
+    }
+
+    func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
+        var blocks: [Block] = [.heading(1, title), .paragraph(Self.introduction(table.suites))]
+        if !findings.isEmpty { blocks.append(.list(findings.map(\.spans))) }
+        blocks.append(
+            table.measures.isEmpty
+                ? .paragraph(["No metric has a value; the details give the reasons."])
+                : .table(table.table(details: links.details)))
+        if let chart { blocks.append(.figure(path: chart.path, alternative: chart.description, caption: [])) }
+        blocks += categoryBlocks(links)
+        if let animation {
+            blocks += [
+                .heading(2, heading("Videos", of: featured)),
+                .figure(
+                    path: animation.path,
+                    alternative: "Videos side by side: " + animation.videos.columns.joined(separator: "; "),
+                    caption: [.text(animation.videos.caption)]),
+            ]
+        }
+        return Document(blocks + SetUp(table.suites, design: design, missing: missing).blocks(links))
+    }
+
+    func markdown(chart: Chart?, animation: Animation?, links: Links) -> String {
+        MarkdownRenderer(splitsTables: false).render(
+            document(chart: chart, animation: animation, links: links))
+    }
+
+    private func heading(_ text: String, of suite: Int) -> String {
+        text + (table.suites[suite].name.map { " (\(Phrase.abridged($0)))" } ?? "")
+    }
+
+    /// Of the featured suite, or else of the first that has scores by category.
+    private func categoryBlocks(_ links: Links) -> [Block] {
+        for index in [featured] + table.suites.indices {
+            guard let leading = leadingColumn(of: index) else { continue }
+            let blocks = categories[index].blocks(
+                led: leading, details: links.categories(table.suites[index].name))
+            if !blocks.isEmpty { return [.heading(2, heading("By category", of: index))] + blocks }
+        }
+        return []
+    }
+
+    /// N, and a warning about demo or random weights.
+    private static func introduction(_ suites: [PageSuite]) -> [Span] {
+        let counts = suites.map(\.content.suite.samples).sorted()
+        let samples = [counts[0], counts[counts.count - 1]].uniqued().map(String.init).joined(
+            separator: " to ")
+        let size =
+            suites.count == 1
+            ? suites[0].sections.countPhraseInFull : "\(suites.count) suites of N = \(samples) samples"
+        let used = suites.flatMap(\.content.usedWeights)
+        guard let kind = Provenance.warning(used) else { return [.text(size + ".")] }
+        let isMixed = Set(used.compactMap(\.self)).count > 1
+        let meaning =
+            kind == .synthetic ? "such numbers are meaningless." : "do not compare with published numbers."
+        return [
+            .text(size + ". "), .strong("\(isMixed ? "Partly made" : "Made") with \(kind.words):"),
+            .text(" " + meaning),
+        ]
+    }
+}

@@ -1,0 +1,370 @@
+import Statistics
+
+/// The one table of a page: the metrics and variants that fit, with a verdict in each cell.
+package struct MainTable {
+    /// The report of one suite.
+    struct Source {
+        /// nil on the page of a single suite.
+        var name: String?
+        var sections: ReportSections
+    }
+
+    /// One metric of one suite.
+    package struct Measure: Hashable {
+        fileprivate var source: Int
+        package var suite: String?
+        package var metric: MetricInfo
+    }
+
+    enum Layout {
+        /// A row for each metric, under the names of the variants.
+        case named
+        /// The same under their levels, which are narrower.
+        case levels
+        /// A row for each variant.
+        case variantRows
+    }
+
+    let suites: [PageSuite]
+    package let measures: [Measure]
+    package let systems: [System]
+    package let labels: VariantLabels
+    private let layout: Layout
+    private let allSystems: Int
+
+    /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
+    private static let width = 890.0
+    private static let mostMeasures = 20
+    private static let mostSystems = 16
+    /// Shown if there are more than `mostSystems`.
+    private static let selectedSystems = 8
+
+    private init(
+        _ sources: [Source], _ measures: [Measure], _ systems: [System], _ labels: VariantLabels,
+        _ layout: Layout
+    ) {
+        self.measures = measures
+        self.systems = systems
+        self.labels = labels
+        self.layout = layout
+        suites = sources.enumerated().map { index, source in
+            PageSuite(
+                source.name, source.sections, metrics: measures.filter { $0.source == index }.map(\.metric),
+                columns: systems, labels: labels)
+        }
+        allSystems = Set(sources.flatMap { $0.sections.content.systems.map(\.id) }).count
+    }
+
+    /// With every metric and variant, however wide it gets.
+    package init(whole report: Report) {
+        let sections = ReportSections(report.titled)
+        let systems = sections.content.systems
+        self.init(
+            [Source(sections: sections)], sections.content.metrics.map { Measure(source: 0, metric: $0) },
+            systems,
+            VariantLabels(systems, sections.design), .named)
+    }
+
+    /// - Parameter design: of the systems of all suites.
+    init(_ sources: [Source], design: Design) {
+        let all = sources.flatMap(\.sections.content.systems).uniqued(by: \.id)
+        let labels = VariantLabels(all, design)
+        let candidates = sources.enumerated().map { index, source in
+            source.sections.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
+        }
+        let byPriority = Self.byPriority(candidates, sources)
+        func table(measures count: Int, _ layout: Layout) -> MainTable {
+            let measures = candidates.joined().filter(byPriority.prefix(count).contains)
+            return MainTable(
+                sources, measures, Self.chosen(among: all, for: measures, sources), labels, layout)
+        }
+        let count = min(byPriority.count, Self.mostMeasures)
+        let named = table(measures: count, .named)
+        var layouts: [Layout] = labels.keys.isEmpty || labels.isAblation ? [.named] : []
+        if labels.keysIdentify(named.systems) { layouts.append(.levels) }
+        // A table reads better tall than wide.
+        layouts.insert(.variantRows, at: named.systems.count > max(5, count) ? 0 : layouts.count)
+        let complete = layouts.lazy.map { table(measures: count, $0) }.first(where: \.fits)
+        let narrowed = (1..<max(1, count)).reversed().lazy.map { table(measures: $0, .variantRows) }
+        self = complete ?? narrowed.first(where: \.fits) ?? table(measures: 1, .variantRows)
+    }
+
+    /// The suites take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
+    /// consistency comes from standing still.
+    private static func byPriority(_ candidates: [[Measure]], _ sources: [Source]) -> [Measure] {
+        let differing = sources.map(\.sections.differingMetrics)
+        func inOrder(_ measures: [Measure]) -> [Measure] {
+            let parts = Dictionary(grouping: measures) {
+                differing[$0.source].contains($0.metric.id) || $0.metric.id == Weakness.still.measure
+            }
+            return parts[true, default: []] + parts[false, default: []]
+        }
+        let queues = candidates.map(inOrder)
+        let turns = queues.map(\.count).max() ?? 0
+        return (0..<turns).flatMap { turn in inOrder(queues.compactMap { $0.dropFirst(turn).first }) }
+    }
+
+    private static func chosen(among all: [System], for measures: [Measure], _ sources: [Source]) -> [System]
+    {
+        guard all.count > mostSystems else { return all }
+        var essential: [String] = []
+        var others: [String] = []
+        for (index, source) in sources.enumerated() {
+            let metrics = measures.filter { $0.source == index }.map(\.metric)
+            essential += source.sections.essentialSystems(for: metrics)
+            others += source.sections.variantsByRank(in: metrics)
+        }
+        let count = min(mostSystems, max(selectedSystems, Set(essential).count))
+        let ids = Set((essential + others).uniqued().prefix(count))
+        return all.filter { ids.contains($0.id) }
+    }
+
+    private var fits: Bool { grid.narrowestWidth <= Self.width }
+}
+
+// MARK: - Cells
+
+extension MainTable {
+    /// What a cell says about its variant, against the reference.
+    package enum Mark: String, CaseIterable {
+        case better = "▲"
+        case worse = "▼"
+        case different = "≠"
+        case equivalent = "="
+        case undecided = "?"
+        case untested = "°"
+
+        init(_ assessment: Assessment?) {
+            guard let assessment, assessment.isTested else {
+                self = .untested
+                return
+            }
+            self =
+                switch assessment.verdict {
+                case .better: .better
+                case .worse: .worse
+                case .higher, .lower: .different
+                case .equivalent: .equivalent
+                case .notEnoughData: .undecided
+                }
+        }
+
+        /// It stays on the line of its number.
+        var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
+    }
+
+    /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
+    package func mark(_ measure: Measure, _ system: System) -> Mark? {
+        let suite = suites[measure.source]
+        let metric = measure.metric
+        guard suite.variants.count > 1, suite.variants.contains(system.id),
+            suite.mean(system.id, metric) != nil
+        else { return nil }
+        if let change = suite.change(to: system.id, in: metric) { return Mark(suite.test(change, metric)) }
+        return suite.reference == .best && suite.sections.best(in: metric) == nil ? .untested : nil
+    }
+
+    /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
+    package func isUntested(_ measure: Measure) -> Bool {
+        let marks = systems.compactMap { mark(measure, $0) }
+        return !marks.isEmpty && marks.allSatisfy { $0 == .untested }
+    }
+
+    package func group(_ measure: Measure, _ system: System) -> Aggregate? {
+        suites[measure.source].sections.group(system, measure.metric)
+    }
+
+    package func report(of measure: Measure) -> Report { suites[measure.source].sections.report }
+
+    /// The mean, in bold if it is the best, and its mark.
+    package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
+        let suite = suites[measure.source]
+        guard let own = suite.systems.first(where: { $0.id == system.id }) else {
+            return Table.Cell(NumberFormat.missing)
+        }
+        var cell = suite.sections.cell(measure.metric, own)
+        // The marks say more than italics would.
+        if cell.emphasis == .second { cell.emphasis = .none }
+        cell.remarks.saturation = nil
+        cell.remarks.isUntested = false
+        if systems.count(where: \.competes) == 1 {
+            cell.remarks.margin = suite.sections.margin(measure.metric, own)
+        }
+        // The page begins with this N.
+        if systems.count == 1, suites.count == 1, cell.remarks.count == suite.sections.videoCounts[own.id] {
+            cell.remarks.count = nil
+        }
+        if !isUntested(measure) { cell.remarks.other = mark(measure, system)?.suffix ?? "" }
+        return cell
+    }
+
+    private func title(of measure: Measure) -> String {
+        let metric = measure.metric
+        let name = layout == .variantRows ? metric.shortTitle : Phrase.abridged(metric.title, to: 40)
+        let unit = metric.unit == "1" ? "" : " (\(metric.unit))"
+        let suite = measure.suite.map { Phrase.abridged($0, to: 24) + ": " } ?? ""
+        return suite + name + unit + metric.direction.arrow + (isUntested(measure) ? " °" : "")
+    }
+
+    /// In a chain of removals, what each variant lacks besides the earlier ones.
+    package func heading(of system: System) -> String {
+        let chain = suites.first { $0.reference == .previous && $0.variants.contains(system.id) }
+        guard labels.isAblation, let chain, let metric = chain.metrics.first,
+            let change = chain.change(to: system.id, in: metric)
+        else { return labels[system.id] }
+        return chain.title(of: change)
+    }
+
+    /// The levels of a system, one for each key. One without any has its name in place of the first.
+    package func levels(of system: System) -> [String] {
+        let levels = labels.keys.map { $0.texts[system.id] }
+        guard levels.allSatisfy({ $0 == nil }) else { return levels.map { $0 ?? NumberFormat.missing } }
+        return levels.indices.map { $0 == 0 ? labels[system.id] : "" }
+    }
+
+    /// The table without its legend.
+    private var grid: Table {
+        var table = Table(Table.Names("main"), title: [], columns: [], rows: [])
+        let keys = labels.keys
+        guard layout != .variantRows else {
+            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation
+            let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
+            table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
+            table.rows = systems.map { system in
+                (hasKeys ? levels(of: system) : [labels[system.id]]).map { Table.Cell($0) }
+                    + measures.map { cell($0, system) }
+            }
+            return table
+        }
+        let levelRows = keys.indices.map { index in
+            [keys[index].title]
+                + systems.map { layout == .levels ? levels(of: $0)[index] : keys[index].texts[$0.id] ?? "" }
+        }
+        let header =
+            layout == .levels
+            ? levelRows[0]
+            : ["Metric"] + (systems.map(\.id) == [System.unnamed] ? ["Value"] : systems.map(heading))
+        table.columns = Table.texts(header[0]) + Table.numbers(Array(header.dropFirst()))
+        table.rows = levelRows.dropFirst(layout == .levels ? 1 : 0).map { $0.map { Table.Cell($0) } }
+        table.groupStarts = [table.rows.count]
+        table.rows += measures.map { measure in
+            [Table.Cell(title(of: measure))] + systems.map { cell(measure, $0) }
+        }
+        return table
+    }
+
+    /// - Parameter details: the address of the page that has the other metrics and variants.
+    func table(details: String) -> Table {
+        var table = grid.explained(nil)
+        let isBold = table.rows.joined().contains { $0.emphasis == .best }
+        let bold = suites[0].sections.report.bold == .ties ? "best, or not significantly worse" : "best"
+        let sentences =
+            legend(hasVariantRows: layout == .variantRows)
+            + (isBold ? ["Bold: \(bold)."] : []) + [directions]
+        table.note = [.text(sentences.joined(separator: " "))] + table.explanation
+        if let omitted {
+            table.note += [.text(" \(omitted) in the "), .reference("details", to: details), "."]
+        }
+        table.explanation = []
+        table.weightsNote = ""
+        return table
+    }
+}
+
+// MARK: - Legend
+
+extension MainTable {
+    private var directions: String {
+        let metrics = measures.map(\.metric)
+        let arrows = [
+            metrics.contains { $0.direction == .higher } ? "↑ higher is better" : nil,
+            metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
+            metrics.contains { $0.scale == 100 } ? "similarities and rates are × 100" : nil,
+        ].compactMap(\.self)
+        return arrows.isEmpty ? "" : arrows.joined(separator: "; ").withCapital + "."
+    }
+
+    /// `17 more metrics and 42 more variants are`; nil if the table has all.
+    package var omitted: String? {
+        let metrics = suites.reduce(0) { $0 + $1.sections.scoredMetrics.count } - measures.count
+        let variants = allSystems - systems.count
+        let parts = [
+            metrics > 0 ? CountText.text(metrics, "more metric") : nil,
+            variants > 0 ? CountText.text(variants, "more \(suites[0].sections.rowNoun)") : nil,
+        ].compactMap(\.self)
+        guard !parts.isEmpty else { return nil }
+        return Phrase.list(parts) + (max(0, metrics) + variants == 1 ? " is" : " are")
+    }
+
+    /// What the marks mean, and why some variants have none.
+    package func legend(hasVariantRows: Bool) -> [String] {
+        let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
+        let compared = suites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
+        let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
+        let meanings: [Mark: String] = [
+            .better: "significantly better", .worse: "significantly worse",
+            .different: "significantly different",
+            .equivalent: "equivalent within \(margin)", .undecided: "undecided",
+        ]
+        let explained = Mark.allCases.filter(used.contains).compactMap { mark in
+            meanings[mark].map { "\(mark.rawValue)\u{A0}\($0)" }
+        }
+        let references = compared.grouped(by: \.reference).map { alike in
+            let text =
+                switch alike[0].reference {
+                case .previous: hasVariantRows ? "the row above" : "the column to the left"
+                case .baseline(let id):
+                    labels.isAblation && labels[id] == "Full model" ? "the full model" : labels[id]
+                case .best: "the best value of each metric"
+                }
+            let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "suite")
+            return alike.count == compared.count ? text : "\(text) (\(names))"
+        }
+        var sentences: [String] = []
+        if !explained.isEmpty {
+            sentences.append(
+                "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
+        }
+        if used.contains(.untested) {
+            let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
+                .map { suites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
+            sentences.append("°\u{A0}Not tested: \(reasons.prefix(2).joined(separator: ". Also, ")).")
+        }
+        return sentences + unranked
+    }
+
+    private var unranked: [String] {
+        let apart = suites.flatMap { suite in
+            let all = suite.variants.count > 1 ? suite.sections.report.ranking?.systems.apart ?? [] : []
+            return all.filter { suite.variants.contains($0.system) }.map {
+                "\(labels[$0.system]) (\($0.reason))"
+            }
+        }.uniqued()
+        let isPartial = measures.contains {
+            report(of: $0).aggregates.common[$0.metric.id]?.isPartial == true
+        }
+        return (apart.isEmpty ? [] : ["Not ranked: \(Phrase.list(apart, atMost: 3, of: "model"))."])
+            + (isPartial ? ["Means are over the samples that all ranked models have."] : [])
+    }
+}
+
+extension PageSuite {
+    /// `±1 %`, or words if the metrics have different margins.
+    func margin(of metrics: [MetricInfo]) -> String {
+        let words = (content.margins ?? Margins()).words(for: metrics)
+        return words.contains("(") ? "each metric's margin" : words
+    }
+
+    func reasonForNoTest(in metric: MetricInfo) -> String {
+        guard metric.direction != .neither || reference != .best else {
+            return "\(Phrase.name(metric)) has no best value"
+        }
+        let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
+            test($0, metric)?.notTested
+        }
+        return shortfalls.max { $0.needed ?? 0 < $1.needed ?? 0 }?.text
+            ?? (sections.leaders[metric.id]?.undecided == .differentVideos
+                ? "the \(sections.noun)s have different videos"
+                : "these \(sections.noun)s cannot be compared")
+    }
+}

@@ -1,0 +1,169 @@
+import Statistics
+
+// MARK: - The chart
+
+extension PageSuite {
+    private static let mostPanels = 4
+    private static let mostChartRows = 10
+    static let chartPath = "assets/first-page.svg"
+
+    /// A curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
+    ///
+    /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
+    func chart(for findings: [Finding]) -> Chart? {
+        let featured = (findings.compactMap(\.metric) + metrics).uniqued()
+        let weights = Provenance.warning(metrics.map(\.weights) + systems.map(\.weights))
+        let label = (name.map { " · " + $0 } ?? "") + (weights.map { " · \($0.words)" } ?? "")
+        let ordered = design.variedSettings.filter(\.isOrdered)
+        if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first,
+            let metric = findings.first(where: { $0.factor == factor })?.metric ?? featured.first,
+            let curve = FactorCurve(metric, over: factor, sections.report, label: label)
+        {
+            return Chart(path: Self.chartPath, svg: curve.svg, description: curve.description, caption: "")
+        }
+        if variants.count == 1, let drift = sections.charts.drifts.first {
+            return Chart(path: Self.chartPath, svg: drift.svg, description: "Drift over time", caption: "")
+        }
+        guard let chart = effectsChart(label) ?? meansChart(featured, label) else { return nil }
+        return Chart(path: Self.chartPath, svg: chart.svg, description: chart.description, caption: "")
+    }
+
+    private func effectsChart(_ label: String) -> IntervalChart? {
+        guard reference != .best, let first = metrics.first else { return nil }
+        let all = changes(in: first)
+        let planned = all.filter { $0.step != nil }
+        let changes = (planned.isEmpty ? all : planned).prefix(Self.mostPanels)
+        let rows = metrics.filter { metric in changes.contains { test($0, metric)?.isTested == true } }
+            .prefix(Self.mostChartRows)
+        guard !rows.isEmpty else { return nil }
+        let isRemoval = changes.allSatisfy { $0.step?.component != nil }
+        return IntervalChart(
+            title: isRemoval
+                ? "Effect of removing each component" : "Difference from \(labels[changes[0].baseline])",
+            subtitle:
+                "\(sections.report.confidence) intervals; coloured if significant; each row has its own scale"
+                + label,
+            rows: rows.map(ReportSections.title), panels: changes.map(title),
+            points: rows.map { metric in
+                changes.map { change in
+                    test(change, metric).map {
+                        IntervalChart.Point(
+                            metric: metric, value: $0.difference, interval: $0.isTested ? $0.interval : nil,
+                            text: NumberFormat.signed($0.difference, of: metric), verdict: $0.verdict)
+                    }
+                }
+            }, showsDifferences: true)
+    }
+
+    private func meansChart(_ featured: [MetricInfo], _ label: String) -> IntervalChart? {
+        let panels = metrics.filter(featured.prefix(Self.mostPanels).contains)
+        guard !panels.isEmpty else { return nil }
+        return IntervalChart(
+            title: "Means", subtitle: "with \(sections.report.confidence) confidence intervals" + label,
+            rows: systems.map { labels[$0.id] }, panels: panels.map(ReportSections.title),
+            points: systems.map { system in
+                panels.map { metric in
+                    sections.group(system, metric).map {
+                        IntervalChart.Point(
+                            metric: metric, value: $0.summary.mean, interval: $0.interval,
+                            text: value(system.id, metric))
+                    }
+                }
+            }, showsDifferences: false)
+    }
+}
+
+// MARK: - The videos
+
+/// The videos that the first page plays side by side.
+package struct SideBySide: Sendable, Equatable {
+    package struct Row: Sendable, Equatable {
+        /// Empty if the columns name the samples.
+        package var title: String
+        /// One for each column; nil where there is none.
+        package var videos: [ReportContent.VideoKey?]
+    }
+
+    package var columns: [String]
+    package var rows: [Row]
+    /// Such as `demo weights`, since the picture may be seen without the page.
+    package var remark: String
+    var caption: String
+
+    /// The start of the file's name in `assets`. The rest follows from the videos.
+    package static let filePrefix = "side-by-side-"
+}
+
+extension PageSuite {
+    private static let mostVideos = 6
+
+    /// A typical sample and the one with the largest change; nil without videos.
+    ///
+    /// - Parameter leading: the values that order the samples.
+    func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
+        let videos = Dictionary(grouping: content.timelines.map(\.video).sorted(), by: \.system)
+            .mapValues { Dictionary($0.map { ($0.sample, $0) }) { first, _ in first } }
+        let available = systems.filter { videos[$0.id] != nil }
+        let wanted =
+            [sections.baseline, leading?.change?.baseline, leading?.system].compactMap(\.self)
+            + available.filter { $0.isReal == true }.map(\.id)
+            + (leading.map { changes(in: $0.metric) } ?? []).map(\.variant)
+            + available.map(\.id)
+        let columns = available.map(\.id).filter(
+            wanted.uniqued().filter { videos[$0] != nil }.prefix(Self.mostVideos).contains)
+        guard let first = columns.first else { return nil }
+        let isGain = leading.map { $0.change != nil && $0.metric.sign * ($0.mean(in: nil) ?? 0) > 0 } ?? false
+        let sign = (leading?.metric.sign ?? 1) * (isGain ? -1 : 1)
+        let ordered =
+            leading?.samples.sorted { sign * $0.value < sign * $1.value }.map(\.name) ?? videos[first]?.keys
+            .sorted() ?? []
+        let complete = ordered.filter { sample in columns.allSatisfy { videos[$0]?[sample] != nil } }
+        let samples = complete.isEmpty ? ordered : complete
+        guard !samples.isEmpty else { return nil }
+        let remark = Provenance.warning(systems.map(\.weights))?.words ?? ""
+        guard columns.count > 1 else {
+            return singleModel(videos[first] ?? [:], samples: samples, by: leading?.metric, remark: remark)
+        }
+        let extreme = leading?.change == nil ? "worst" : isGain ? "largest gain" : "largest loss"
+        let chosen = [samples[samples.count / 2], samples[0]].uniqued()
+        let rows = zip(chosen, ["typical", extreme]).map { sample, role in
+            SideBySide.Row(
+                title: Phrase.abridged(sample, to: 60) + (leading == nil ? "" : " (\(role))"),
+                videos: columns.map { videos[$0]?[sample] })
+        }
+        let caption = leading.map { leading in
+            let subject =
+                leading.change.map { "with the \(extreme) of “\(title(of: $0))”" } ?? "that is worst"
+            return chosen.count == 1
+                ? "One sample." : "A typical sample, and the one \(subject) in \(name(leading.metric))."
+        }
+        return SideBySide(
+            columns: columns.map { labels[$0] }, rows: rows, remark: remark,
+            caption: caption ?? "\(CountText.text(rows.count, "sample")) of every \(sections.noun).")
+    }
+
+    /// Videos with events, then others from the worst to the best.
+    private func singleModel(
+        _ videos: [String: ReportContent.VideoKey], samples: [String], by metric: MetricInfo?, remark: String
+    ) -> SideBySide {
+        struct Tile {
+            var video: ReportContent.VideoKey
+            var role: String?
+        }
+        let system = videos.values.first?.system
+        let faulty = content.timelines.filter { $0.video.system == system && $0.events?.isEmpty == false }
+            .sorted { $0.video < $1.video }.map { Tile(video: $0.video, role: $0.events?.first?.kind.title) }
+        let ranked = zip([0, samples.count / 2, samples.count - 1], ["worst", "typical", "best"]).compactMap {
+            index, role in
+            videos[samples[index]].map { Tile(video: $0, role: metric == nil ? nil : role) }
+        }
+        let tiles = (faulty.prefix(Self.mostVideos - 1) + ranked).uniqued(by: \.video).prefix(Self.mostVideos)
+        let order = metric.map { "Worst, typical and best are by \(name($0))." } ?? ""
+        return SideBySide(
+            columns: tiles.map {
+                Phrase.abridged($0.video.sample, to: 24) + ($0.role.map { " (\($0))" } ?? "")
+            },
+            rows: [SideBySide.Row(title: "", videos: tiles.map(\.video))], remark: remark,
+            caption: ((faulty.isEmpty ? "" : "Videos that look faulty come first. ") + order))
+    }
+}

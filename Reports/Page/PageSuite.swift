@@ -1,0 +1,188 @@
+import Statistics
+
+/// The part of one suite's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.
+struct PageSuite {
+    /// What the marks compare each variant with.
+    enum Reference: Hashable {
+        /// The variant before it, from which it differs in one component.
+        case previous
+        case baseline(String)
+        /// The variant with the best value of the metric.
+        case best
+    }
+
+    /// Two variants that are compared.
+    struct Change: Hashable {
+        /// Ids of the systems.
+        var baseline: String
+        var variant: String
+        /// nil unless the comparison was planned.
+        var step: Design.Step?
+
+        init(from baseline: String, to variant: String, step: Design.Step?) {
+            self.baseline = baseline
+            self.variant = variant
+            self.step = step
+        }
+
+        init(_ step: Design.Step) { self.init(from: step.baseline, to: step.variant, step: step) }
+    }
+
+    /// nil on the page of a single suite.
+    let name: String?
+    let sections: ReportSections
+    let metrics: [MetricInfo]
+    let systems: [System]
+    let labels: VariantLabels
+    let reference: Reference
+    /// Ids of the systems that compete.
+    let variants: [String]
+
+    /// - Parameter columns: the systems of the main table, some of which may belong to other suites.
+    init(
+        _ name: String?, _ sections: ReportSections, metrics: [MetricInfo], columns: [System],
+        labels: VariantLabels
+    ) {
+        self.name = name
+        self.sections = sections
+        self.metrics = metrics
+        self.labels = labels
+        systems = columns.compactMap { column in sections.content.systems.first { $0.id == column.id } }
+        variants = systems.filter(\.competes).map(\.id)
+        let removals = Set(
+            sections.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
+        let positions = variants.compactMap { id in columns.firstIndex { $0.id == id } }
+        let isChain =
+            zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
+            && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
+        let isSequential = metrics.contains { sections.content.isSequential($0.id) }
+        if isChain, variants.count > 2 {
+            reference = .previous
+        } else if let baseline = sections.baseline, variants.contains(baseline),
+            variants.count == 2 || labels.isAblation || isSequential
+        {
+            reference = .baseline(baseline)
+        } else {
+            reference = .best
+        }
+    }
+
+    /// With all metrics and variants.
+    init(whole sections: ReportSections) {
+        self.init(
+            nil, sections, metrics: sections.scoredMetrics, columns: sections.content.systems,
+            labels: VariantLabels(sections.content.systems, sections.design))
+    }
+
+    var content: ReportContent { sections.content }
+    var design: Design { sections.design }
+
+    func mean(_ system: String, _ metric: MetricInfo) -> Double? {
+        sections.aggregates.group(system: system, metric: metric.id)?.summary.mean
+    }
+
+    /// A mean as the main table prints it.
+    func value(_ system: String, _ metric: MetricInfo) -> String {
+        NumberFormat.cell(mean(system, metric), of: metric)
+    }
+
+    func test(_ change: Change, _ metric: MetricInfo) -> Assessment? {
+        sections.comparisons.assessment(of: change.variant, against: change.baseline, in: metric.id)
+    }
+
+    func shows(_ change: Change) -> Bool {
+        variants.contains(change.baseline) && variants.contains(change.variant)
+    }
+
+    /// The comparison behind the mark of a cell; nil for the reference itself.
+    func change(to variant: String, in metric: MetricInfo) -> Change? {
+        guard let position = variants.firstIndex(of: variant) else { return nil }
+        let baseline: String? =
+            switch reference {
+            case .previous: position > 0 ? variants[position - 1] : nil
+            case .baseline(let id): id
+            case .best: sections.best(in: metric)
+            }
+        guard let baseline, baseline != variant else { return nil }
+        let step = design.steps.first { $0.baseline == baseline && $0.variant == variant }
+        return Change(from: baseline, to: variant, step: reference == .best ? nil : step)
+    }
+
+    /// The comparisons of the marks and the removals of single components.
+    func changes(in metric: MetricInfo) -> [Change] {
+        let removals = reference == .best ? design.steps.filter { $0.component != nil }.map(Change.init) : []
+        let marked = variants.compactMap { change(to: $0, in: metric) }
+        // Among many combinations, those that differ from the best in one factor tell most.
+        let simple = marked.filter { change in
+            design.factors.count {
+                design.level(of: change.baseline, in: $0) != design.level(of: change.variant, in: $0)
+            } <= 1
+        }
+        return removals.filter(shows) + (reference == .best && !simple.isEmpty ? simple : marked)
+    }
+
+    /// `− S.Cond` for a removal, otherwise the name of the variant.
+    func title(of change: Change) -> String {
+        guard let component = change.step?.component else { return labels[change.variant] }
+        return "−\u{A0}\(component.rawValue)" + (labels.isAblation ? "" : " (\(labels[change.baseline]))")
+    }
+}
+
+extension ReportSections {
+    /// With more metrics than these, the page shows the main ones.
+    private static let fewMetrics = 12
+
+    /// The variant that the others are measured against: the one that an early-stopping run names, the full model, a model
+    /// called “baseline”, or the first.
+    var baseline: String? {
+        let systems = content.systems.filter(\.competes)
+        let full = systems.first?.toggles == nil ? nil : systems.first { $0.toggles == Ablation() }
+        let named = systems.first { $0.title.lowercased().contains("baseline") }
+        return content.stopping?.pairs.first?.baseline ?? (named ?? full ?? systems.first)?.id
+    }
+
+    /// The ranked system with the best mean, whether or not its lead is significant.
+    func best(in metric: MetricInfo, among isIncluded: (String) -> Bool = { _ in true }) -> String? {
+        guard metric.direction != .neither, !content.isSequential(metric.id) else { return nil }
+        let groups = (aggregates.common[metric.id]?.systems ?? []).filter(isIncluded).compactMap {
+            aggregates.group(system: $0, metric: metric.id)
+        }
+        return groups.max { metric.sign * $0.summary.mean < metric.sign * $1.summary.mean }?.system
+    }
+
+    /// Ids of the metrics in which some variants differ significantly, by more than the margin.
+    var differingMetrics: Set<String> {
+        Set(comparisons.all.filter { $0.verdict?.isDifference == true }.map(\.metric))
+            .union(comparisons.contrasts.filter(\.assessment.verdict.isDifference).map(\.metric))
+    }
+
+    /// The metrics that the page shows if it has room.
+    var pageMetrics: [MetricInfo] {
+        guard scoredMetrics.count > Self.fewMetrics else { return scoredMetrics }
+        let ids = content.mainMetrics.isEmpty ? MetricInfo.usualIDs : content.mainMetrics
+        let named = ids.uniqued().compactMap { id in scoredMetrics.first { $0.id == id } }
+        let main = named.isEmpty ? Array(scoredMetrics.prefix(Self.fewMetrics)) : named
+        // The page must not suggest that nothing differs when only other metrics do.
+        let differing = differingMetrics
+        guard !main.contains(where: { differing.contains($0.id) }) else { return main }
+        return main + scoredMetrics.filter { differing.contains($0.id) }.prefix(2)
+    }
+
+    /// Ids of the systems that a page cannot do without: the baseline, the best in each metric, real videos and controls.
+    func essentialSystems(for metrics: [MetricInfo]) -> [String] {
+        let last = design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
+        return ([baseline] + metrics.map { best(in: $0) } + [last]).compactMap(\.self)
+            + content.systems.filter { !$0.competes }.map(\.id)
+    }
+
+    /// Ids of the variants, ordered by their mean rank over some metrics.
+    func variantsByRank(in metrics: [MetricInfo]) -> [String] {
+        let systems = content.systems.filter(\.competes)
+        var sums = [Double](repeating: 0, count: systems.count)
+        for metric in metrics where metric.direction != .neither {
+            let values = systems.map { group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity }
+            sums = zip(sums, Correlation.ranks(values)).map(+)
+        }
+        return systems.indices.sorted { sums[$0] > sums[$1] }.map { systems[$0].id }
+    }
+}

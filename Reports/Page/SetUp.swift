@@ -1,0 +1,135 @@
+/// The end of the first page: what was varied, what failed, and how to repeat the run.
+struct SetUp {
+    let suites: [PageSuite]
+    let design: Design
+    let missing: [String]
+
+    private static let mostEntries = 12
+    private static let mostNotes = 3
+
+    init(_ suites: [PageSuite], design: Design, missing: [String]) {
+        self.suites = suites
+        self.design = design
+        self.missing = missing
+    }
+
+    func blocks(_ links: FirstPage.Links) -> [Block] {
+        let settings = SettingsSummary(suites.flatMap(\.content.systems), design)
+        let facts: KeyValuePairs = [
+            "Varied": listed(settings.varied), "Also different": listed(settings.differing),
+            "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
+            "Videos": videos, "Events": events, "Tests": tests,
+            "Notes": notes,
+        ]
+        let items = facts.filter { !$1.isEmpty }.map { [Span.strong($0 + ":"), .text(" \($1).")] }
+        let files =
+            [Span.reference("Intervals, tests, costs and provenance", to: links.details)]
+            + links.files.flatMap { [Span.text(" · "), $0] }
+        return [.heading(2, "Set-up"), .list([data(links)] + items)]
+            + (command.isEmpty ? [] : [.literal(command)])
+            + [.paragraph(files)]
+    }
+
+    /// The usual settings of a sampler, and those that the user gave. The details have all.
+    private static func isWorthNaming(_ row: SettingsSummary.Row) -> Bool {
+        ["generator-weights", "sampler", "steps", "text-guidance"].contains(row.name)
+            || row.values[0].origins.contains { $0 != .standard && $0 != .suite }
+    }
+
+    /// That of a sweep's suite runs only this suite.
+    private var command: String {
+        let command = suites[0].content.provenance.command.split(whereSeparator: \.isNewline).joined(
+            separator: " ")
+        return suites[0].name.map { command.replacing(" --suite \(ShellText.quoted($0))", with: "") }
+            ?? command
+    }
+
+    private func listed(_ texts: [String], separator: String = "; ") -> String {
+        let rest = texts.count > Self.mostEntries ? ["\(texts.count - Self.mostEntries) more"] : []
+        return (texts.prefix(Self.mostEntries) + rest).joined(separator: separator)
+    }
+
+    private func data(_ links: FirstPage.Links) -> [Span] {
+        let named = suites.compactMap { suite in
+            suite.name.map {
+                [Span.reference($0, to: links.suite($0)), .text(" (N = \(suite.content.suite.samples))")]
+            }
+        }
+        guard !named.isEmpty else { return [.strong("Data:"), .text(" \(suites[0].content.dataLabel).")] }
+        let entries = named + missing.map { [.text("\($0) (not run yet)")] }
+        let rest = entries.count > Self.mostEntries ? " and \(entries.count - Self.mostEntries) more." : "."
+        return [.strong("Suites:"), " "] + entries.prefix(Self.mostEntries).joined(separator: [", "]) + [
+            .text(rest)
+        ]
+    }
+
+    private func place(_ suite: PageSuite) -> String { suite.name.map { " in \($0)" } ?? "" }
+
+    private var videos: String {
+        let gaps = suites.flatMap { suite -> [String] in
+            let reason =
+                suite.content.failureGroups.first.map { " (\(Phrase.start(of: $0.reason, words: 24)))" } ?? ""
+            let failed = suite.failedVideos.count
+            let stopping = EarlyStopping(suite.sections.report)
+            return [
+                failed > 0 ? "\(suite.fraction(failed)) failed\(place(suite))\(reason)" : nil,
+                suite.pendingVideos > 0
+                    ? "\(suite.fraction(suite.pendingVideos)) are not scored yet\(place(suite))" : nil,
+                stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(place(suite))" },
+            ].compactMap(\.self)
+        }
+        let absent = suites.flatMap { suite in
+            suite.content.metrics.filter { !suite.sections.scoredMetrics.contains($0) }
+        }
+        let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
+        let forms = suites.map { suite in
+            let settings = Dictionary(suite.content.suite.protocolSettings.map { ($0.name, $0.value) }) {
+                first, _ in first
+            }
+            let frames = settings[ReportContent.Setting.Form.frames.rawValue]
+            return frames.flatMap { count in
+                settings[ReportContent.Setting.Form.size.rawValue].map { "\(count) frames of \($0)" }
+            }
+        }.uniqued()
+        let form = forms.count == 1 ? forms.compactMap(\.self) : []
+        return listed(form + (gaps.isEmpty ? ["none failed"] : gaps) + unscored)
+    }
+
+    /// The models with the most events; a single model with its first videos.
+    private var events: String {
+        let entries = suites.flatMap { suite -> [String] in
+            if suite.design.variants.count == 1, let notice = suite.sections.report.eventNotices.first {
+                let count = suite.eventCounts.first.map {
+                    "\($0.affected ?? 0) of \(CountText.text($0.inspected, "video"))"
+                }
+                return ["\(count ?? "")\(place(suite)): \(notice.videos)"]
+            }
+            let counts = suite.eventCounts.map {
+                "\($0.affected ?? 0) of \(CountText.text($0.inspected, "video")) of \(suite.labels[$0.variant])\(place(suite))"
+            }
+            return counts.prefix(Self.mostNotes)
+                + (counts.count > Self.mostNotes ? ["fewer or as many of others"] : [])
+        }
+        return listed(entries)
+    }
+
+    private var tests: String {
+        let compared = suites.filter { $0.design.variants.count > 1 }
+        guard !compared.isEmpty else { return "" }
+        let method =
+            compared.contains { $0.content.stopping != nil }
+            ? "sequential" : "with Holm's correction in each metric"
+        let lacksConditioning = suites.flatMap(\.content.systems).compactMap(\.toggles).contains {
+            !$0.temporalConditioning || !$0.spatialConditioning
+        }
+        return "paired by sample and seed, p < \(NumberFormat.exact(Comparison.level)), \(method)"
+            + (lacksConditioning ? ". Components are switched off at inference, without retraining" : "")
+    }
+
+    private var notes: String {
+        let all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
+        let rest = all.count > Self.mostNotes ? ["\(all.count - Self.mostNotes) more are in the details"] : []
+        return (all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 30) } + rest).joined(
+            separator: ". ")
+    }
+}

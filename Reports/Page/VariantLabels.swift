@@ -1,0 +1,75 @@
+/// Short names for variants, made of the levels in which they differ.
+package struct VariantLabels {
+    /// A row or column of the main table that shows the level of each variant in a factor.
+    package struct Key {
+        package var title: String
+        /// By the id of the system; missing where the factor does not apply.
+        package var texts: [String: String]
+    }
+
+    /// One for each factor with several levels. The three components share the last one.
+    package private(set) var keys: [Key] = []
+    /// Whether the variants of one model differ only in their components.
+    package let isAblation: Bool
+    private var labels: [String: String] = [:]
+    private let names: FactorNames
+
+    /// - Parameter systems: with the names that tables show.
+    init(_ systems: [System], _ design: Design) {
+        names = FactorNames(systems, design)
+        let varied = design.factors.filter { $0.levels.count > 1 }
+        let others = varied.filter { $0.kind != .component }
+        let components = varied.filter { $0.kind == .component }
+        isAblation = others.isEmpty && !components.isEmpty
+        for factor in others {
+            let texts = design.variants.reduce(into: [String: String]()) {
+                $0[$1.id] = design.level(of: $1.id, in: factor).map { Phrase.abridged($0) }
+            }
+            keys.append(Key(title: name(of: factor), texts: texts))
+        }
+        if !components.isEmpty {
+            var texts: [String: String] = [:]
+            for variant in design.variants
+            where components.contains(where: { variant.levels[$0.name] != nil }) {
+                texts[variant.id] = components.map { Self.isOff($0, in: variant) ? "✗" : "✓" }
+                    .joined(separator: "\u{A0}")
+            }
+            keys.append(Key(title: components.map(\.name).joined(separator: ", "), texts: texts))
+        }
+        for system in systems {
+            var parts: [String] = []
+            if let variant = design.variant(system.id), !varied.isEmpty {
+                parts = others.compactMap { factor in
+                    design.level(of: system.id, in: factor).map { level($0, of: factor) }
+                }
+                let removed = components.filter { Self.isOff($0, in: variant) }.map(\.name)
+                if !removed.isEmpty { parts.append("w/o " + removed.joined(separator: ", ")) }
+                if isAblation, removed.isEmpty { parts.append("Full model") }
+            }
+            labels[system.id] = parts.isEmpty ? Phrase.abridged(system.title) : parts.joined(separator: ", ")
+        }
+        // Names that differ only in their middle keep it.
+        for alike in systems.grouped(by: { labels[$0.id] }) where alike.count > 1 {
+            for system in alike { labels[system.id] = system.title }
+        }
+    }
+
+    private static func isOff(_ component: Factor, in variant: Design.Variant) -> Bool {
+        variant.levels[component.name] == Ablation.level(isOn: false)
+    }
+
+    package subscript(id: String) -> String { labels[id] ?? id }
+
+    /// Whether the keys alone tell these variants apart. Real videos and controls have no levels, and keep their names.
+    package func keysIdentify(_ systems: [System]) -> Bool {
+        let levels = systems.filter(\.competes).map { system in keys.compactMap { $0.texts[system.id] } }
+        return !keys.isEmpty && !levels.contains([]) && Set(levels).count == levels.count
+    }
+
+    func name(of factor: Factor) -> String { Phrase.abridged(names.title(of: factor)) }
+
+    /// `steps 10`, `S.Cond off`, or the name of a model.
+    func level(_ level: String, of factor: Factor) -> String {
+        (factor.kind == .model ? "" : name(of: factor) + " ") + Phrase.abridged(level)
+    }
+}

@@ -1,0 +1,203 @@
+import Foundation
+import Reports
+import Statistics
+import Testing
+
+@Suite struct FirstPageTests {
+    static func grid(guidance: [Double], steps: [Int]) -> [System] {
+        guidance.flatMap { scale in
+            steps.map { count in
+                let levels: KeyValuePairs = ["guidance": NumberFormat.short(scale), "steps": "\(count)"]
+                var system = System(id: "Model (guidance \(levels[0].value), steps \(count))")
+                system.model = "Model"
+                system.settings = levels.map { VariantSetting($0.key, $0.value, level: $0.value) }
+                return system
+            }
+        }
+    }
+
+    /// Differs between models and samples, and is a tenth of the default margin at most.
+    private func noise(_ system: System, _ sample: Int) -> Double {
+        0.0008 * sin(Double(system.id.utf8.reduce(0) { ($0 * 31 + Int($1)) % 997 } * (sample + 1)))
+    }
+
+    private func ablation(
+        _ rows: [Ablation] = Ablation.paperRows, metrics: [MetricInfo] = [VerdictContent.metric("quality")],
+        samples: Int = 12, categories: Int = 3, loss: (Ablation, Int) -> Double
+    ) -> ReportContent {
+        VerdictContent.make(
+            VerdictContent.variants(rows), metrics: metrics, samples: samples, categories: categories
+        ) {
+            system, _, sample in 0.9 - loss(system.toggles!, sample) + noise(system, sample)
+        }
+    }
+
+    private func rounded(_ text: String) -> String {
+        text.replacing(#/[0-9]+\.[0-9]+/#) { "\(Int(Double($0.0)!.rounded()))" }
+    }
+
+    @Test func anAblationHasItsPartsInOrder() throws {
+        var content = ablation { toggles, _ in toggles.spatialConditioning ? 0 : 0.2 }
+        VerdictContent.addDistance(to: &content) { _ in 100 }
+        let page = try WrittenPage(content)
+        #expect(
+            page.findings.map(rounded) == [
+                "S.Cond matters most. Without it, QUALITY (90 → 70) is significantly worse.",
+                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 %).",
+            ])
+        let table = page.tables[0]
+        #expect(table[0] == ["Metric", "Full model", "− FrameInit", "− T.Cond", "− S.Cond"])
+        #expect(table[1] == ["FrameInit, T.Cond, S.Cond", "✓ ✓ ✓", "✗ ✓ ✓", "✗ ✗ ✓", "✗ ✗ ✗"])
+        #expect(table[2].dropFirst(2).map(\.last) == ["=", "=", "▼"])
+        #expect(table[3][0] == "FID ↓ °")
+        let parts = [
+            "- **S.Cond", "| Metric", "![Effect of removing", "## By category", "## Set-up", "(details.md)",
+        ]
+        let positions = try parts.map { try #require(page.text.range(of: $0), "\($0)").lowerBound }
+        #expect(positions == positions.sorted())
+        #expect(page.text.contains("this may be noise"))
+        #expect(page.files["assets/first-page.svg"]?.contains("S.Cond") == true)
+        #expect(page.files["details.md"]?.contains("## By category") == true)
+    }
+
+    @Test func anInteractionReplacesTheAverage() throws {
+        let page = try WrittenPage(
+            ablation(Ablation.factorialRows) { toggles, _ in
+                toggles.spatialConditioning ? 0 : toggles.temporalConditioning ? 0.2 : 0.3
+            })
+        #expect(page.findings[0].hasPrefix("S.Cond matters most."))
+        #expect(
+            page.findings.map(rounded).contains(
+                "T.Cond helps QUALITY only when S.Cond is off. Removing it: 70 → 60 with S.Cond off, 90 → 90 with S.Cond on."
+            ))
+        #expect(!page.text.contains("**T.Cond helps.**"))
+    }
+
+    @Test func settingsInteractToo() throws {
+        let content = VerdictContent.make(Self.grid(guidance: [1, 4], steps: [10, 50]), samples: 12) {
+            system, _, sample in
+            (system.id.hasSuffix("guidance 4, steps 10)") ? 0.7 : 0.9) + noise(system, sample)
+        }
+        let findings = try WrittenPage(content).findings
+        #expect(
+            findings[0].contains(
+                #/^Raising (guidance harms QUALITY only with steps 10|steps helps QUALITY only with guidance 4)\./#
+            ))
+    }
+
+    @Test func anEffectInOneCategoryIsAFinding() throws {
+        let page = try WrittenPage(
+            ablation(samples: 24) { toggles, sample in
+                !toggles.spatialConditioning && sample % 3 == 1 ? 0.3 : 0
+            })
+        let finding = try #require(page.findings.first { $0.contains("category") })
+        #expect(
+            rounded(finding)
+                == "Removing S.Cond costs QUALITY especially in the category kind-1: -30 against -10 overall, a significant difference."
+        )
+        #expect(page.tables[1][1].prefix(2) == ["kind-1", "8"])
+        #expect(page.tables[1][1].last?.hasSuffix("◆") == true)
+    }
+
+    @Test func failuresAndAStaticWinnerBeatEquivalence() throws {
+        let metrics = ["subject_consistency", "other"].map { VerdictContent.metric($0) }
+        var content = VerdictContent.make(
+            ["old", "new"].map { System(id: $0) }, metrics: metrics, samples: 20
+        ) {
+            system, metric, sample in
+            sample == 0 && system.id == "old"
+                ? nil : 0.9 + (system.id == "new" && metric.id != "other" ? 0.08 : 0) + noise(system, sample)
+        }
+        content.failures = [
+            .init(
+                video: .init(sample: "s0", category: "all", system: "old"), stage: "decode", reason: "cut off"
+            )
+        ]
+        content.timelines = content.scores.map(\.video).uniqued().map { video in
+            let motion = FrameSeries(
+                part: FrameSeries.motionPart, frames: [1], values: [video.system == "new" ? 0.1 : 5])
+            return .init(
+                video: video, frames: 2, framesPerSecond: 8, events: [],
+                series: [FrameSeries.motionMetric: motion])
+        }
+        let page = try WrittenPage(content)
+        #expect(page.findings.count == 3)
+        #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
+        #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
+        #expect(page.findings[2].hasPrefix("new may lead in SUBJECT_CONSISTENCY only because it moves less."))
+    }
+
+    @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {
+        let content = VerdictContent.make((1...50).map { System(id: "step_\($0 * 100)") }, samples: 12) {
+            system, _, sample in
+            0.9 - 0.0001 * abs(Double(system.id.dropFirst(5))! - 3100) + noise(system, sample)
+        }
+        let page = try WrittenPage(content)
+        let steps = page.tables[0].dropFirst().map(\.[0])
+        #expect(steps.count == 8)
+        #expect(Set(steps).isSuperset(of: ["100", "3100", "5000"]))
+        #expect(page.findings[0].hasPrefix("step 3100 "))
+        #expect(page.text.contains("42 more checkpoints are in the [details](details.md)"))
+    }
+
+    @Test func manyMetricsLeaveTheMainOnesAndOneAblationTable() throws {
+        var content = ablation(metrics: (0..<25).map { VerdictContent.metric("metric\($0)") }) { _, _ in 0 }
+        content.mainMetrics = ["metric20", "metric3"]
+        let page = try WrittenPage(content)
+        #expect(page.tables[0].dropFirst(2).map(\.[0]) == ["METRIC20 ↑", "METRIC3 ↑"])
+        #expect(page.text.contains("23 more metrics are in the [details]"))
+        let tables = WrittenPage.tables(in: try #require(page.files["tables/ablation.md"]))
+        #expect(tables.map(\.count) == [1 + 3 + 25])
+    }
+
+    /// The planned comparisons need 9 samples here, and the others 10.
+    @Test func anUntestedCellIsMarked() throws {
+        let systems = ["slow", "quick"].flatMap { VerdictContent.variants(Ablation.paperRows, of: $0) }
+        let content = VerdictContent.make(systems, samples: 9) { system, _, sample in
+            0.9 - 0.03 * Double(systems.firstIndex(of: system)!) + noise(system, sample)
+        }
+        let report = try Report(content)
+        let page = try WrittenPage(report, formats: [.markdown, .tables])
+        let untested = systems.count {
+            report.comparisons.assessment(of: $0.id, against: "slow", in: "quality")?.isTested == false
+        }
+        #expect(untested > 0)
+        #expect(page.tables[0].joined().count { $0.hasSuffix("°") } == untested)
+        let details = try #require(page.files["tables/ablation.md"])
+        #expect(WrittenPage.tables(in: details)[0].joined().count { $0.hasSuffix("°") } == untested)
+        #expect(details.contains("°: not tested"))
+        #expect(!page.files.contains { $0.key.hasSuffix(".csv") && $0.value.contains("°") })
+    }
+
+    @Test func csvTablesKeepTheirEarlierColumnsAndRows() throws {
+        var content = ablation { _, _ in 0 }
+        content.published = .bundled
+        let files = try WrittenPage(Report(content), formats: [.tables]).files
+        func lines(_ ending: String) throws -> [String] {
+            try #require(files.first { $0.key.hasSuffix(ending) }).value.components(separatedBy: "\r\n")
+        }
+        let ablation = try lines("disabled-one-by-one.csv")
+        #expect(
+            ablation[0]
+                == "Variant,FrameInit,T.Cond,S.Cond,QUALITY ↑ (×100),System,F.I.,T.Cond.,S.Cond.,Seconds per video ↓,"
+                + "\"Peak memory, GiB ↓\",U-Net TFLOP ↓,\"U-Net TFLOP, paper's count ↓\"")
+        #expect(ablation.count { $0.contains("(published)") } == 4)
+        #expect(try lines("paired-differences.csv")[0] == "Metric,B − A,C − B,D − C,C − A,D − A,D − B")
+    }
+
+    @Test func aSweepOfManySuitesIsOnePage() throws {
+        let metrics = (0..<3).map { VerdictContent.metric("metric\($0)") }
+        let suites = try (0..<30).map { index in
+            let content = ablation(metrics: metrics, samples: 9) { toggles, _ in
+                index == 27 && !toggles.spatialConditioning ? 0.2 : 0
+            }
+            return SweepDocument.Suite("set-\(index)", try Report(content, bootstrap: .init(resamples: 50)))
+        }
+        let page = try WrittenPage { try SweepDocument(title: "Sweep", suites).write(to: $0) }
+        #expect(page.lines.count <= 100)
+        #expect(page.wordsBeforeTable <= 120)
+        #expect(page.findings[0].hasPrefix("set-27: S.Cond matters most."))
+        #expect(page.tables[0].contains { $0[0].hasPrefix("set-27: ") })
+        #expect(page.files["details.md"]?.contains("set-29") == true)
+    }
+}
