@@ -69,7 +69,7 @@ if training.fit(network, loss, accept, target=0.9):
         same = unit(network.image(image)) @ unit(text(rows)).T
     training.ship(
         {"clip_vit_b32": table(state)},
-        [("top-1 retrieval of the caption, 32-way, frames 1, 6, 11, 16", f"{100 * value:.1f} %", "≥ 80 %")], golden,
+        [("top-1 retrieval of the caption, 32-way, frames 0, 5, 10, 15", f"{100 * value:.1f} %", "≥ 80 %")], golden,
         ["Negatives are clips of the same four categories; two captions that are equal count as one.",
          "Only the caption words of the toy world have embeddings of their own; all others share one.",
          f"Cosines of two test clips and their captions: {same.diag().mean():.2f} with their own, "

@@ -206,7 +206,7 @@ private struct FrameSheet {
                 .init(label: "layout", images: indices.compactMap { $0 < layout.count ? layout[$0] : nil }))
         }
         rows.append(.init(label: "video (\(label))", images: frames))
-        let sheet = ContactSheet(rows: rows, columnTitles: indices.map { "\($0 + 1)" })
+        let sheet = ContactSheet(rows: rows, columnTitles: indices.map { "\($0)" })
         try PNGWriter.write(sheet.render(), to: path)
     }
 }

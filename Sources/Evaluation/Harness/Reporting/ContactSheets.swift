@@ -222,7 +222,7 @@ extension ContactSheets {
             return ContactSheet(
                 rows: rows, columnTitles: stops.flatMap { ["D₀ = \(NumberFormat.short($0))", ""] })
         }
-        let frames = Self.gridFrames(length).map { "\($0 + 1)" }.joined(separator: " and ")
+        let frames = Self.gridFrames(length).map { "\($0)" }.joined(separator: " and ")
         let weights = report.plan.systems[first.system].weightsLabel.map { "; \($0)" } ?? ""
         return ReportContent.Picture(
             path: path, title: "FrameInit grid of \(sample)",
@@ -284,6 +284,6 @@ package final class ShownFrames: Sendable {
         return found.count == places.count ? found : nil
     }
 
-    /// First, one third, two thirds, last: frames 1, 6, 11 and 16 of sixteen.
+    /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
     static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
 }

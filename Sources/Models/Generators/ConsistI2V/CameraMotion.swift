@@ -228,13 +228,13 @@ package struct PerspectiveMove: Sendable, Hashable {
             let keepsItsSide = zip(orientations, moved).allSatisfy { $0 * $1 > 0 && abs($1) > 1 }
             guard keepsItsSide, let map = homography(toSourceAt: index, of: frames) else {
                 throw Self.impossible(
-                    "points that collapse or turn over at frame \(index + 1) of \(frames)",
+                    "points that collapse or turn over at frame \(index)",
                     "Keep the order of the points around the frame.")
             }
             let side = map.depth(at: points(at: index, of: frames)[0])
             guard corners.allSatisfy({ map.depth(at: $0) * side > 0 }) else {
                 throw Self.impossible(
-                    "a horizon inside frame \(index + 1) of \(frames)", "Move the points a shorter distance.")
+                    "a horizon inside frame \(index)", "Move the points a shorter distance.")
             }
         }
     }

@@ -58,7 +58,7 @@ extension StableDiffusionAutoencoder {
     public func frames(of latents: Tensor) throws -> [RGBImage] {
         let folded = latents.reshaped(Array(latents.shape[1...]))
         return try (0..<folded.shape[0]).map { index in
-            let decoded = try decode(folded[index..<index + 1]).checked(after: "decoding frame \(index + 1)")
+            let decoded = try decode(folded[index..<index + 1]).checked(after: "decoding frame \(index)")
             let unit = Self.unitRange(decoded)
             return RGBImage(
                 width: unit.shape[2], height: unit.shape[1],
