@@ -70,7 +70,8 @@ struct MessageOptionTests {
         let dump = try JSONSerialization.jsonObject(
             with: Data(Tool.run(["--experimental-dump-help"]).output.utf8))
         visit(try #require((dump as? [String: Any])?["command"] as? [String: Any]), [])
-        found[""]?.insert("--generate-completion-script")
+        // The parser accepts these without listing them.
+        found[""]?.formUnion(["--generate-completion-script", "--help-hidden"])
         return found
     }
 

@@ -3,7 +3,7 @@ import Generators
 import I2VBenchKit
 import Tensor
 
-struct RunCommand: ExampleCommand {
+struct RunCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "run", abstract: "Generate and score the videos of a suite.",
         discussion: """
@@ -13,6 +13,11 @@ struct RunCommand: ExampleCommand {
             Exit codes: 0 success, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
             69 weights unavailable, 130 interrupted.
             """)
+
+    static let commonOptions = [
+        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--generator", "--ablate", "--vary",
+        "--seeds", "--steps", "--reference", "--device",
+    ]
 
     static let examples = """
         i2vbench run demo --limit 2 --metrics clipsim
@@ -29,7 +34,7 @@ struct RunCommand: ExampleCommand {
             """)
     var ablate = false
 
-    @OptionGroup(title: "Run") var options: HarnessOptions
+    @OptionGroup var options: HarnessOptions
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Computing") var sharing: BatchOptions
@@ -44,7 +49,7 @@ struct RunCommand: ExampleCommand {
     }
 }
 
-struct AblateCommand: ExampleCommand {
+struct AblateCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "ablate", abstract: "Run an ablation study of a generator.",
         discussion: """
@@ -55,6 +60,11 @@ struct AblateCommand: ExampleCommand {
 
             Running the same command again resumes it. Exit codes are those of `i2vbench run`.
             """)
+
+    static let commonOptions = [
+        "--dry-run", "--rows", "--factorial", "--out", "--limit", "--metrics", "--weights", "--seeds",
+        "--steps", "--margin", "--device",
+    ]
 
     static let examples = """
         i2vbench ablate demo --limit 2 --steps 2 --metrics clipsim
@@ -79,7 +89,7 @@ struct AblateCommand: ExampleCommand {
             """)
     var factorial = false
 
-    @OptionGroup(title: "Run") var options: HarnessOptions
+    @OptionGroup var options: HarnessOptions
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
@@ -99,7 +109,7 @@ struct AblateCommand: ExampleCommand {
     }
 }
 
-struct GridCommand: ExampleCommand {
+struct GridCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "grid", abstract: "Compare FrameInit settings.",
         discussion: """
@@ -109,6 +119,11 @@ struct GridCommand: ExampleCommand {
 
             Running the same command again resumes it. Exit codes are those of `i2vbench run`.
             """)
+
+    static let commonOptions = [
+        "--dry-run", "--tau", "--d0", "--baseline", "--out", "--limit", "--metrics", "--weights", "--seeds",
+        "--steps", "--device",
+    ]
 
     static let examples = """
         i2vbench grid demo --limit 2 --steps 2 --tau 1000,850 --d0 0.25 --metrics isim
@@ -138,7 +153,7 @@ struct GridCommand: ExampleCommand {
     @Flag(help: "Add a variant without FrameInit.")
     var baseline = false
 
-    @OptionGroup(title: "Run") var options: HarnessOptions
+    @OptionGroup var options: HarnessOptions
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideGrid>
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions

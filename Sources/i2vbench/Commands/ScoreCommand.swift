@@ -2,7 +2,7 @@ import ArgumentParser
 import I2VBenchKit
 import Tensor
 
-struct ScoreCommand: ExampleCommand {
+struct ScoreCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "score", abstract: "Score finished videos of any model.",
         discussion: """
@@ -24,6 +24,12 @@ struct ScoreCommand: ExampleCommand {
             Exit codes: 0 success (metrics without prompts or images may be skipped), 1 failure, 2 some \
             videos or metrics failed, 64 usage, 65 bad data, 69 weights unavailable, 130 interrupted.
             """)
+
+    static let commonOptions = [
+        "--metrics", "--prompts", "--images", "--reference", "--weights", "--out", "--limit", "--fps",
+        "--per-video", "--dry-run", "--device", "--json",
+    ]
+    static let firstDetail: String? = "With “-” instead"
 
     static let examples = """
         i2vbench demo render --count 2 --out my-videos
@@ -52,7 +58,7 @@ struct ScoreCommand: ExampleCommand {
         ))
     var images: String?
 
-    @OptionGroup(title: "Run") var options: HarnessOptions
+    @OptionGroup var options: HarnessOptions
     @OptionGroup(title: "Frames") var rate: FrameRateArgument
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions

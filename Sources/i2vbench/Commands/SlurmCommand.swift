@@ -14,7 +14,7 @@ struct SlurmCommand: ExampleCommand {
 }
 
 extension SlurmCommand {
-    struct Submit: ExampleCommand {
+    struct Submit: ShortHelpCommand {
         static let configuration = CommandConfiguration(
             abstract: "Submit a job array (one shard per task) and a merge job.",
             discussion: """
@@ -23,8 +23,14 @@ extension SlurmCommand {
                 requeues itself before the limit. The merge job writes the same report as `i2vbench sweep` \
                 on one machine.
 
-                The plan is checked before anything is submitted.
+                The plan is checked before anything is submitted. Options such as --limit replace its values, as in \
+                `i2vbench sweep`.
                 """)
+
+        static let commonOptions = [
+            "--array", "--dry-run", "--time", "--partition", "--account", "--gres", "--cpus-per-task",
+            "--mem", "--sbatch", "--container", "--out", "--device",
+        ]
 
         static let examples = """
             echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], metrics: [clipsim] }' > plan.yaml
@@ -134,10 +140,12 @@ extension SlurmCommand {
         }
     }
 
-    struct Status: ExampleCommand {
+    struct Status: ShortHelpCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show the progress of a submitted plan.",
             discussion: "Exit codes: 0 the reports are complete, 2 not yet.")
+
+        static let commonOptions = ["--out", "--json"]
 
         static let examples = """
             i2vbench slurm status plan.yaml

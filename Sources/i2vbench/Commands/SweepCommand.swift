@@ -3,39 +3,46 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
-struct SweepCommand: ExampleCommand {
+struct SweepCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "sweep",
         abstract: "Run an experiment plan: models × settings × suites × seeds × metrics.",
         discussion: """
-            `i2vbench sweep paper --data FOLDER` fills Tables 1, 2, 3 and 5 of the ConsistI2V paper; --table \
-            chooses some of them, and --print-plan prints the plan for editing. A plan is a YAML file:
+            A plan is a YAML file; options replace its values. Running it again resumes it.
 
               suites:
                 - my-test-set           # a folder or manifest of your own
                 - { suite: ucf-101, data: ../ucf101, limit: 64 }
-              systems: [consisti2v, still, systems/SEINE.json]  # a generator, a control, imported videos
+              systems: [consisti2v, my_model.py]
               seeds: 0..2
-              ablations: paper          # or factorial, or a list such as [full, FrameInit, T.Cond+S.Cond]
+              ablations: paper          # or factorial, or [full, FrameInit, T.Cond+S.Cond]
               metrics: [FVD, CLIPSIM]   # default: the suite's
-              weights: official
               options:                  # generator options, as on the command line
                 steps: 25
                 text-guidance: [1, 4]   # a list gives a variant for each value
-              with_published: true      # add published results
 
-            Further keys: name, margin, until_decided, generator_weights, protocol, negative_prompt, crf, lossless, device, \
-            precision, exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
-            categories, reference, annotations, metrics, ablations and options. A system can override options, \
+            Further keys: name, weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
+            lossless, device, precision, exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
+            categories, reference, annotations, metrics, ablations and options. A system is a generator, a custom model, a control \
+            such as still, or imported videos such as systems/SEINE.json. It can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
             relative to the plan. Options that select frames and files are keys too, such as crop and exclude.
 
-            Running the same plan again resumes it. Several processes on one machine share the work. To use \
-            several machines, run one --shard on each and join them with `i2vbench merge`.
+            `i2vbench sweep paper --data FOLDER` fills Tables 1, 2, 3 and 5 of the ConsistI2V paper; --table \
+            chooses some of them, and --print-plan prints the plan for editing.
+
+            Several processes on one machine share the work. To use several machines, run one --shard on each and join \
+            them with `i2vbench merge`.
 
             Exit codes: 0 success, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
             69 weights unavailable, 130 interrupted.
             """)
+
+    static let commonOptions = [
+        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--vary", "--seeds", "--data", "--table",
+        "--print-plan", "--shard", "--device",
+    ]
+    static let firstDetail: String? = "Further keys"
 
     static let examples = """
         echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], metrics: [clipsim] }' > plan.yaml
@@ -143,16 +150,19 @@ struct SweepCommand: ExampleCommand {
     }
 }
 
-struct MergeCommand: ExampleCommand {
+struct MergeCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "merge", abstract: "Merge the shards of a plan and write its reports.",
         discussion: """
             All shards must be present and have the same plan, weights, protocols and version of i2vbench. \
-            The results are identical to those of an unsplit run.
+            The results are identical to those of an unsplit run. If options of `i2vbench sweep` changed the plan, \
+            such as --limit or --steps, repeat them here.
 
             Exit codes: 0 success, 2 some samples or metrics are missing, 64 usage, 65 shards that do not \
             match.
             """)
+
+    static let commonOptions = ["--out", "--with-published", "--per-video", "--json"]
 
     static let examples = """
         echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], metrics: [clipsim] }' > plan.yaml
@@ -167,7 +177,7 @@ struct MergeCommand: ExampleCommand {
     var shards: [String] = []
 
     @OptionGroup var published: PublishedOption
-    @OptionGroup var values: PerVideoOption
+    @OptionGroup(title: "Messages") var values: PerVideoOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {

@@ -18,7 +18,9 @@ enum Examples {
             let command = command(named: arguments) as? any ExampleCommand.Type
         else { return }
         let lines = command.examples.split(separator: "\n").map { "  \($0)" }
-        Swift.print(I2VBench.fullMessage(for: error))
+        let help = I2VBench.fullMessage(for: error)
+        let short = (command as? any ShortHelpCommand.Type).flatMap { ShortHelp(of: $0, from: help) }
+        Swift.print(short?.text ?? help)
         Swift.print("\nEXAMPLES:\n" + lines.joined(separator: "\n"))
         Foundation.exit(ExitStatus.success.rawValue)
     }

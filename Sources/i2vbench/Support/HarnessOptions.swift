@@ -109,28 +109,30 @@ struct ReferenceOptions: ParsableArguments {
 
     @Flag(help: "For psnr, ssim and lpips: compare only the common frames if the reference is shorter.")
     var matchLength = false
-
-    @OptionGroup(title: "Frames") var frames: FrameArguments
 }
 
 /// How the work is done; the same for `score`, `run`, `ablate`, `grid` and `sweep`.
 struct WorkOptions: ParsableArguments {
+    @Flag(help: "Print the planned work, downloads, estimated cost and warnings, then exit.")
+    var dryRun = false
+
+    @OptionGroup(title: "Computing") var parallel: JobsOption
+    @OptionGroup(title: "Computing") var crashes: CrashOption
+    @OptionGroup(title: "Messages") var values: PerVideoOption
+
+    @Flag(help: "Do not download missing weights.")
+    var offline = false
+
+    var jobs: JobCount { parallel.jobs }
+}
+
+struct JobsOption: ParsableArguments {
     @Option(
         help: .value(
             "n",
             "Number of videos to read in parallel; they share the threads. auto chooses by CPU cores "
                 + "and memory."))
     var jobs = JobCount.auto
-
-    @Flag(help: "Print the planned work, downloads, estimated cost and warnings, then exit.")
-    var dryRun = false
-
-    @OptionGroup var values: PerVideoOption
-
-    @Flag(help: "Do not download missing weights.")
-    var offline = false
-
-    @OptionGroup var crashes: CrashOption
 }
 
 /// What `run` and `score` have in common.
@@ -154,7 +156,8 @@ struct HarnessOptions: ParsableArguments {
             "weights", weightsHelp + " (default: official, unless the suite sets others, as demo does)."))
     var weights: String?
 
-    @OptionGroup var references: ReferenceOptions
+    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
+    @OptionGroup(title: "Frames") var frames: FrameArguments
 
     @Option(help: .value("file", "Path of the SQLite database (default: store.sqlite in the output folder)."))
     var store: String?
@@ -172,15 +175,15 @@ struct HarnessOptions: ParsableArguments {
     @Option(help: .value("seconds", "Time limit per video for custom models and metrics, in seconds."))
     var timeLimit = ExternalGenerator.defaultTimeLimit
 
-    @OptionGroup var verdicts: VerdictOptions
+    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
     @OptionGroup var work: WorkOptions
 
     /// For `reproduce`, whose comparison would say nothing of features that were copied.
     @Flag(help: ArgumentHelp("Do not reuse results from other folders.", visibility: .hidden))
     var recompute = false
 
-    @OptionGroup var own: SuiteOptions
-    @OptionGroup var input: InputArguments
+    @OptionGroup(title: "Input files") var own: SuiteOptions
+    @OptionGroup(title: "Input files") var input: InputArguments
 
     func validate() throws {
         if timeLimit <= 0 { throw ValidationError("--time-limit must be above 0, found \(timeLimit).") }
@@ -200,7 +203,7 @@ struct HarnessOptions: ParsableArguments {
         configuration.untilDecided = verdicts.decidingMetrics
         configuration.fitting.matchesSize = references.matchSize
         configuration.fitting.matchesLength = references.matchLength
-        configuration.frames = references.frames.options
+        configuration.frames = frames.options
         configuration.timeLimit = timeLimit
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }

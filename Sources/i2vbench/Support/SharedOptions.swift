@@ -81,8 +81,7 @@ extension Device: DeviceArgument {
 
 extension DeviceList: DeviceArgument {
     static let help =
-        "Device for the networks: cpu, cuda, or cuda:1 for the second GPU. cuda:0,1 and cuda:all divide the videos among "
-        + "several GPUs. GPUs are experimental."
+        "cuda:1 is the second GPU; several GPUs share the videos. GPUs are experimental."
 
     package init?(argument: String) { try? self.init(argument) }
     package static var allValueStrings: [String] { ["cpu", "cuda", "cuda:0,1", "cuda:all"] }
@@ -91,7 +90,7 @@ extension DeviceList: DeviceArgument {
 
 /// What a command prints; results go to standard output, everything else to standard error.
 struct OutputOptions: ParsableArguments {
-    @Flag(name: .shortAndLong, help: "Print no progress and no notes.")
+    @Flag(name: .shortAndLong, help: "Print no progress. The result, its notes and errors are still printed.")
     var quiet = false
 
     @Flag(name: .shortAndLong, help: "Print more details.")

@@ -14,14 +14,14 @@ struct SweepOptions: ParsableArguments {
     var out: String?
 
     @OptionGroup var factors: FactorOption
-    @OptionGroup var workers: ThreadOption
+    @OptionGroup(title: "Computing") var workers: ThreadOption
 
-    @Option(help: .value("device", "Instead of the plan's. " + DeviceList.help))
-    var device: DeviceList?
+    @OptionGroup(title: "Computing") var devices: DeviceOverride
+    @OptionGroup(title: "Input files") var own: SuiteOptions
+    @OptionGroup var changes: OverrideOptions
+    @OptionGroup(title: "Sampling") var sampling: SamplingOptions
 
-    @OptionGroup var own: SuiteOptions
-    @OptionGroup(title: "Instead of the plan's") var changes: OverrideOptions
-    @OptionGroup(title: "Sampling, instead of the plan's") var sampling: SamplingOptions
+    var device: DeviceList? { devices.device }
 
     var source: PlanSource {
         var overrides = changes.overrides
@@ -39,6 +39,11 @@ struct SweepOptions: ParsableArguments {
         evaluation.threads = workers.count
         return evaluation
     }
+}
+
+struct DeviceOverride: ParsableArguments {
+    @Option(help: .value("device", DeviceList.help))
+    var device: DeviceList?
 }
 
 struct OverrideOptions: ParsableArguments {
@@ -70,13 +75,14 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("weights", "Weights of the generators, if they differ."))
     var generatorWeights: String?
 
-    @OptionGroup var references: ReferenceOptions
+    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
+    @OptionGroup(title: "Frames") var frames: FrameArguments
 
     @Option(help: .value("seconds", "Time limit of custom generators and metrics for one video."))
     var timeLimit: Double?
 
-    @OptionGroup var verdicts: VerdictOptions
-    @OptionGroup var input: InputArguments
+    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
+    @OptionGroup(title: "Input files") var input: InputArguments
 
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
@@ -103,7 +109,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.match = references.match
         overrides.matchesSize = references.matchSize
         overrides.matchesLength = references.matchLength
-        overrides.frames = references.frames.options
+        overrides.frames = frames.options
         overrides.timeLimit = timeLimit
         overrides.margin = verdicts.margin.text
         overrides.untilDecided = verdicts.decidingMetrics
