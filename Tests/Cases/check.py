@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Scores inputs as people have them and prints expected and found values side by side.
+"""Scores realistic inputs and prints expected and found values side by side.
 
 Usage: check.py PROGRAM INPUTS
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Draws inputs as people have them and compares what each program makes of them with the right values.
+# Draws realistic inputs and compares what each program makes of them with the right values.
 # Usage: Tests/Cases/run.sh PROGRAM…
 set -euo pipefail
 

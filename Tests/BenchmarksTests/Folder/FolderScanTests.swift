@@ -3,7 +3,7 @@ import Foundation
 import Media
 import Testing
 
-/// Folders as people have them: what is a video, what it is called, and what is said of the rest.
+/// Realistic folders: what is a video, what it is called, and what is said of the rest.
 struct FolderScanTests {
     let folder: TemporaryFolder
 

@@ -125,7 +125,7 @@ extension FramePlanner {
                 "\(rates), but the clips have the same length, so paired metrics compare frames by number; "
                 + "if both rates are right, use --align time --match-length"
         case .shortReference:
-            return "\(rates), but the reference lasts less long, so paired metrics compare frames by number; "
+            return "\(rates), but the reference is shorter, so paired metrics compare frames by number; "
                 + "if both rates are right, use --align time --match-length"
         case .unknownRate:
             return "\(subject): the reference has more frames (such as \(first.reference.frames ?? 0) for "
