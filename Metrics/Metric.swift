@@ -13,6 +13,8 @@ public struct MetricDescriptor: Sendable, Hashable {
     public var features: [FeatureKey]
     /// Features that it needs of the input image only.
     public var imageFeatures: [FeatureKey]
+    /// nil for a metric without a drift curve.
+    package private(set) var curve: FrameCurve?
 
     /// - Parameter file: the metric's source; its card lies beside it.
     public init(
@@ -30,6 +32,27 @@ public struct MetricDescriptor: Sendable, Hashable {
             family: family)
         (self.range, self.inputs) = (range, inputs)
         (self.features, self.imageFeatures) = (features, imageFeatures)
+    }
+
+    /// Declares which parts of the metric's scores are per-frame values. No other part is treated as such.
+    ///
+    /// - Parameters:
+    ///   - axes: the frames of each such part, by its name.
+    ///   - clipSeconds: see `FrameLayout`.
+    package func withFrameValues(_ axes: [String: FrameAxis], curve: FrameCurve?, clipSeconds: Int? = nil)
+        -> MetricDescriptor
+    {
+        precondition(
+            curve.map { axes[$0.part] != nil } ?? true, "the curve of \(info.id) is one of its parts")
+        var descriptor = self
+        descriptor.info.frameLayout = FrameLayout(axes, clipSeconds: clipSeconds)
+        descriptor.curve = curve
+        return descriptor
+    }
+
+    /// The same for a metric whose only per-frame values are those of its curve.
+    package func withCurve(_ curve: FrameCurve, over axis: FrameAxis) -> MetricDescriptor {
+        withFrameValues([curve.part: axis], curve: curve)
     }
 
     public subscript<Value>(dynamicMember field: WritableKeyPath<MetricInfo, Value>) -> Value {
@@ -247,6 +270,10 @@ struct FrameConsistency {
     /// Cosines of frames 1…F-1 with the frame before, and with frame 0; not clamped.
     let previous: [Double]
     let first: [Double]
+
+    static let axes: [String: FrameAxis] = ["cos_previous": .pairs, "cos_first": .pairs]
+    /// Neighbouring frames stay alike while a video drifts, so the curve is the similarity to the first.
+    static let curve = FrameCurve("cos_first", titleSuffix: " with frame 0", continuesAcrossClips: false)
 
     /// - Parameter features: `[F, D]`, at least two frames.
     init(_ features: Tensor) {

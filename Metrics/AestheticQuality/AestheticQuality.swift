@@ -13,7 +13,8 @@ package struct AestheticQuality: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "aesthetic_quality", version: 1, family: .realism, title: "Aesthetic quality",
         range: -10...10, direction: .higher, features: [.aestheticScores],
-        source: "VBench aesthetic_quality; LAION aesthetic-predictor")
+        source: "VBench aesthetic_quality; LAION aesthetic-predictor"
+    ).withCurve(FrameCurve("per_frame"), over: .frames)
 
     package var extractors: [ExtractorRegistration] { [.aesthetic] }
 

@@ -14,7 +14,8 @@ public struct BackgroundConsistency: PerVideoMetric {
         range: 0...1,
         direction: .higher, features: [.clipVBenchFloat],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench background_consistency",
-        terms: "cos_previous")
+        terms: "cos_previous"
+    ).withFrameValues(FrameConsistency.axes, curve: FrameConsistency.curve)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)

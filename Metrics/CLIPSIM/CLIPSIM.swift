@@ -11,7 +11,8 @@ public struct CLIPSIM: PerVideoMetric {
     public let descriptor = MetricDescriptor(
         id: "clipsim", version: 1, family: .text, title: "CLIPSIM", range: -1...1, direction: .higher,
         inputs: [.prompt],
-        features: [.clipOpenAIPIL, .clipText77], source: "GODIVA (arXiv 2104.14806); CLIP ViT-B/32")
+        features: [.clipOpenAIPIL, .clipText77], source: "GODIVA (arXiv 2104.14806); CLIP ViT-B/32"
+    ).withCurve(FrameCurve("similarity", listedAs: "clipsim"), over: .frames)
 
     /// Parts: `similarity`, for every frame.
     /// - Throws: `MetricError.missingInput` without a prompt.

@@ -22,6 +22,8 @@ package struct CameraMotionMetric: PerVideoMetric {
         MetricDemands(frames: CoTracker.fewestFrames)
     }
 
+    package static let displacementsPart = "displacements"
+
     /// Parts: `displacements` of the top, bottom, left and right point, x and y in pixels.
     /// - Throws: `MetricError.missingInput` where neither prompt nor name asks for a movement.
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
@@ -35,14 +37,14 @@ package struct CameraMotionMetric: PerVideoMetric {
             width: clip.metadata.width)
         return VideoScore(
             value: found.movements.contains(asked) ? 1 : 0,
-            parts: ["displacements": found.displacements.flatMap { [$0.x, $0.y] }])
+            parts: [Self.displacementsPart: found.displacements.flatMap { [$0.x, $0.y] }])
     }
 
     /// The movements that a video of this size shows, from the parts of its score; nil for those of another metric.
     package static func movements(
         _ parts: [String: [Double]], height: Int, width: Int
     ) -> [CameraMovement]? {
-        guard let numbers = parts["displacements"] else { return nil }
+        guard let numbers = parts[displacementsPart] else { return nil }
         let motion = CameraMotion(
             displacements: stride(from: 0, to: numbers.count, by: 2).map {
                 SIMD2(numbers[$0], numbers[$0 + 1])

@@ -19,13 +19,17 @@ public struct DynamicDegree: PerVideoMetric {
     public init(_ form: Form) {
         self.form = form
         let isBinary = form == .binary
+        // The binary form stops at the pair that decides it, so its values have no defined end and give no curve.
+        let axis: FrameAxis = isBinary ? .leadingFlowPairs : .flowPairs
         descriptor = MetricDescriptor(
             id: isBinary ? "dynamic_degree" : "dynamic_degree@flow", version: 1, family: .motion,
             title: isBinary ? "Dynamic degree" : "Flow magnitude", unit: isBinary ? "1" : "px",
             range: 0...(isBinary ? 1 : 100_000), direction: isBinary ? .higher : .neither,
             features: [isBinary ? .raftMotion8 : .raftFlow8],
             source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench dynamic_degree",
-            scale: isBinary ? 100 : 1, isRate: isBinary)
+            scale: isBinary ? 100 : 1, isRate: isBinary
+        ).withFrameValues(
+            ["top5": axis, "mean_magnitude": axis], curve: isBinary ? nil : FrameCurve("mean_magnitude"))
     }
 
     /// Distance between compared frames.

@@ -10,11 +10,16 @@ import Tensor
 public struct I2VSubject: PerVideoMetric {
     public init() {}
 
+    /// The per-frame values of `VideoScore.likeness`.
+    static let axes: [String: FrameAxis] = ["cos_image": .frames, "cos_previous": .pairs]
+    static let curve = FrameCurve("cos_image", titleSuffix: ", similarity to the input image")
+
     public let descriptor = MetricDescriptor(
         id: "i2v_subject", version: 1, family: .inputImage, title: "I2V subject",
         range: 0...1,
         direction: .higher, inputs: [.firstFrame], features: [.dinoI2VFrame], imageFeatures: [.dinoI2VImage],
-        source: "VBench-I2V i2v_subject")
+        source: "VBench-I2V i2v_subject"
+    ).withFrameValues(I2VSubject.axes, curve: I2VSubject.curve)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 2)

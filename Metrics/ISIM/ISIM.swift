@@ -17,6 +17,13 @@ public struct ISIM: PerVideoMetric {
     public let summary: Summary
     public let descriptor: MetricDescriptor
 
+    /// All summaries share it.
+    private static let curve = FrameCurve(
+        "similarity",
+        quantity: FrameCurve.Quantity(
+            id: "isim", title: "ISIM", direction: .higher, unit: "1", scale: 100, decimals: 2),
+        listedAs: "isim")
+
     public init(_ summary: Summary) {
         self.summary = summary
         let isDecay = summary == .decay
@@ -26,7 +33,8 @@ public struct ISIM: PerVideoMetric {
             range: isDecay ? -2...2 : -1...1, direction: isDecay ? .neither : .higher, inputs: [.firstFrame],
             features: [.clipOpenAIPIL], imageFeatures: [.clipOpenAIPIL],
             source: "Implicit semi-auto-regressive image-to-video diffusion, table 1; CLIP ViT-B/32",
-            scale: 1, decimals: isDecay ? 4 : 3)
+            scale: 1, decimals: isDecay ? 4 : 3
+        ).withCurve(Self.curve, over: .frames)
     }
 
     public func demands(framesPerSecond: Double) -> MetricDemands {

@@ -13,7 +13,8 @@ package struct ImagingQuality: PerVideoMetric {
     package let descriptor = MetricDescriptor(
         id: "imaging_quality", version: 1, family: .realism, title: "Imaging quality", range: -10...10,
         direction: .higher, features: [.musiqScores],
-        source: "VBench imaging_quality; MUSIQ (arXiv 2108.05997)")
+        source: "VBench imaging_quality; MUSIQ (arXiv 2108.05997)"
+    ).withCurve(FrameCurve("per_frame"), over: .frames)
 
     package var extractors: [ExtractorRegistration] { [.musiq] }
 

@@ -16,6 +16,9 @@ package struct AcrossClips: Sendable {
 
     var features: [FeatureKey] { [starts, table] }
 
+    /// The part with the consistency within each clip.
+    static let withinPart = "within"
+
     static let byDimension = [
         "subject_consistency": AcrossClips(.dinov2Frame, table: .subjectTable, network: [.dinov2]),
         // `i2v_background` registers DreamSim.
@@ -42,7 +45,7 @@ package struct AcrossClips: Sendable {
         let mapped = across.map { table($0) } ?? 0
         let clips = mapped == 0 ? within : within.map { $0 / 2 + mapped / 2 }
         var score = VideoScore.mean(of: clips, part: LongVariant.clipsPart)
-        score.parts["within"] = within
+        score.parts[withinPart] = within
         if let across {
             score.parts["across"] = [across]
             score.parts["mapped_across"] = [mapped]

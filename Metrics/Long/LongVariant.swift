@@ -21,13 +21,21 @@ package struct LongVariant: PerVideoMetric {
         self.across = across
         let short = base.descriptor
         let features = short.features.map { Self.isReused($0) ? $0 : $0.of(.clips(seconds: seconds)) }
+        // Values that stop early differ in number from clip to clip, so they cannot be assigned to their clips.
+        var axes = (short.info.frameLayout?.axes ?? [:]).filter { $0.value != .leadingFlowPairs }
+        axes[Self.clipsPart] = .clips
+        if across != nil { axes[AcrossClips.withinPart] = .clips }
+        let curve =
+            short.curve.flatMap { $0.continuesAcrossClips ? $0 : nil }
+            ?? FrameCurve(Self.clipsPart, titleSuffix: " by clip")
         descriptor = MetricDescriptor(
             id: id, version: short.version, family: short.family ?? .text, title: short.title + titleSuffix,
             range: short.range, direction: short.direction, inputs: short.inputs,
             features: features + (across?.features ?? []), source: "VBench-Long (vbench2_beta_long)",
             isRate: short.isRate == true,
             // The trials of a rate are those of all clips together.
-            terms: short.isRate == true ? short.terms ?? Self.clipsPart : Self.clipsPart)
+            terms: short.isRate == true ? short.terms ?? Self.clipsPart : Self.clipsPart
+        ).withFrameValues(axes, curve: curve, clipSeconds: seconds)
     }
 
     package var extractors: [ExtractorRegistration] { across?.extractors ?? [] }
@@ -51,7 +59,7 @@ package struct LongVariant: PerVideoMetric {
                 values.append(score.value)
                 parts.merge(score.parts, uniquingKeysWith: +)
                 parts["clip_numbers", default: []].append(Double(number))
-                parts["clip_starts", default: []].append(Double(windows[number].lowerBound))
+                parts[FrameLayout.clipStartsPart, default: []].append(Double(windows[number].lowerBound))
             } catch MetricError.leftOut(_, let reason) {
                 omission = reason
             }

@@ -15,7 +15,8 @@ public struct MotionSmoothness: PerVideoMetric {
         id: "motion_smoothness", version: 1, family: .motion, title: "Motion smoothness", range: 0...1,
         direction: .higher,
         features: [.amtMidpoints],
-        source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench motion_smoothness")
+        source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench motion_smoothness"
+    ).withCurve(FrameCurve("pair_mae", isPixelError: true), over: .oddFrames)
 
     public func demands(framesPerSecond: Double) -> MetricDemands {
         MetricDemands(frames: 3, side: AMTConfig().smallestSide - AMTConfig.unit + 1)

@@ -17,7 +17,8 @@ package struct ObjectConsistency: PerVideoMetric {
         direction: .higher,
         inputs: [.objectLabel], features: [.gritObjects],
         source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench object_class", isRate: true,
-        terms: "success")
+        terms: "success"
+    ).withCurve(FrameCurve("success"), over: .sampled)
 
     /// Parts: `success`, 0 or 1 for every frame.
     /// - Throws: `MetricError.missingInput` without a label.

@@ -32,7 +32,8 @@ package struct PairedMetric: PerVideoMetric {
             range: range,
             direction: direction, inputs: [.realClip], features: [measure.key],
             source: measure == .psnr || measure == .ssim ? "common_metrics_on_video_quality" : "LPIPS 0.1",
-            scale: 1, decimals: decimals)
+            scale: 1, decimals: decimals
+        ).withCurve(FrameCurve("per_frame", skipsConditioningFrames: !countsFirst), over: .referencePairs)
     }
 
     package var extractors: [ExtractorRegistration] {

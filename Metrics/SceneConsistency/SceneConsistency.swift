@@ -23,7 +23,8 @@ package struct SceneConsistency: PerVideoMetric {
             direction: .higher, inputs: [.sceneLabel],
             features: [form == .vbench ? .tag2textEarlyCaptions : .tag2textCaptions],
             source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench scene", isRate: true,
-            terms: "success")
+            terms: "success"
+        ).withCurve(FrameCurve("success"), over: form == .vbench ? .sampledThrice : .sampled)
     }
 
     /// Parts: `success`, 0 or 1 for every frame.

@@ -14,7 +14,8 @@ package struct StaticTemporalFlickering: PerVideoMetric {
         id: "temporal_flickering@static", version: 1, family: .motion,
         title: "Temporal flickering, static clips",
         range: 0...1, direction: .higher, features: [.pairMAE, .raftStillness],
-        source: "VBench temporal_flickering with static_filter")
+        source: "VBench temporal_flickering with static_filter"
+    ).withCurve(TemporalFlickering.curve, over: .pairs)
 
     /// What a static clip of some size and length may show.
     struct Limits {

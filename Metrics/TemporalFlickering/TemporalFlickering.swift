@@ -10,10 +10,13 @@ import Tensor
 public struct TemporalFlickering: PerVideoMetric {
     public init() {}
 
+    static let curve = FrameCurve("pair_mae", isPixelError: true, isOfPairs: true)
+
     public let descriptor = MetricDescriptor(
         id: "temporal_flickering", version: 1, family: .motion, title: "Temporal flickering", range: 0...1,
         direction: .higher,
-        features: [.pairMAE], source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench temporal_flickering")
+        features: [.pairMAE], source: "I2V-Bench (arXiv 2402.04324, appendix C); VBench temporal_flickering"
+    ).withCurve(TemporalFlickering.curve, over: .pairs)
 
     public var extractors: [ExtractorRegistration] { [.pixels] }
 

@@ -213,7 +213,7 @@ public struct MeanCurve: Sendable, Codable, Equatable {
     public var axisTitle: String
     /// Id of the system.
     public var system: String
-    /// Frame number of the first value.
+    /// Frame number of the first value, counted from 1 as in ``ReportContent/Curve``.
     public var firstFrame: Int
     /// Mean for each frame, over the videos that are long enough; nil if there are none.
     public var values: [Double?]

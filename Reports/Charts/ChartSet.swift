@@ -15,6 +15,7 @@ struct ChartSet {
     private(set) var overview: Chart?
     /// By metric id.
     private(set) var bars: [String: Chart] = [:]
+    /// Of a report without videos, which has no drift.
     private(set) var curves: [Chart] = []
     private(set) var drifts: [Chart] = []
     /// By metric id.
@@ -44,7 +45,9 @@ struct ChartSet {
         factors += tradeOffs.map { $0.chart(&names, report) }
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
-        curves = report.curves.grouped(by: \.id).map { lines($0) }
+        if report.content.timelines.isEmpty {
+            curves = report.curves.grouped(by: \.id).map { overFrames($0) }
+        }
         let measures = report.frameMeasures.filter { measure in
             metrics.contains { $0.id == measure.metric.id }
         }
@@ -142,36 +145,15 @@ struct ChartSet {
     }
 
     /// - Parameter curves: of one kind, a system each.
-    private mutating func lines(_ curves: [MeanCurve]) -> Chart {
-        let (content, first) = (report.content, curves[0])
-        let systems = content.systems.enumerated().filter { place, system in
-            curves.contains { $0.system == system.id }
-        }
-        let lines = curves.compactMap { curve in
-            systems.first { $0.element.id == curve.system }.map { place, system in
-                LineChart.Line(
-                    title: system.title, series: place, firstFrame: curve.firstFrame,
-                    values: curve.values.map { $0 ?? .nan })
-            }
-        }
-        let counts = curves.flatMap(\.counts)
-        let (few, many) = (counts.min() ?? 0, counts.max() ?? 0)
-        let videos = few == many ? CountText.text(many, "video") : "\(few) to \(many) videos"
+    private mutating func overFrames(_ curves: [MeanCurve]) -> Chart {
+        let content = report.content
+        let first = curves[0]
+        let systems = content.systems.filter { system in curves.contains { $0.system == system.id } }
         let used = content.curves.filter { $0.id == first.id }.map(\.weights)
-        let label = Self.label(used + systems.map(\.element.weights))
-        let ends = lines.map { line in
-            let values = [line.values.first, line.values.last].map { NumberFormat.fixed($0, decimals: 3) }
-            return "\(line.title): \(values[0]) in the first frame, \(values[1]) in the last."
-        }
-        let description =
-            "Lines over frames: \(first.title), for \(ReportSections.listed(lines.map(\.title))). "
-            + ends.joined(separator: " ")
-        let chart = LineChart(
-            title: first.title, subtitle: "means over \(videos) per model" + label,
-            axisTitle: first.axisTitle, description: description, lines: lines)
+        let chart = DriftChart(curves, content, label: Self.label(used + systems.map(\.weights)))
         return Chart(
-            path: names.path("curve-" + first.id), svg: chart.svg, description: description,
-            caption: "\(first.title): means over \(videos) per model.")
+            path: names.path("curve-" + first.id), svg: chart.svg, description: chart.description,
+            caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")
     }
 }
 

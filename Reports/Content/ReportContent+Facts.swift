@@ -172,7 +172,8 @@ extension ReportContent {
         }
     }
 
-    /// Values along one video; a report draws the mean over the videos of each system.
+    /// Values along one video. A run lists some of the per-frame values behind its drift curves here. A report without videos,
+    /// such as one that a program has put together, draws the mean over the curves of each system.
     public struct Curve: Sendable, Codable, Equatable {
         public var video: VideoKey
         /// Curves with the same id share a chart, such as `isim`.
@@ -180,7 +181,7 @@ extension ReportContent {
         public var title: String
         /// Title of the vertical axis.
         public var axisTitle: String
-        /// Frame number of the first value; the input image is frame 1.
+        /// Frame number of the first value, counted from 1. Charts and all other results count from 0.
         public var firstFrame: Int
         /// One unscaled value per frame.
         public var values: [Double]

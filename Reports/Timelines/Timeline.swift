@@ -35,6 +35,22 @@ extension ReportContent {
         systems.contains { $0.id == video.system && $0.seeds.count > 1 } ? video.name : video.sample
     }
 
+    /// The series that `curves` lists, for each video. Metrics that share a curve give one.
+    package var curvesOfTimelines: [Curve] {
+        let measures = FrameMeasure.all(in: self).filter { $0.curve.listedAs != nil }
+        return timelines.flatMap { timeline in
+            let curves = measures.compactMap { measure -> Curve? in
+                guard let id = measure.curve.listedAs, let series = timeline.series[measure.metric.id],
+                    let first = series.frames.first
+                else { return nil }
+                return Curve(
+                    video: timeline.video, id: id, title: "\(measure.metric.title) along the video",
+                    firstFrame: first + 1, values: series.values, weights: measure.metric.weights)
+            }
+            return curves.uniqued(by: \.id)
+        }
+    }
+
     /// The timelines of several runs. A video that is in more than one has the series of all.
     static func joinedTimelines(of contents: [ReportContent]) -> [Timeline] {
         contents.flatMap(\.timelines).grouped(by: \.video).map { alike in
@@ -47,61 +63,48 @@ extension ReportContent {
 }
 
 /// The one series of a metric that curves and timelines show, and how to read it.
-package struct FrameMeasure: Sendable {
-    /// The parts that can be such a series. No metric has two of them.
-    package static let parts = [
-        "cos_first", "cos_image", "similarity", "per_frame", "pair_mae", "mean_magnitude", "success",
-        FrameSeries.motionPart,
-    ]
-
+struct FrameMeasure: Sendable {
     /// With the title, direction and scale of the series.
     private(set) var metric: MetricInfo
-    private let part: String
+    let curve: FrameCurve
 
     static let motion = FrameMeasure(
         MetricInfo(
             id: FrameSeries.motionMetric, version: 1, title: "Motion", unit: "1", direction: .neither,
             scale: 1, source: ""),
-        part: FrameSeries.motionPart)
+        .motion)
 
-    private init(_ metric: MetricInfo, part: String) {
+    private init(_ metric: MetricInfo, _ curve: FrameCurve) {
         self.metric = metric
-        self.part = part
-        if part == "cos_first" { self.metric.title += " with frame 0" }
-        if part == "cos_image" { self.metric.title += ", similarity to the input image" }
-        if isISIM {
-            self.metric.title = "ISIM"
-            self.metric.direction = .higher
-            self.metric.unit = "1"
-            self.metric.scale = 100
-            self.metric.decimals = 2
+        self.curve = curve
+        if let quantity = curve.quantity {
+            self.metric.title = quantity.title
+            self.metric.direction = quantity.direction
+            self.metric.unit = quantity.unit
+            self.metric.scale = quantity.scale
+            self.metric.decimals = quantity.decimals
         }
+        self.metric.title += curve.titleSuffix
     }
 
     /// The measures of a report, in the order of its metrics.
     static func all(in content: ReportContent) -> [FrameMeasure] {
-        // Dynamic degree stops at the pair that decides it, so its series has no defined end.
-        content.metrics.filter { $0.id != "dynamic_degree" }.compactMap { metric in
+        content.metrics.compactMap { metric in
             content.timelines.lazy.compactMap { $0.series[metric.id] }.first.map {
-                FrameMeasure(metric, part: $0.part)
+                FrameMeasure(metric, metric.frameCurve ?? FrameCurve($0.part))
             }
         }
     }
 
-    private var isISIM: Bool { ["isim_first", "isim_average", "isim_decay"].contains(metric.id) }
-
     /// The same for metrics that summarise one series in different ways.
-    var id: String { isISIM ? "isim" : metric.id }
-
-    /// Whether a value compares a frame with the one before it, which then has to be in the same window.
-    var isOfPairs: Bool { part == FrameSeries.motionPart || metric.id.hasPrefix("temporal_flickering") }
+    var id: String { curve.quantity?.id ?? metric.id }
 
     /// A stored value, or a mean of some, in the metric's own unit.
-    func converted(_ value: Double) -> Double { part == "pair_mae" ? (255 - value) / 255 : value }
+    func converted(_ value: Double) -> Double { curve.isPixelError ? (255 - value) / 255 : value }
 
     /// The mean over a window of frames; nil if it has no value.
     func mean(of series: FrameSeries, in window: Range<Int>) -> Double? {
-        let values = series[isOfPairs && window.count > 1 ? window.dropFirst() : window]
+        let values = series[curve.isOfPairs && window.count > 1 ? window.dropFirst() : window]
         return values.isEmpty ? nil : converted(values.reduce(0, +) / Double(values.count))
     }
 }

@@ -1,3 +1,5 @@
+internal import GRDB
+
 // Per-frame values and events. The views, and the queries behind reports and exports, are all made from the same two tables below.
 extension Schema {
     static let frameViewNames = [
@@ -23,61 +25,130 @@ extension Schema {
         )
         """
 
-    /// `series`: each part of a score that has values for frames, and where they lie. Value k belongs to the frame nearest to
-    /// (`start` + k) × `spacing`. With `repeats`, the values are instead of the middle frames of 16 equal stretches, each that often.
+    /// The per-frame values of runs whose plans have no `FrameLayout`. New metrics declare theirs, so this list is complete.
+    static let undeclaredParts: [UndeclaredFramePart] = {
+        func parts(_ patterns: [String], _ names: [String], _ axis: FrameAxis) -> [UndeclaredFramePart] {
+            patterns.flatMap { pattern in
+                names.map { UndeclaredFramePart(pattern: pattern, name: $0, axis: axis) }
+            }
+        }
+        let consistencies = ["subject_consistency", "background_consistency"]
+        let groups: [[UndeclaredFramePart]] = [
+            parts(consistencies.map { $0 + "*" }, ["cos_first", "cos_previous"], .pairs),
+            parts(["i2v_*"], ["cos_image"], .frames),
+            parts(["i2v_*"], ["cos_previous"], .pairs),
+            parts(["clipsim", "isim_*", "appearance_style*"], ["similarity"], .frames),
+            parts(["aesthetic_quality*", "imaging_quality*"], ["per_frame"], .frames),
+            parts(["psnr*", "ssim*", "lpips@*"], ["per_frame"], .referencePairs),
+            parts(["temporal_flickering*"], ["pair_mae"], .pairs),
+            parts(["motion_smoothness*"], ["pair_mae"], .oddFrames),
+            parts(["dynamic_degree"], ["top5", "mean_magnitude"], .leadingFlowPairs),
+            parts(["dynamic_degree@flow"], ["top5", "mean_magnitude"], .flowPairs),
+            parts(["object_consistency*", "multiple_objects*", "color*"], ["success"], .sampled),
+            parts(["scene_consistency@corrected"], ["success"], .sampled),
+            parts(["scene_consistency@vbench", "scene_consistency@long"], ["success"], .sampledThrice),
+            parts(["spatial_relationship*"], ["per_frame"], .sampled),
+            parts(["*@long*"], ["clips"], .clips),
+            parts(consistencies.map { $0 + "@long" }, ["within"], .clips),
+        ]
+        return groups.flatMap(\.self)
+    }()
+
+    /// `frame_part`: the `FrameLayout` of each metric of a run, with a row for each part.
+    private static let frameParts = """
+        planned_layout AS MATERIALIZED (
+            SELECT run.id AS run, json_extract(entry.value, '$.id') AS metric,
+                json_extract(entry.value, '$.frameLayout') AS layout
+            FROM run, json_each(run.plan, '$.metrics') AS entry
+        ), run_layout AS MATERIALIZED (
+            SELECT run, metric, 0 AS is_carried, layout FROM run_metric LEFT JOIN planned_layout USING (run, metric)
+            UNION ALL
+            SELECT run, metric, 1, json_extract(details, '$.metric.frameLayout') FROM carried_metric
+        ), undeclared_part (pattern, part, axis) AS (VALUES
+            \(undeclaredParts.map { "('\($0.pattern)', '\($0.name)', '\($0.axis.rawValue)')" }.joined(separator: ",\n    "))
+        ), frame_part AS MATERIALIZED (
+            SELECT run, metric, is_carried, entry.key AS part, entry.value AS axis,
+                json_extract(layout, '$.clipSeconds') AS clip_seconds
+            FROM run_layout, json_each(layout, '$.axes') AS entry
+            UNION ALL
+            SELECT run, metric, is_carried, part, axis,
+                CASE WHEN metric IN ('aesthetic_quality@long', 'imaging_quality@long', 'human_action@long',
+                        'temporal_style@long', 'overall_consistency@long', 'appearance_style@long-10s') THEN 10
+                     WHEN metric GLOB '*@long*' THEN 2 END
+            FROM run_layout JOIN undeclared_part ON metric GLOB pattern
+            WHERE layout IS NULL AND metric NOT GLOB '*@external'
+        )
+        """
+
+    /// `series`: each part of a score that has values for frames, and where they lie.
     ///
-    /// A part with a value for every frame, or for every pair of adjacent frames, needs no rule of its own, also in a custom metric.
+    /// A part has `count` values for each clip of `length` frames; without `clip_starts`, the video is one clip. Value k of a clip
+    /// belongs to its frame nearest to (`start` + k) × `spacing`. With `repeats`, the values are instead of the middle frames of
+    /// 16 equal stretches, each that often. Frames that the clip before has too keep that clip's values.
+    ///
+    /// Custom metrics declare nothing. Their parts count if they have a value for every frame, or for every pair of neighbours.
     static let frameSeries = """
-        score_part AS NOT MATERIALIZED (
-            SELECT seen.run, position, seen.video, category, sample, seed, frames, rate, pair_start, pair_spacing,
-                run_score.metric, entry.key AS part, entry.value AS numbers, json_array_length(entry.value) AS count,
-                run_score.metric NOT LIKE '%@external' AND entry.key = 'per_frame' AND (run_score.metric GLOB 'psnr*'
-                    OR run_score.metric GLOB 'ssim*' OR run_score.metric GLOB 'lpips@*') AS is_paired,
-                run_score.metric NOT LIKE '%@external'
-                    AND (entry.key = 'success' OR run_score.metric = 'spatial_relationship') AS is_sampled
+        \(frameParts), score_part AS NOT MATERIALIZED (
+            SELECT seen.run, position, seen.video, category, sample, seed, rate, pair_start, pair_spacing,
+                run_score.metric, entry.key AS part, entry.value AS numbers, coalesce(axis, 'custom') AS axis,
+                CASE WHEN clip_seconds IS NULL THEN frames
+                     ELSE min(frames, max(1, CAST(rate AS INTEGER)) * clip_seconds) END AS length,
+                CASE WHEN clip_seconds IS NOT NULL THEN json_extract(score.parts, '\(clipStartsPath)') END AS clip_starts,
+                json_array_length(entry.value)
+                    / CASE WHEN clip_seconds IS NULL THEN 1 ELSE json_array_length(score.parts, '\(clipStartsPath)') END AS count
             FROM seen
             CROSS JOIN run_score ON run_score.video = seen.video AND run_score.run = seen.run
             CROSS JOIN score ON score.id = run_score.score
             CROSS JOIN json_each(score.parts) AS entry
-            WHERE entry.type = 'array' AND entry.key NOT IN ('slope', 'displacements', 'top2')
-                -- These list the values of overlapping clips one after another.
-                AND run_score.metric NOT GLOB '*@long*'
+            LEFT JOIN frame_part ON frame_part.run = run_score.run AND frame_part.metric = run_score.metric
+                AND frame_part.is_carried = run_score.is_carried AND frame_part.part = entry.key
+            WHERE entry.type = 'array' AND (frame_part.axis IS NOT NULL OR run_score.metric GLOB '*@external')
         ), series AS NOT MATERIALIZED (
-            SELECT run, position, video, category, sample, seed, frames, rate, metric, part, numbers,
-                CASE WHEN is_paired THEN coalesce(pair_start, CASE WHEN count = frames THEN 0 END)
-                     WHEN metric = 'motion_smoothness' THEN 0.5
-                     WHEN part IN ('top5', 'mean_magnitude') THEN 1
-                     WHEN is_sampled THEN CASE WHEN count = 16 THEN 0 END
-                     WHEN count = frames THEN 0
-                     WHEN count = frames - 1 THEN 1 END AS start,
-                CASE WHEN is_paired THEN coalesce(pair_spacing, 1)
-                     WHEN metric = 'motion_smoothness' THEN 2
+            SELECT run, position, video, category, sample, seed, rate, metric, part, numbers, length, count, clip_starts,
+                CASE WHEN axis = 'reference_pairs' THEN coalesce(pair_start, CASE WHEN count = length THEN 0 END)
+                     WHEN axis = 'odd_frames' THEN 0.5
+                     WHEN axis IN ('flow_pairs', 'leading_flow_pairs') THEN 1
+                     WHEN axis IN ('sampled', 'sampled_thrice') AND count = 16 THEN 0
+                     WHEN axis = 'clips' THEN (length - 1) / 2
+                     WHEN axis IN ('frames', 'custom') AND count = length THEN 0
+                     WHEN axis IN ('pairs', 'custom') AND count = length - 1 THEN 1 END AS start,
+                CASE WHEN axis = 'reference_pairs' THEN coalesce(pair_spacing, 1)
+                     WHEN axis = 'odd_frames' THEN 2
                      -- The nearest whole number to rate / 8; of two, the even one.
-                     WHEN part IN ('top5', 'mean_magnitude') THEN max(1, round(rate / 8) - (rate - 16 * CAST(rate / 16 AS INTEGER) = 4))
+                     WHEN axis IN ('flow_pairs', 'leading_flow_pairs')
+                        THEN max(1, round(rate / 8) - (rate - 16 * CAST(rate / 16 AS INTEGER) = 4))
                      ELSE 1 END AS spacing,
-                CASE WHEN metric = 'scene_consistency@vbench' THEN 3 WHEN is_sampled THEN 1 END AS repeats
-            FROM score_part
+                CASE axis WHEN 'sampled' THEN 1 WHEN 'sampled_thrice' THEN 3 END AS repeats,
+                axis = 'clips' AS is_of_clips
+            FROM score_part WHERE length IS NOT NULL AND count > 0
             UNION ALL
-            SELECT run, position, video, category, sample, seed, frames, rate, '\(FrameSeries.motionMetric)',
-                '\(FrameSeries.motionPart)', motion, 1, 1, NULL
+            SELECT run, position, video, category, sample, seed, rate, '\(FrameSeries.motionMetric)',
+                '\(FrameSeries.motionPart)', motion, frames, json_array_length(motion), NULL, 1, 1, NULL, 0
             FROM seen WHERE motion IS NOT NULL
         )
         """
+
+    private static let clipStartsPath = "$." + FrameLayout.clipStartsPart
 
     static let frameViews = """
         -- One row for each per-frame value. Frames count from 0, and the value of a pair belongs to its later frame.
         CREATE VIEW IF NOT EXISTS frame_values AS
         WITH \(seenVideos), \(frameSeries), shown AS MATERIALIZED (SELECT * FROM runs JOIN variants USING (run)),
-        placed AS NOT MATERIALIZED (
-            SELECT series.*, number.value, CASE WHEN repeats IS NULL THEN CAST(round((start + number.key) * spacing) AS INTEGER)
-                ELSE (number.key / repeats * frames / min(16, frames)
-                    + (number.key / repeats + 1) * frames / min(16, frames) - 1) / 2 END AS frame
+        numbered AS NOT MATERIALIZED (
+            SELECT series.*, number.value, number.key / count AS clip, number.key % count AS k
             FROM series CROSS JOIN json_each(numbers) AS number
             WHERE start IS NOT NULL AND spacing IS NOT NULL
-                AND (repeats IS NULL OR number.key % repeats = 0 AND number.key / repeats < frames)
+        ), placed AS NOT MATERIALIZED (
+            SELECT *, CAST(coalesce(json_extract(clip_starts, '$[' || clip || ']'), 0) AS INTEGER)
+                + CASE WHEN repeats IS NULL THEN CAST(round((start + k) * spacing) AS INTEGER)
+                    ELSE (k / repeats * length / min(16, length) + (k / repeats + 1) * length / min(16, length) - 1) / 2
+                END AS frame
+            FROM numbered WHERE repeats IS NULL OR k % repeats = 0 AND k / repeats < length
         )
         SELECT run, suite, variant, short_name, category, sample, seed, metric, part, frame, frame / rate AS seconds, value
-        FROM placed JOIN shown USING (run, position);
+        FROM placed JOIN shown USING (run, position)
+        WHERE CASE WHEN clip = 0 OR is_of_clips THEN 1
+            ELSE frame >= json_extract(clip_starts, '$[' || (clip - 1) || ']') + length END;
 
         -- One row for each freeze, cut, glitch, stretch of blank frames and colour drift.
         CREATE VIEW IF NOT EXISTS video_events AS
@@ -99,4 +170,28 @@ extension Schema {
         CREATE VIEW IF NOT EXISTS current_events AS
         SELECT * FROM video_events WHERE run IN (SELECT run FROM runs WHERE is_current);
         """
+
+    /// Replaces the view `frame_values` if it still tells per-frame values by the names of their parts. Its columns and all
+    /// tables stay, so this is no new format: earlier versions go on reading and writing the store.
+    static func renewFrameValues(in queue: DatabaseQueue) throws {
+        let isOutdated = try queue.read { database in
+            try Bool.fetchOne(
+                database,
+                sql: "SELECT instr(sql, 'AS is_sampled') > 0 FROM sqlite_schema WHERE name = 'frame_values'")
+        }
+        guard isOutdated == true else { return }
+        try queue.write { try $0.execute(sql: "DROP VIEW frame_values;\n" + frameViews) }
+    }
+}
+
+/// A part of the metrics whose ids match a pattern of SQL's `GLOB`.
+package struct UndeclaredFramePart: Sendable {
+    package var pattern: String
+    package var name: String
+    package var axis: FrameAxis
+}
+
+extension Store {
+    /// What the views assume for runs of earlier versions, so that a test can compare it with what metrics declare.
+    package static var undeclaredFrameParts: [UndeclaredFramePart] { Schema.undeclaredParts }
 }

@@ -178,7 +178,8 @@ extension Store {
     {
         let sql = """
             WITH \(Schema.seenVideos), \(Schema.frameSeries)
-            SELECT position, video, metric, part, numbers, frames, start, spacing, repeats FROM series
+            SELECT position, video, metric, part, numbers, length, count, clip_starts, start, spacing, repeats, is_of_clips
+            FROM series
             WHERE run = :run AND start IS NOT NULL AND spacing IS NOT NULL AND (:video IS NULL OR video = :video)
                 AND (:parts IS NULL OR instr(:parts, '"' || part || '"'))
             """
@@ -191,19 +192,44 @@ extension Store {
     /// Places the values as `Schema.frameSeries` says. A row for each value would take many times as long.
     private static func series(_ row: Row) -> FrameSeries {
         let values = numbers(inArray: row["numbers"])
+        let frames = framesInClip(row)
+        let step: Int = row["repeats"] ?? 1
+        guard let clipStarts: String = row["clip_starts"] else {
+            return FrameSeries(
+                part: row["part"], frames: frames,
+                values: step == 1 && frames.count == values.count
+                    ? values : frames.indices.map { values[$0 * step] })
+        }
+        let count: Int = row["count"]
+        let length: Int = row["length"]
+        let isOfClips: Bool = row["is_of_clips"]
+        var series = FrameSeries(part: row["part"], frames: [], values: [])
+        var previousEnd = 0
+        for (clip, start) in numbers(inArray: clipStarts).map({ Int($0) }).enumerated() {
+            for (index, frame) in frames.enumerated() where isOfClips || start + frame >= previousEnd {
+                series.frames.append(start + frame)
+                series.values.append(values[clip * count + index * step])
+            }
+            previousEnd = start + length
+        }
+        return series
+    }
+
+    /// The frames of one clip that have values, counted from its start.
+    private static func framesInClip(_ row: Row) -> [Int] {
+        let count: Int = row["count"]
         guard let repeats: Int = row["repeats"] else {
             let start: Double = row["start"]
             let spacing: Double = row["spacing"]
-            let frames = values.indices.map { Int(((start + Double($0)) * spacing).rounded()) }
-            return FrameSeries(part: row["part"], frames: frames, values: values)
+            return (0..<count).map { Int(((start + Double($0)) * spacing).rounded()) }
         }
-        let length: Int = row["frames"]
+        let length: Int = row["length"]
         let stretches = min(16, length)
-        let used = 0..<min(stretches, (values.count + repeats - 1) / repeats)
-        return FrameSeries(
-            part: row["part"],
-            frames: used.map { ($0 * length / stretches + ($0 + 1) * length / stretches - 1) / 2 },
-            values: used.map { values[$0 * repeats] })
+        return (0..<min(stretches, (count + repeats - 1) / repeats)).map { (stretch: Int) -> Int in
+            let start = stretch * length / stretches
+            let end = (stretch + 1) * length / stretches
+            return (start + end - 1) / 2
+        }
     }
 
     /// Reads a JSON array of numbers, several times as fast as a decoder.

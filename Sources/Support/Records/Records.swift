@@ -331,6 +331,10 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     package var formerComponent: FormerComponent?
     /// In reports: the run that computed the metric, if the report's own command did not ask for it.
     public var carriedFrom: String?
+    /// In plans: where its per-frame values lie. nil for a metric without any, for a custom one, and in plans of earlier versions.
+    package var frameLayout: FrameLayout?
+    /// In reports: how its curve is read. It is not stored, so that earlier runs are drawn like new ones.
+    package var frameCurve: FrameCurve?
 
     /// How a custom metric was identified up to the store format `10-faults`.
     package struct FormerComponent: Sendable, Hashable {
@@ -347,7 +351,7 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey {
         case id, version, title, unit, direction, scale, decimals, source, family, range, card, isRate,
             terms, describesSets, components, weights, identity, unavailable, counterpart, pairing, inputs,
-            program, files, carriedFrom
+            program, files, carriedFrom, frameLayout
     }
 
     public init(

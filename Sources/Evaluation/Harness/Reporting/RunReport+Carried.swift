@@ -26,7 +26,7 @@ extension RunReport {
         let metrics = try stored.map { try CanonicalJSON.value(CarriedMetric.self, $0) }
         let found = try store.scores(
             run: record.id, terms: metrics.reduce(into: [:]) { $0[$1.metric.id] = $1.metric.terms },
-            part: Self.curvePart,
+            part: Self.loadedPart,
             carried: true, withKeys: false)
         return metrics.map { details in
             CarriedRow(

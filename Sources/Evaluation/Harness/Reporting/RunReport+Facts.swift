@@ -107,31 +107,10 @@ extension RunReport {
         var column = metric
         (column.components, column.terms, column.describesSets) = (nil, nil, nil)
         column.files = nil
+        column.frameLayout = nil
+        column.frameCurve = metric.declaredCurve
         return column
     }
-}
-
-extension RunReport {
-    /// Curves along the video; metrics of one family, such as `isim_…`, share one.
-    func curves(of unit: RunUnit) -> [ReportContent.Curve] {
-        var found: [ReportContent.Curve] = []
-        for metric in plan.metrics {
-            let id = String(metric.id.prefix { $0 != "@" && $0 != "_" })
-            guard !found.contains(where: { $0.id == id }),
-                let score = scores[unit.video]?.first(where: { $0.metric == metric.id }),
-                let values = score.parts[Self.curvePart], !values.isEmpty
-            else { continue }
-            found.append(
-                .init(
-                    video: key(unit), id: id, title: "\(id.uppercased()) along the video",
-                    axisTitle: "Cosine similarity", values: values,
-                    weights: metric.weights))
-        }
-        return found
-    }
-
-    /// Name of the part of a score that holds one value for every frame.
-    static let curvePart = "similarity"
 }
 
 extension ReportContent.Files {

@@ -1,4 +1,5 @@
 import Foundation
+import Metrics
 import Reports
 import Store
 
@@ -11,17 +12,20 @@ extension RunReport {
 
     func timelines() throws -> [ReportContent.Timeline] {
         let events = try store.events(run: record.id)
-        let stored = Dictionary(
-            grouping: try store.frameSeries(run: record.id, parts: FrameMeasure.parts), by: \.video)
-        let paired = Set(
-            plan.metrics.filter { $0.program == nil && $0.neededInputs.contains(.realClip) }.map(\.id))
+        var curves = [FrameSeries.motionMetric: FrameCurve.motion]
+        for metric in plan.metrics { curves[metric.id] = metric.declaredCurve }
+        let parts = curves.values.map(\.part)
+        let stored = Dictionary(grouping: try store.frameSeries(run: record.id, parts: parts), by: \.video)
+        let unlinked = try unlinkedSeries(parts: parts)
         return videoUnits.compactMap { unit in
             guard let file = unit.file, file.framesPerSecond > 0 else { return nil }
             var series: [String: FrameSeries] = [:]
-            for found in stored[RunVideo(unit)] ?? [] where shows(found.metric, of: unit) {
-                let isScoredInPart = paired.contains(found.metric) && !found.metric.hasSuffix("with-first")
+            for found in (unlinked[file.sha256] ?? []) + (stored[RunVideo(unit)] ?? []) {
+                guard let curve = curves[found.metric], curve.part == found.series.part,
+                    shows(found.metric, of: unit)
+                else { continue }
                 series[found.metric] =
-                    isScoredInPart
+                    curve.skipsConditioningFrames
                     ? found.series.restricted(to: predictedFrames(of: unit, file)) : found.series
             }
             return ReportContent.Timeline(
@@ -30,11 +34,36 @@ extension RunReport {
         }
     }
 
+    /// The series of carried metrics in a run of a format before `11-keys`, by the hash of the video. The store links them only
+    /// to the runs that computed them, so the scores that were carried tell which of those fit.
+    private func unlinkedSeries(parts: [String]) throws -> [String: [Store.StoredSeries]] {
+        guard !carried.isEmpty, try store.carriedMetrics(run: record.id) == nil else { return [:] }
+        var result: [String: [Store.StoredSeries]] = [:]
+        for source in Set(carried.flatMap(\.sources).map(\.run)).sorted() {
+            let metrics = carried.filter { $0.sources.contains { $0.run == source } }.map(\.metric.id)
+            let sourceScores = try store.scores(run: source)
+            let stored = Dictionary(grouping: try store.frameSeries(run: source, parts: parts), by: \.video)
+            let own = Dictionary(grouping: videoUnits) { $0.file?.sha256 }
+            for unit in try store.units(run: source) {
+                guard let hash = unit.file?.sha256 else { continue }
+                let shown = (own[hash] ?? []).flatMap { scores[$0.video] ?? [] }
+                for found in stored[RunVideo(unit)] ?? [] where metrics.contains(found.metric) {
+                    let value = sourceScores[unit.video]?.first { $0.metric == found.metric }?.value
+                    guard shown.contains(where: { $0.metric == found.metric && $0.value == value }) else {
+                        continue
+                    }
+                    result[hash, default: []].append(found)
+                }
+            }
+        }
+        return result
+    }
+
     private func shows(_ metric: String, of unit: RunUnit) -> Bool {
         metric == FrameSeries.motionMetric || scores[unit.video]?.contains { $0.metric == metric } == true
     }
 
-    /// The frames that the model was not given. The others equal the reference, and would look like a steep drift.
+    /// The frames that the model was not given.
     private func predictedFrames(of unit: RunUnit, _ file: VideoFile) -> Range<Int> {
         let selection = plan.frameSelection(of: unit)
         let start = FramePairing(selection).skippedFrames
@@ -85,5 +114,12 @@ extension RunReport {
                 where: { written[$0, default: []].insert($1).inserted }, to: { text += $0 })
         }
         try Report.write(text, to: folder.appendingPathComponent(FramesCSV.fileName))
+    }
+}
+
+extension MetricInfo {
+    /// The curve that the metric declares; nil if it has none.
+    var declaredCurve: FrameCurve? {
+        id.hasSuffix("@external") ? .custom : (try? MetricRegistry.metric(id))?.descriptor.curve
     }
 }

@@ -31,6 +31,9 @@ package struct RunReport {
     /// The run's own names of samples that have another one in a report of several runs, by the names there.
     private(set) var ownNames: [String: String] = [:]
 
+    /// The only part that is read with every score. Per-frame values are read when they are needed.
+    static let loadedPart = CameraMotionMetric.displacementsPart
+
     /// With the rows that it has carried over from earlier commands.
     ///
     /// - Parameter omitted: carried metrics that are not shown.
@@ -55,7 +58,7 @@ package struct RunReport {
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         units = try store.units(run: run)
         scores = try store.scores(
-            run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.curvePart,
+            run: run, terms: plan.metrics.reduce(into: [:]) { $0[$1.id] = $1.terms }, part: Self.loadedPart,
             carried: false, withKeys: withKeys)
         engines = try store.engines(run: run)
         sets = try store.setScores(run: run).map {
@@ -147,12 +150,13 @@ package struct RunReport {
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
-            curves: units.flatMap(curves(of:)), costs: try costs, scoringStages: try scoringStages,
+            costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
         content.stopping = plan.stopping
         content.sequences = sequences
         content.timelines = try timelines()
+        content.curves = content.curvesOfTimelines
         try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
         content.mainMetrics = mainMetrics
@@ -177,8 +181,10 @@ extension RunReport {
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
             result.basis = basis(of: metric, unit)
-            result.movements = unit.file.flatMap {
-                CameraMotionMetric.movements(score.parts, height: $0.height, width: $0.width)
+            // A custom metric may have a part of the same name with another meaning.
+            if metric.program == nil, let file = unit.file {
+                result.movements = CameraMotionMetric.movements(
+                    score.parts, height: file.height, width: file.width)
             }
             return result
         }
