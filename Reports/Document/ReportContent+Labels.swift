@@ -40,7 +40,7 @@ extension ReportContent {
         case "folder": return "\(suite.title) (custom test set)"
         case "videos":
             let folders = systems.compactMap(\.folderName).uniqued()
-            return folders.isEmpty ? suite.title : "videos in \(folders.joined(separator: ", "))"
+            return folders.isEmpty ? suite.title : "videos in \(SettingsSummary.list(folders))"
         default: return "\(suite.title) (suite \(suite.id), version \(suite.version))"
         }
     }

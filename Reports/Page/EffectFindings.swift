@@ -275,10 +275,9 @@ extension EffectFindings {
             finding.factor = factor
             findings.append(finding)
             largest[factor.name] = max(largest[factor.name] ?? 0, first.size)
-            leads += won.flatMap { standing in
-                [standing.worse[0], standing.worse[standing.worse.count - 1]].uniqued().map {
-                    Lead(metric: standing.metric, winner: standing.winner, loser: $0, size: standing.size)
-                }
+            // The worst rival may be broken in its own way, so a typical one stands for them.
+            leads += won.map {
+                Lead(metric: $0.metric, winner: $0.winner, loser: $0.worse[($0.worse.count - 1) / 2], size: $0.size)
             }
         }
     }

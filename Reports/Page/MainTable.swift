@@ -279,9 +279,18 @@ extension MainTable {
         let arrows = [
             metrics.contains { $0.direction == .higher } ? "↑ higher is better" : nil,
             metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
-            metrics.contains { $0.scale == 100 } ? "similarities and rates are × 100" : nil,
+            scaling(of: metrics.uniqued(by: \.title)),
         ].compactMap(\.self)
         return arrows.isEmpty ? "" : arrows.joined(separator: "; ").withCapital + "."
+    }
+
+    /// Names the metrics that are multiplied by 100, or the others if they are fewer.
+    private func scaling(of metrics: [MetricInfo]) -> String? {
+        let scaled = metrics.filter { $0.scale == 100 }
+        let others = metrics.filter { $0.scale != 100 }
+        guard !scaled.isEmpty else { return nil }
+        guard scaled.count > others.count else { return "× 100: \(Phrase.names(scaled))" }
+        return "values are × 100" + (others.isEmpty ? "" : ", except \(Phrase.names(others))")
     }
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.

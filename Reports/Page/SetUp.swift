@@ -6,6 +6,8 @@ struct SetUp {
 
     private static let mostEntries = 12
     private static let mostNotes = 3
+    /// In characters. Longer ones, which list many folders, are only in the details.
+    private static let longestCommand = 400
 
     init(_ suites: [PageSuite], design: Design, missing: [String]) {
         self.suites = suites
@@ -26,7 +28,7 @@ struct SetUp {
             [Span.reference("Intervals, tests, costs and provenance", to: links.details)]
             + links.files.flatMap { [Span.text(" · "), $0] }
         return [.heading(2, "Set-up"), .list([data(links)] + items)]
-            + (command.isEmpty ? [] : [.literal(command)])
+            + (command.isEmpty || command.count > Self.longestCommand ? [] : [.literal(command)])
             + [.paragraph(files)]
     }
 

@@ -60,7 +60,7 @@ struct UntilDecidedTests {
         #expect(found.usedVideos == 144)
         let report = try project.text("out/report.md")
         #expect(
-            report.contains("after 16 to 64 of 100 samples per model, which saved 156 of 300 videos (52 %)"))
+            report.contains("**Stopped early.** Every comparison is decided in temporal flickering after 144 of 300 videos."))
         #expect(!report.contains("Not ranked"))
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         #expect(try store.runs().map(\.state) == [.finished])
@@ -71,7 +71,7 @@ struct UntilDecidedTests {
         let first = try stopping(Self.score + Self.flag + ["--out", "a/out", "--threads", "1"])
         let full = try project.run(Self.score + ["--out", "a/out", "--verbose"])
         #expect(full.errors.contains("156 decoded"))
-        #expect(try !project.text("a/out/report.md").contains("Early stopping"))
+        #expect(try !project.text("a/out/details.md").contains("Early stopping"))
         #expect(try stopping(Self.score + Self.flag + ["--out", "a/out"]) == first)
         try project.run(Self.score + ["--out", "b/out"])
         #expect(try stopping(Self.score + Self.flag + ["--out", "b/out"]) == first)
@@ -94,6 +94,18 @@ struct UntilDecidedTests {
                 "compare", "out", "--system", "slight", "--baseline", "still", "--fail-if-worse", "--margin",
                 "50%",
             ], status: 4)
+    }
+
+    @Test func aFailedVideoIsRequestedOnceInACommand() throws {
+        let failing = Project.generator.replacing(
+            "    draw = ", with: "    if request['seed'] % 3 == 0: raise ValueError('no video')\n    draw = ")
+        try project.write(failing, to: "model.py")
+        for name in ["a", "b"] { try project.write(name, to: name) }
+        let words = ["run", "demo", "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics", "flicker"]
+        let found = try #require(try stopping(words + Self.flag + ["--margin", "0", "--out", "out"], status: 2))
+        // All 32 samples take several tests, and each test could have asked again.
+        #expect(found.usedVideos == 64)
+        #expect(try project.text("calls.txt").split(separator: "\n").count == 64)
     }
 
     @Test func anyNumberOfAStoppedRunCanBeReproduced() throws {
@@ -124,8 +136,8 @@ struct UntilDecidedTests {
         let result = try project.run(["sweep", "plan.yaml", "--out", "out"] + Self.flag)
         #expect(result.output.contains("not computed with --until-decided"))
         let report = try project.text("out/demo/report.md")
-        #expect(report.contains("**Not decided.** 1 comparison is undecided"))
-        #expect(!report.contains("(published)"))
+        #expect(report.contains("**Not decided.** Some comparisons are undecided"))
+        #expect(try !project.text("out/demo/details.md").contains("(published)"))
         #expect(!FileManager.default.fileExists(atPath: project.path("out/table-3.md")))
         try project.run(["report", "out", "--paper", "--with-published", "--out", "paper"])
         #expect(try !project.text("paper/report.md").contains("(published)"))

@@ -126,7 +126,7 @@ enum SampleContent {
                 .init(
                     path: "assets/contact sheet.png", title: "Contact sheet",
                     caption:
-                        "Columns: input, frames 1, 6, 11, 16. Rows: two samples per category, ConsistI2V.")
+                        "Columns: input, frames 0, 5, 10, 15. Rows: two samples per category, ConsistI2V.")
             ], provenance: provenance)
     }
 

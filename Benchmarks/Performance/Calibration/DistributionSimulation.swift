@@ -88,6 +88,7 @@ struct DistributionSimulation {
         simulation.printHeader(["Value / bias-corrected / N → ∞, over the population's distance"] + sizes)
         for row in corrections { simulation.printRow(row) }
         try runKernelTest()
+        try runFullSizeFVD()
     }
 
     private static func isSignificant(_ parts: [(one: BlockValues, other: BlockValues)]) -> Bool {
@@ -121,6 +122,25 @@ struct DistributionSimulation {
             }
             simulation.printRow([name] + cells)
         }
+    }
+
+    /// The jackknife on FVD's own value at the paper's size. It decides if the reference videos are not paired.
+    private func runFullSizeFVD() throws {
+        let name = "jackknife of FVD"
+        guard simulation.includes(name) else { return }
+        let size = 2048
+        let model = FeatureModel(dimension: 400, shift: 0.1, resemblance: 0.8, decay: 1.4, scale: 25)
+        var draws = simulation.draws(name, size)
+        var falsePositives = Frequency()
+        for _ in 0..<simulation.repetitions(400) {
+            let reference = model.reference(samples: size, &draws)
+            let blocks = try (0..<2).map { _ in
+                let videos = model.videos(samples: size, following: reference, &draws)
+                return try FVD(.tats).evaluate(videos, against: .videos(reference)).blocks ?? []
+            }
+            falsePositives.add(Self.isSignificant(zip(blocks[0], blocks[1]).map { (one: $0, other: $1) }))
+        }
+        simulation.printRow([name, "", "", falsePositives.text])
     }
 
     private func padded(_ cells: [String]) -> [String] {

@@ -14,7 +14,7 @@ enum ContainerExtent {
                 ? nil
                 : next == nil
                     ? "the end mark of the GIF is missing"
-                    : "the GIF is damaged behind its frame \(frames)"
+                    : "the GIF is damaged after \(frames) frames"
         }
         if file.bigEndian(0, 4) == MatroskaID.header { return matroska(file) }
         if file.has("FLV", at: 0) { return flv(file) }
