@@ -14,7 +14,7 @@ extension Report {
         func distinctValues(_ decimals: Int) -> Int {
             Set(groups.map { NumberFormat.cell($0.summary.mean, of: metric, decimals: decimals) }).count
         }
-        var decimals = justifiedDecimals(for: metric, groups)
+        var decimals = keepsUsualDecimals ? metric.decimals : justifiedDecimals(for: metric, groups)
         while decimals < metric.decimals, distinctValues(decimals) < distinctValues(metric.decimals) {
             decimals += 1
         }

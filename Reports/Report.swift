@@ -33,6 +33,8 @@ public struct Report: Sendable {
     let pooled: [String]
     /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
     private(set) var videoDecimals: [String: Int] = [:]
+    /// Whether values have at least the usual decimals of their metric, however wide their intervals are.
+    package var keepsUsualDecimals = false
     /// Which numbers are bold.
     public var bold = Bold.best
 

@@ -9,8 +9,8 @@ readonly folder="demo-report"
 
 mkdir -p "$folder"
 # Ten videos are the fewest for an Inception Score.
-metrics=fvd@i3d-tats,fid@inception-2015,inception_score@c3d-ucf101,clipsim,temporal_flickering
-metrics+=,motion_smoothness,dynamic_degree,subject_consistency,background_consistency
+metrics=subject_consistency,background_consistency,temporal_flickering,motion_smoothness,dynamic_degree
+metrics+=,clipsim,fvd@i3d-tats,fid@inception-2015,inception_score@c3d-ucf101
 "$program" run demo --ablate --limit 10 --metrics "$metrics" --out "$folder" --store "$folder/demo.sqlite" >&2
 [[ -s "$folder/report.md" ]] || {
     printf 'demo: the run ended without %s/report.md\n' "$folder" >&2

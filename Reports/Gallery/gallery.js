@@ -10,6 +10,12 @@
   lost.textContent = "Some videos were not found." +
     (data.bundle ? " To copy the report together with its videos, run: " + data.bundle : "");
   count.after(lost);
+  // The videos of the first page start together, and again whenever the first one loops.
+  const tiles = [...document.querySelectorAll(".tiles video")];
+  const restart = () => tiles.slice(1).filter((video) => video.duration === tiles[0].duration)
+    .forEach((video) => { video.currentTime = tiles[0].currentTime; });
+  tiles[0]?.addEventListener("seeked", restart);
+  for (const video of tiles) video.addEventListener("loadeddata", restart);
   const state = { category: "", metric: "", system: data.comparable.length > 1 ? "" : "0", order: "", event: "", seed: "", text: "", plays: true };
 
   function element(name, text, className) {

@@ -16,6 +16,8 @@ struct EffectFindings {
         var name: String
         var equivalent: [MetricInfo]
         var undecided: [MetricInfo]
+        /// Those of the undecided metrics in which some comparison is equivalent.
+        var partlyEquivalent: [MetricInfo] = []
         var hasEffect: Bool
     }
 
@@ -76,6 +78,9 @@ struct EffectFindings {
                 absence.equivalent.append(metric)
             } else if !tested.isEmpty {
                 absence.undecided.append(metric)
+                if tested.contains(where: { $0.verdict == .equivalent }) {
+                    absence.partlyEquivalent.append(metric)
+                }
             }
         }
         absences.append(absence)
@@ -123,7 +128,7 @@ extension EffectFindings {
                 if factor.kind != .model, changes.count > 1 {
                     finding.remark =
                         significant.count == changes.count
-                        ? "Its other comparisons agree." : "Not all of its comparisons show this."
+                        ? "It matters in every combination." : "Not every combination shows this."
                 }
                 findings.append(finding)
                 guard verdict == .worse || verdict == .better else { continue }
@@ -270,6 +275,10 @@ extension EffectFindings {
             var finding =
                 first.isOutright ? outrightLead(alike, along: factor) : sharedLead(alike, along: factor)
             if !rest.isEmpty { finding.remark = "It also leads in \(suite.names(rest))." }
+            if factor.kind == .checkpoint, let last = suite.variants.last, first.worse.contains(last) {
+                finding.remark =
+                    "The last checkpoint is significantly worse (\(suite.value(last, first.metric)))."
+            }
             finding.size = first.size
             finding.metric = first.metric
             finding.factor = factor
@@ -277,7 +286,9 @@ extension EffectFindings {
             largest[factor.name] = max(largest[factor.name] ?? 0, first.size)
             // The worst rival may be broken in its own way, so a typical one stands for them.
             leads += won.map {
-                Lead(metric: $0.metric, winner: $0.winner, loser: $0.worse[($0.worse.count - 1) / 2], size: $0.size)
+                Lead(
+                    metric: $0.metric, winner: $0.winner, loser: $0.worse[($0.worse.count - 1) / 2],
+                    size: $0.size)
             }
         }
     }
@@ -364,7 +375,8 @@ extension EffectFindings {
         }
         for alike in common.isEmpty ? equivalent.map({ [$0] }) : [equivalent] where !alike.isEmpty {
             let metrics = common.isEmpty ? alike[0].equivalent : common
-            let undecided = suite.metrics.filter { metric in alike.contains { $0.undecided.contains(metric) }
+            let undecided = suite.metrics.filter { metric in
+                alike.contains { $0.undecided.contains(metric) && !$0.partlyEquivalent.contains(metric) }
             }
             findings.append(
                 Finding(
@@ -389,10 +401,30 @@ extension EffectFindings {
             let reason = suite.reasonForNoTest(in: metric)
             findings.append(
                 Finding(
-                    kind: .undecided, title: title, text: untested.count == absences.count ? reason + "." : ""
-                ))
+                    kind: .undecided, title: title,
+                    text: untested.count == absences.count ? reason + "." : "",
+                    remark: largestUntestedGap ?? ""))
         }
         return findings
+    }
+
+    /// Where to look first in a table without verdicts.
+    private var largestUntestedGap: String? {
+        var text: String?
+        var largest = 0.0
+        for metric in suite.metrics {
+            for change in suite.changes(in: metric) {
+                guard let test = suite.test(change, metric), !test.isTested, metric.size(of: test) > largest
+                else { continue }
+                largest = metric.size(of: test)
+                let cause =
+                    change.step?.component.map { "without \($0.rawValue)" }
+                    ?? "for \(suite.labels[change.variant])"
+                let values = [change.baseline, change.variant].map { suite.value($0, metric) }
+                text = "Largest gap: \(suite.name(metric)) \(values[0]) → \(values[1]) \(cause)."
+            }
+        }
+        return text
     }
 
     private func subject(_ absences: [Absence]) -> String {

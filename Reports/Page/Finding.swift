@@ -23,6 +23,8 @@ package struct Finding {
         case category
         /// The winner may merely move less or be blurrier. The size is that of its lead.
         case suspectLead
+        /// Raters of a blind study prefer one model.
+        case preference
         /// The best combination of several factors.
         case best
         /// Doing nothing scores better, or all variants move far less than real videos.
@@ -73,7 +75,8 @@ package struct Finding {
         case .suspectLead: effect - 0.001
         case .category: effect - 2
         case .interaction: effect - 10
-        case .stopping: 50
+        case .preference: 75
+        case .stopping: 100
         case .best: 45
         case .stillness: 38
         case .equivalent: 20
@@ -124,7 +127,29 @@ extension PageSuite {
     /// Everything that this suite offers, except for its categories. A finding quotes only values of `metrics` and `systems`.
     var findings: [Finding] {
         let effects = EffectFindings(self)
-        return circumstances + effects.findings + doubts(about: effects.leads) + stillness
+        return circumstances + effects.findings + doubts(about: effects.leads) + stillness + preference
+    }
+
+    /// What the raters of a blind study said.
+    private var preference: [Finding] {
+        guard let people = content.people, people.answers > 0 else { return [] }
+        func favourite(_ question: ReportContent.People.Question) -> String? {
+            let best = question.results.filter(\.isBest)
+            return best.count == 1 && question.results.count > 1 ? best[0].system : nil
+        }
+        let winners = people.questions.filter { favourite($0) != nil }
+        guard !winners.isEmpty else {
+            return [
+                Finding(
+                    kind: .equivalent, title: "Raters clearly prefer no \(sections.noun)",
+                    text: "in a blind study.")
+            ]
+        }
+        return winners.grouped(by: favourite).map { won in
+            Finding(
+                kind: .preference, title: "Raters clearly prefer \(labels[favourite(won[0]) ?? ""])",
+                text: "in a blind study, for \(Phrase.list(won.map(\.id), atMost: 2, of: "question")).")
+        }
     }
 
     /// `a, b and three more metrics`

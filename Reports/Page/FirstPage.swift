@@ -112,6 +112,7 @@ package struct FirstPage {
             table.measures.isEmpty
                 ? .paragraph(["No metric has a value; the details give the reasons."])
                 : .table(table.table(details: links.details)))
+        blocks += totals
         if let chart { blocks.append(.figure(path: chart.path, alternative: chart.description, caption: [])) }
         blocks += categoryBlocks(links)
         if let animation {
@@ -131,13 +132,49 @@ package struct FirstPage {
             document(chart: chart, animation: animation, links: links))
     }
 
+    /// The total scores of VBench's leaderboards, for the variants of the main table.
+    private var totals: [Block] {
+        let sentences = table.suites.flatMap { suite -> [[Span]] in
+            let report = suite.sections.report
+            var totals = report.shownTotals.map {
+                Total(name: "VBench-I2V", system: $0.system, value: $0.total?.value)
+            }
+            totals += report.vbenchScores.map {
+                Total(name: $0.mode.title, system: $0.system, value: $0.total?.value)
+            }
+            let shown = totals.filter { suite.variants.contains($0.system) && $0.value != nil }
+            return shown.grouped(by: \.name).map { alike in
+                let values = alike.map {
+                    (suite.variants.count > 1 ? suite.labels[$0.system] + " " : "")
+                        + NumberFormat.fixed($0.value, decimals: 2, scale: 100)
+                }
+                let place = suite.name.map { " (\($0))" } ?? ""
+                return [
+                    .strong("\(alike[0].name) total\(place):"), .text(" \(values.joined(separator: "; ")). "),
+                ]
+            }
+        }
+        guard !sentences.isEmpty else { return [] }
+        return [
+            .paragraph(
+                sentences.flatMap(\.self) + ["The details say whether it compares with the leaderboard."])
+        ]
+    }
+
+    private struct Total {
+        var name: String
+        var system: String
+        var value: Double?
+    }
+
     private func heading(_ text: String, of suite: Int) -> String {
         text + (table.suites[suite].name.map { " (\(Phrase.abridged($0)))" } ?? "")
     }
 
-    /// Of the featured suite, or else of the first that has scores by category.
+    /// Of the featured suite, or else of the one with the most metrics of single videos.
     private func categoryBlocks(_ links: Links) -> [Block] {
-        for index in [featured] + table.suites.indices {
+        let counts = table.suites.map(\.sections.videoMetrics.count)
+        for index in [featured] + counts.indices.sorted(by: { counts[$0] > counts[$1] }) {
             guard let leading = leadingColumn(of: index) else { continue }
             let blocks = categories[index].blocks(
                 led: leading, details: links.categories(table.suites[index].name))
@@ -155,12 +192,13 @@ package struct FirstPage {
             suites.count == 1
             ? suites[0].sections.countPhraseInFull : "\(suites.count) suites of N = \(samples) samples"
         let used = suites.flatMap(\.content.usedWeights)
-        guard let kind = Provenance.warning(used) else { return [.text(size + ".")] }
-        let isMixed = Set(used.compactMap(\.self)).count > 1
+        let kinds = Provenance.warnings.filter(used.contains)
+        guard !kinds.isEmpty else { return [.text(size + ".")] }
+        let start = Set(used.compactMap(\.self)).count > kinds.count ? "Partly made" : "Made"
         let meaning =
-            kind == .synthetic ? "such numbers are meaningless." : "do not compare with published numbers."
+            kinds == [.synthetic] ? "such numbers are meaningless." : "do not compare with published numbers."
         return [
-            .text(size + ". "), .strong("\(isMixed ? "Partly made" : "Made") with \(kind.words):"),
+            .text(size + ". "), .strong("\(start) with \(Phrase.list(kinds.map(\.words))):"),
             .text(" " + meaning),
         ]
     }

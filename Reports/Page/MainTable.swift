@@ -68,7 +68,8 @@ package struct MainTable {
     /// - Parameter design: of the systems of all suites.
     init(_ sources: [Source], design: Design) {
         let all = sources.flatMap(\.sections.content.systems).uniqued(by: \.id)
-        let labels = VariantLabels(all, design)
+        let comparesModels = sources.contains { Set($0.sections.design.variants.map(\.model)).count > 1 }
+        let labels = VariantLabels(all, design, comparesModels: comparesModels)
         let candidates = sources.enumerated().map { index, source in
             source.sections.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
         }
@@ -80,7 +81,7 @@ package struct MainTable {
         }
         let count = min(byPriority.count, Self.mostMeasures)
         let named = table(measures: count, .named)
-        var layouts: [Layout] = labels.keys.isEmpty || labels.isAblation ? [.named] : []
+        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(named.systems) ? [.named] : []
         if labels.keysIdentify(named.systems) { layouts.append(.levels) }
         // A table reads better tall than wide.
         layouts.insert(.variantRows, at: named.systems.count > max(5, count) ? 0 : layouts.count)
@@ -329,7 +330,9 @@ extension MainTable {
             let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "suite")
             return alike.count == compared.count ? text : "\(text) (\(names))"
         }
-        var sentences: [String] = []
+        let isChain = compared.contains { $0.reference == .previous }
+        var sentences =
+            isChain ? ["Each \(hasVariantRows ? "row" : "column") removes one more component."] : []
         if !explained.isEmpty {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")

@@ -96,7 +96,9 @@ extension PageSuite {
                 "\(affected) of \(CountText.text(most.inspected, "video"))\(isAlone ? "" : " of \(labels[most.variant])") "
                 + "\(affected == 1 ? "looks" : "look") faulty:",
             text: "\(Phrase.list(kinds, atMost: 4, of: "kind")).",
-            remark: "The means include \(affected == 1 ? "it" : "them").")
+            remark: eventCounts.count > 1
+                ? "Other \(sections.noun)s have such videos, too."
+                : "The means include \(affected == 1 ? "it" : "them").")
     }
 }
 

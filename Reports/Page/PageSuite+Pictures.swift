@@ -41,7 +41,7 @@ extension PageSuite {
             title: isRemoval
                 ? "Effect of removing each component" : "Difference from \(labels[changes[0].baseline])",
             subtitle:
-                "\(sections.report.confidence) intervals; coloured if significant; each row has its own scale"
+                "\(sections.report.confidence) intervals; coloured if better or worse; each row has its own scale"
                 + label,
             rows: rows.map(ReportSections.title), panels: changes.map(title),
             points: rows.map { metric in
@@ -158,7 +158,8 @@ extension PageSuite {
             videos[samples[index]].map { Tile(video: $0, role: metric == nil ? nil : role) }
         }
         let tiles = (faulty.prefix(Self.mostVideos - 1) + ranked).uniqued(by: \.video).prefix(Self.mostVideos)
-        let order = metric.map { "Worst, typical and best are by \(name($0))." } ?? ""
+        let order =
+            metric.map { "\(faulty.isEmpty ? "They" : "The others") are chosen by \(name($0))." } ?? ""
         return SideBySide(
             columns: tiles.map {
                 Phrase.abridged($0.video.sample, to: 24) + ($0.role.map { " (\($0))" } ?? "")

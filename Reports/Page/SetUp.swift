@@ -20,7 +20,7 @@ struct SetUp {
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Events": events, "Tests": tests,
+            "Videos": videos, "Faulty videos": events, "Tests": tests,
             "Notes": notes,
         ]
         let items = facts.filter { !$1.isEmpty }.map { [Span.strong($0 + ":"), .text(" \($1).")] }
@@ -70,7 +70,7 @@ struct SetUp {
     private var videos: String {
         let gaps = suites.flatMap { suite -> [String] in
             let reason =
-                suite.content.failureGroups.first.map { " (\(Phrase.start(of: $0.reason, words: 24)))" } ?? ""
+                suite.content.failureGroups.first.map { " (\(Phrase.start(of: $0.reason, words: 45)))" } ?? ""
             let failed = suite.failedVideos.count
             let stopping = EarlyStopping(suite.sections.report)
             return [
@@ -116,22 +116,27 @@ struct SetUp {
     }
 
     private var tests: String {
-        let compared = suites.filter { $0.design.variants.count > 1 }
+        let compared = suites.filter { suite in
+            suite.metrics.contains { metric in
+                suite.changes(in: metric).contains { suite.test($0, metric)?.isTested == true }
+            }
+        }
         guard !compared.isEmpty else { return "" }
         let method =
             compared.contains { $0.content.stopping != nil }
             ? "sequential" : "with Holm's correction in each metric"
-        let lacksConditioning = suites.flatMap(\.content.systems).compactMap(\.toggles).contains {
-            !$0.temporalConditioning || !$0.spatialConditioning
-        }
         return "paired by sample and seed, p < \(NumberFormat.exact(Comparison.level)), \(method)"
-            + (lacksConditioning ? ". Components are switched off at inference, without retraining" : "")
     }
 
     private var notes: String {
+        let lacksConditioning = suites.flatMap(\.content.systems).compactMap(\.toggles).contains {
+            !$0.temporalConditioning || !$0.spatialConditioning
+        }
         let all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
         let rest = all.count > Self.mostNotes ? ["\(all.count - Self.mostNotes) more are in the details"] : []
-        return (all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 30) } + rest).joined(
+        let ablation =
+            lacksConditioning ? ["Components are switched off at inference, without retraining"] : []
+        return (ablation + all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) } + rest).joined(
             separator: ". ")
     }
 }

@@ -14,10 +14,12 @@ package struct VariantLabels {
     private var labels: [String: String] = [:]
     private let names: FactorNames
 
-    /// - Parameter systems: with the names that tables show.
-    init(_ systems: [System], _ design: Design) {
+    /// - Parameters:
+    ///   - systems: with the names that tables show.
+    ///   - comparesModels: false for a sweep in which each suite has one model. Only the further models are then named.
+    init(_ systems: [System], _ design: Design, comparesModels: Bool = true) {
         names = FactorNames(systems, design)
-        let varied = design.factors.filter { $0.levels.count > 1 }
+        let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
         let others = varied.filter { $0.kind != .component }
         let components = varied.filter { $0.kind == .component }
         isAblation = others.isEmpty && !components.isEmpty
@@ -44,7 +46,10 @@ package struct VariantLabels {
                 }
                 let removed = components.filter { Self.isOff($0, in: variant) }.map(\.name)
                 if !removed.isEmpty { parts.append("w/o " + removed.joined(separator: ", ")) }
-                if isAblation, removed.isEmpty { parts.append("Full model") }
+                if !comparesModels, variant.model != design.variants[0].model {
+                    parts.insert(Phrase.abridged(variant.model), at: 0)
+                }
+                if isAblation, parts.isEmpty { parts.append("Full model") }
             }
             labels[system.id] = parts.isEmpty ? Phrase.abridged(system.title) : parts.joined(separator: ", ")
         }

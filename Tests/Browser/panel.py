@@ -116,7 +116,7 @@ for question in report["questions"]:
         assert result["interval"]["lower"] - 0.05 <= share <= result["interval"]["upper"] + 0.05, (share, result)
     assert question["agreement"] > 0.1, question
 print(subprocess.run(["i2vbench", "study", "report", run], check=True, capture_output=True, text=True).stdout)
-assert "People’s judgement" in open(f"{run}/report.md").read()
+assert "People’s judgement" in open(f"{run}/details.md").read()
 if pictures:
     import pathlib
     for dark in (False, True):

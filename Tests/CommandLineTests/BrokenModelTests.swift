@@ -96,7 +96,7 @@ struct BrokenModelTests {
     @Test func oneFolderThatWasScoredInTwoWaysIsTwoRows() throws {
         try run("score old --metrics flicker --crop left --out runs/cropped")
         try run("report runs/cropped runs/old --out joined")
-        #expect(try project.text("joined/report.md").contains("differ in crop"))
+        #expect(try project.text("joined/details.md").contains("differ in crop"))
     }
 
     @Test func otherPromptsAreNamed() throws {
@@ -159,6 +159,6 @@ struct BrokenModelTests {
         #expect(stopped.contains("confidence_sequence"))
         try run("score calm noisy --metrics background_consistency --weights demo --out out")
         #expect(try test(in: run(compare), "findings") == test(in: stopped, "findings"))
-        #expect(try project.text("out/report.md").contains("which stopped early"))
+        #expect(try project.text("out/details.md").contains("which stopped early"))
     }
 }

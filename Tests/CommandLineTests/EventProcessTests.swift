@@ -74,7 +74,7 @@ struct EventProcessTests {
         try project.move("mine", to: "gone")
         try project.run(["report", "out", "--out", "again"])
         #expect(try events(in: "again") == Self.events)
-        let report = try project.text("again/report.md")
+        let report = try project.text("again/details.md")
         #expect(report.contains(notice))
         let pictures = report.matches(of: #/assets/worst-\w+\.png/#).map { String($0.0) }
         #expect(pictures.count == 2)
@@ -124,7 +124,8 @@ struct EventProcessTests {
                     """)
         }
         try project.run(["report", "out", "--out", "before"])
-        #expect(try project.text("before/report.md").contains("Events were not looked for in 6 of 6 videos."))
+        #expect(
+            try project.text("before/details.md").contains("Events were not looked for in 6 of 6 videos."))
         #expect(!FileManager.default.fileExists(atPath: project.path("before/events.csv")))
         #expect(try rows(project.text("before/frames.csv")).count == 6 * 15)
 

@@ -79,8 +79,8 @@ struct EventsFormatTests {
 
     @Test func earlierRunsHaveTheirSettingsAndAnOverallReport() throws {
         try run("report sweep")
-        #expect(try text("sweep/report.md").contains("[**A**](A/report.md)"))
-        #expect(try text("sweep/report.md").contains("[**B**](B/report.md)"))
+        #expect(try text("sweep/details.md").contains("[**A**](A/report.md)"))
+        #expect(try text("sweep/details.md").contains("[**B**](B/report.md)"))
 
         // Another run brings today's views, and leaves the grid as it was recorded.
         try run("score calm --metrics flicker --out grid")

@@ -119,7 +119,7 @@ struct FactorTests {
                 "eta 0.5 suite 0", "frames 2 plan 0", "steps 1 command line 1", "steps 2 command line 1",
                 "tau 850 default 0", "text-guidance 3 system 0",
             ])
-        let report = try project.text("runs/plan/A/report.md")
+        let report = try project.text("runs/plan/A/details.md")
         #expect(report.contains("**Varied:** steps (1, 2)."))
         #expect(!report.contains("text-guidance 7"))
     }
@@ -182,7 +182,7 @@ struct FactorTests {
             try column(
                 "SELECT DISTINCT setting || value FROM variant_settings WHERE variant = 'still' ORDER BY 1")
                 == ["fps8", "frames2", "height32", "width32"])
-        let report = try project.text("runs/plan/A/report.md")
+        let report = try project.text("runs/plan/A/details.md")
         #expect(report.contains("still (control)"))
         #expect(!report.contains("**100.00**"))
     }

@@ -33,7 +33,7 @@ import Testing
         #expect(runs.allSatisfy { $0.status == 0 })
         #expect(runs[0].output == folder.path("1.mp4") + "\n")
         #expect(runs[0].errors.contains("demo weights"))
-        #expect(runs[0].errors.contains("denoising step 2/2"))
+        #expect(runs[0].errors.contains("denoising step 0/2"))
         let files = try ["1", "2", "3"].map {
             try Data(contentsOf: URL(fileURLWithPath: folder.path("\($0).mp4")))
         }

@@ -45,7 +45,7 @@ struct HistoryTests {
                 }
             }
         }
-        #expect(try project.text("out/report.md").contains("prompts and reference videos differ"))
+        #expect(try project.text("out/details.md").contains("prompts and reference videos differ"))
     }
 
     @Test func aFolderMeansTheRunThatWasLastRequested() throws {
@@ -60,7 +60,7 @@ struct HistoryTests {
         try project.evaluate(["score", "A", "--images", "images"], "judge.py,isim_average")
         let carried = try project.evaluate(["score", "A"], Self.flicker)
         #expect(carried.content.metrics.map(\.carriedFrom) == ["run 1", "run 1", nil])
-        #expect(try project.text("out/report.md").contains("carried over from run 1"))
+        #expect(try project.text("out/details.md").contains("carried over from run 1"))
         #expect(
             try project.evaluate(["score", "A", "--images", "none"], Self.flicker).metrics == [Self.flicker])
         #expect(try project.evaluate(["score", "A"], "isim_average").values("isim_average") == [:])

@@ -150,34 +150,41 @@ struct KeepingTests {
         #expect(try #require(size.flatMap { Int($0) }) < 1_500_000)
     }
 
-    /// Bytes read of a file while it is scored, for each byte that it has.
-    private func readings(of file: String) throws -> Double {
+    /// Bytes read of each file while they are scored, for each byte that it has.
+    private func readings(of files: [String]) throws -> [Double] {
         let trace = workspace.path("trace")
-        let result = try ChildProcess.run([
-            "/usr/bin/env", "strace", "-f", "-y", "-e", "trace=read,pread64,readv", "-o", trace, Tool.path,
-            "score", file, "--metrics", "temporal_flickering", "--out", workspace.path("out"),
-        ])
+        let result = try ChildProcess.run(
+            [
+                "/usr/bin/env", "strace", "-f", "-y", "-e", "trace=read,pread64,readv", "-o", trace,
+                Tool.path,
+                "score", "--metrics", "temporal_flickering", "--out", workspace.path("out"),
+            ] + files)
         #expect(result.status == 0, "\(result.errors)")
         let lines = try String(contentsOfFile: trace, encoding: .utf8).split(separator: "\n")
-        let counts = lines.filter { $0.contains("\(file)>") }
-            .compactMap { $0.split(separator: " ").last.flatMap { Int($0) } }
-        return Double(counts.reduce(0, +)) / Double(try Data(contentsOf: URL(fileURLWithPath: file)).count)
+        return try files.map { file in
+            let counts = lines.filter { $0.contains("\(file)>") }
+                .compactMap { $0.split(separator: " ").last.flatMap { Int($0) } }
+            return Double(counts.reduce(0, +))
+                / Double(try Data(contentsOf: URL(fileURLWithPath: file)).count)
+        }
     }
 
     @Test(
         "A video is read once, and not again while it stays the same", .needs(.strace),
         arguments: [0, 1 << 22])
     func reading(padding: Int) throws {
-        let clip = try workspace.clip("clip.mp4")
-        if padding > 0 {
+        let clips = try (0..<5).map { try workspace.clip("clip\($0).mp4", start: 7 * $0) }
+        for clip in clips where padding > 0 {
             // Space at the end of the file, which no decoder looks at.
             var bytes = try Data(contentsOf: URL(fileURLWithPath: clip))
             bytes += [0, 0x40, 0, 0] + Array("free".utf8) + [UInt8](repeating: 0, count: padding - 8)
             try bytes.write(to: URL(fileURLWithPath: clip))
         }
-        let first = try readings(of: clip)
-        #expect(first >= 1 && first < 1.05)
-        #expect(try readings(of: clip) == 0)
+        let first = try readings(of: clips).sorted()
+        #expect(first.prefix(2).allSatisfy { $0 >= 1 && $0 < 1.05 })
+        // The three videos of the report's animated picture are checked and decoded for it.
+        #expect(first.allSatisfy { $0 < 3.15 })
+        #expect(try readings(of: clips).allSatisfy { $0 == 0 })
     }
 
     @Test("The report of a finished run is not written again until a file that it read or wrote changes")

@@ -36,6 +36,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
         "Reports/Compare": ["compare"],
+        "Reports/Page/SetUp": ["sweep"],
         "Benchmarks/Dataset": generating,
         "": evaluating,
     ]

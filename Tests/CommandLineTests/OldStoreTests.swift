@@ -67,16 +67,16 @@ struct OldStoreTests {
     @Test("Failures, warnings and traits that were stored as words are grouped as they were")
     func words() throws {
         _ = try tool(["report", "86022f7/faults", "--out", "again"])
-        func lines(_ folder: String) throws -> [Substring] {
-            let text = try String(contentsOfFile: workspace.path(folder + "/report.md"), encoding: .utf8)
+        func lines(_ file: String) throws -> [Substring] {
+            let text = try String(contentsOfFile: workspace.path(file), encoding: .utf8)
             return text.withoutPadding.replacing("\\_", with: "_").split(separator: "\n").filter {
                 $0.contains(#/\| videos \| \d+ \| `/#) || $0.hasPrefix("**Note.**")
-                    || $0.contains(" of 9 videos")
+                    || $0.contains(" of 9 videos") && !$0.hasPrefix("- **")
             }
         }
-        let before = try lines("86022f7/faults")
+        let before = try lines("86022f7/faults/report.md")
         #expect(before.count > 5)
-        #expect(try lines("again") == before)
+        #expect(try lines("again/details.md") == before)
         let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
         let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }
         #expect(
@@ -229,7 +229,8 @@ struct OldStoreTests {
         #expect(try keys(report).map { "[]." + $0 }.allSatisfy(printed.contains))
         let files = try FileManager.default.contentsOfDirectory(atPath: workspace.path("again/demo"))
         let promised: Set = [
-            "aggregates.csv", "assets", "report.html", "report.json", "report.md", "report.tex", "scores.csv",
+            "aggregates.csv", "assets", "details.md", "report.html", "report.json", "report.md", "report.tex",
+            "scores.csv",
             "tables",
         ]
         #expect(promised.subtracting(files).isEmpty)

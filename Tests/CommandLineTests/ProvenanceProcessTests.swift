@@ -25,15 +25,15 @@ struct ProvenanceProcessTests {
         let again = workspace.path("again")
         let result = try Tool.run(["report", first, "--with-published", "--out", again])
         #expect(result.status == 0 && result.output.hasSuffix("/again/report.md\n"))
-        for name in ["report.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {
+        for name in ["report.md", "details.md", "report.tex", "report.json", "scores.csv", "aggregates.csv"] {
             #expect(FileManager.default.fileExists(atPath: "\(again)/\(name)"), "\(name)")
         }
-        let text = try String(contentsOfFile: again + "/report.md", encoding: .utf8)
+        let text = try String(contentsOfFile: again + "/details.md", encoding: .utf8)
         #expect(
             text.contains("ConsistI2V (published)") && text.contains("Variance between samples and seeds"))
         // The contact sheets of the run came along.
         #expect(text.contains("](assets/samples-"))
-        let plain = try String(contentsOfFile: first + "/report.md", encoding: .utf8)
+        let plain = try String(contentsOfFile: first + "/details.md", encoding: .utf8)
         #expect(!plain.contains("ConsistI2V (published)"))
         let odd = try Tool.run(["report", first, "--formats", "markdwon"])
         #expect(odd.status == 64 && odd.errors.contains("Did you mean markdown"))

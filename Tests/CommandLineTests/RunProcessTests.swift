@@ -46,7 +46,7 @@ struct RunProcessTests {
         for name in ["report.md", "report.json", "scores.csv"] {
             #expect(FileManager.default.fileExists(atPath: "\(out)/\(name)"))
         }
-        let markdown = try String(contentsOfFile: out + "/report.md", encoding: .utf8)
+        let markdown = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
         #expect(markdown.contains("demo weights") && markdown.contains("N = "))
         let again = try Tool.run(Self.arguments(out))
         #expect(again.status == 0)

@@ -314,7 +314,7 @@ struct ScoreProcessTests {
         let runs = ["run-mine", "run-theirs"].map(workspace.path)
         let result = try Tool.run(["report"] + runs + ["--out", workspace.path("both")])
         #expect(result.status == 0)
-        let text = try String(contentsOfFile: workspace.path("both/report.md"), encoding: .utf8)
+        let text = try String(contentsOfFile: workspace.path("both/details.md"), encoding: .utf8)
         #expect(text.withoutPadding.contains("| 98.46 ±0.05 (n=2) |"))
         #expect(text.contains("matched by file name, ignoring letter case, punctuation and leading zeros"))
         #expect(text.contains("theirs has no video for this sample"))

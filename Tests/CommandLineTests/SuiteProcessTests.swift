@@ -119,7 +119,7 @@ struct SuiteProcessTests {
                 "temporal_flickering", "--out", workspace.path("out"), "--json", "--weights", "synthetic",
             ])
         #expect(run.status == 2, "\(run.errors)")
-        let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
         #expect(report.contains("SEINE") && report.contains("I2VGen-XL"))
         #expect(report.contains("I2VGen-XL has no video for this sample"), "\(report)")
         let wrong = try Tool.run(

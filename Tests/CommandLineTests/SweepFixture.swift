@@ -82,9 +82,7 @@ struct SweepFixture {
         var isRuntime = false
         var columns: Set<Int> = []
         for line in markdown.components(separatedBy: "\n") {
-            if line.hasPrefix("## ") || line.hasPrefix("<details>") {
-                isRuntime = line.contains("<b>Runtime</b>")
-            }
+            if line.hasPrefix("## ") { isRuntime = line == "## Runtime" }
             if isRuntime || line.hasPrefix("- **Date:**") { continue }
             let cells = line.components(separatedBy: " | ")
             if line.isEmpty { columns = [] }

@@ -29,7 +29,7 @@ struct SweepPartTests {
         let out = fixture.path("out")
         let again = try fixture.sweep("out", ["--with-published"])
         #expect(again.status == 0, "\(again.errors)")
-        let page = try String(contentsOfFile: out + "/aquarium/report.md", encoding: .utf8)
+        let page = try String(contentsOfFile: out + "/aquarium/details.md", encoding: .utf8)
         #expect(page.contains("ConsistI2V (published)") && page.contains("guided less w/o FrameInit"))
         let reported = try Tool.run(
             [
@@ -37,7 +37,7 @@ struct SweepPartTests {
                 fixture.path("again"),
             ])
         #expect(reported.status == 0, "\(reported.errors)")
-        #expect(try String(contentsOfFile: fixture.path("again/report.md"), encoding: .utf8) == page)
+        #expect(try String(contentsOfFile: fixture.path("again/details.md"), encoding: .utf8) == page)
 
         // A plan may ask for them itself, in whichever way it is carried out.
         let asking = try SweepFixture(Self.text + "\nwith_published: true")
@@ -74,7 +74,7 @@ struct SweepPartTests {
         #expect(checked.status == 0, "\(checked.errors)")
         #expect(checked.output == "identical: 2 of 2 numbers, 2 of 2 videos\n")
         // The row is made and nothing else, apart from the real clips.
-        let rows = try String(contentsOfFile: fixture.path("again 2/aquarium/report.md"), encoding: .utf8)
+        let rows = try String(contentsOfFile: fixture.path("again 2/aquarium/details.md"), encoding: .utf8)
         #expect(!rows.contains("w/o FrameInit") && !rows.contains("temporal_flickering"))
     }
 

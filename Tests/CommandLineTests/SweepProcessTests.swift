@@ -23,7 +23,7 @@ struct SweepProcessTests {
     func twice() throws {
         let (fixture, contents, report) = try Self.undisturbed.get()
         #expect(report.keys.contains("report.md") && report.keys.contains("scores.csv"))
-        let text = String(decoding: report["report.md"] ?? Data(), as: UTF8.self)
+        let text = String(decoding: report["details.md"] ?? Data(), as: UTF8.self)
         #expect(text.contains("i2vbench sweep") && text.contains("demo weights"))
         let page = fixture.path("out/demo/report.html")
         let written = FileStamp(path: page)

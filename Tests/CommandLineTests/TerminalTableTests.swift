@@ -35,30 +35,29 @@ struct TerminalTableTests {
 
     @Test func anAblationShowsItsComponentsAndConclusion() throws {
         let result = try run(["ablate", "demo", "--limit", "1", "--steps", "1", "--out", "out"] + flicker)
-        #expect(rows(result, startingWith: "FrameInit").contains(["✓", "✗", "✗", "✗"]))
-        #expect(rows(result, startingWith: "T.Cond").contains(["✓", "✓", "✗", "✗"]))
-        #expect(rows(result, startingWith: "S.Cond").contains(["✓", "✓", "✓", "✗"]))
+        #expect(rows(result, startingWith: "FrameInit,").map { $0.dropFirst(2).joined() } == ["✓✓✓✗✓✓✗✗✓✗✗✗"])
         #expect(widestLine(result) <= 100)
         #expect(result.output.components(separatedBy: "demo weights").count == 2)
         #expect(!result.output.contains("‡"))
 
         let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
-        let headline = report.split(separator: "\n")[1].filter(\.isLetter)
-        #expect(result.output.filter(\.isLetter).contains(headline), "\(result.output)")
+        let finding = try #require(report.firstMatch(of: #/- \*\*No difference[^.]*/#)).0.filter(\.isLetter)
+        #expect(result.output.filter(\.isLetter).contains(finding), "\(result.output)")
 
         let folders = try FileManager.default.contentsOfDirectory(atPath: workspace.path("out/videos"))
         #expect(folders.contains { $0.dropLast(8) == "ConsistI2V-without-FrameInit-T.Cond-S.Cond-" })
     }
 
-    @Test func manyModelsAreSplitIntoPartsThatFit() throws {
+    @Test func manyModelsAreOneTableThatFits() throws {
         let models = (1...8).map { "checkpoint_\($0)0000" }
         try clips(models.map { "\($0)/a.mp4" })
         let result = try run(["score"] + models + flicker + ["--per-video", "--out", "out"])
         #expect(widestLine(result) <= 100)
-        let parts = rows(result, startingWith: "temporal_flickering")
-        #expect(parts.count > 1)
-        // Each part repeats the arrow and the number of videos.
-        #expect(parts.map { $0.count - 2 }.reduce(0, +) == models.count)
+        let table = try #require(result.output.components(separatedBy: "\n\n").last)
+        #expect(
+            table.components(separatedBy: "temporal_flickering").count
+                + table.components(separatedBy: "Flicker").count == 3)
+        for step in 1...8 { #expect(table.contains("\(step)0000")) }
         #expect(!result.errors.contains("as one model"))
     }
 

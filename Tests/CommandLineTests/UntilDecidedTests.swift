@@ -60,7 +60,9 @@ struct UntilDecidedTests {
         #expect(found.usedVideos == 144)
         let report = try project.text("out/report.md")
         #expect(
-            report.contains("**Stopped early.** Every comparison is decided in temporal flickering after 144 of 300 videos."))
+            report.contains(
+                "**Stopped early.** Every comparison is decided in temporal flickering after 144 of 300 videos."
+            ))
         #expect(!report.contains("Not ranked"))
         let store = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         #expect(try store.runs().map(\.state) == [.finished])
@@ -102,7 +104,8 @@ struct UntilDecidedTests {
         try project.write(failing, to: "model.py")
         for name in ["a", "b"] { try project.write(name, to: name) }
         let words = ["run", "demo", "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics", "flicker"]
-        let found = try #require(try stopping(words + Self.flag + ["--margin", "0", "--out", "out"], status: 2))
+        let found = try #require(
+            try stopping(words + Self.flag + ["--margin", "0", "--out", "out"], status: 2))
         // All 32 samples take several tests, and each test could have asked again.
         #expect(found.usedVideos == 64)
         #expect(try project.text("calls.txt").split(separator: "\n").count == 64)
@@ -169,6 +172,6 @@ struct UntilDecidedTests {
         ])
         #expect(try project.text("out/report.md").contains("equivalent within ±20 %"))
         try project.run(["report", "out", "--margin", "flicker=15"])
-        #expect(try project.text("out/report.md").contains("equivalent within ±15 in"))
+        #expect(try project.text("out/report.md").contains("equivalent within ±15."))
     }
 }

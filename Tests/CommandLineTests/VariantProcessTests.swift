@@ -17,8 +17,8 @@ struct VariantProcessTests {
             ["ablate", "demo", "--metrics", "temporal_flickering,subject_consistency", "--out", out]
                 + Self.common)
         #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/report.md", encoding: .utf8)
-        for heading in ["## Ablation", "<b>Differences between variants</b>", "<b>Runtime</b>"] {
+        let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
+        for heading in ["## Ablation", "## Differences between variants", "## Runtime"] {
             #expect(report.contains(heading), "\(heading)")
         }
         #expect(!report.contains("(published)"))
@@ -77,7 +77,7 @@ struct VariantProcessTests {
                 "dynamic_degree,subject_consistency", "--out", out,
             ] + Self.common)
         #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/report.md", encoding: .utf8).withoutPadding
+        let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8).withoutPadding
         #expect(report.contains("| tau 700, D0 0.5 | 700 | 0.5 |"))
         #expect(report.contains("| without FrameInit | – | – |"))
         #expect(report.contains("✓ |"))

@@ -17,7 +17,7 @@ struct WeightListProcessTests {
             ],
             environment: ["I2VBENCH_CACHE": workspace.path("cache")])
         #expect(result.status == 0, "\(result.errors)")
-        let tables = try String(contentsOfFile: out + "/report.md", encoding: .utf8)
+        let tables = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
         return Scored(console: result.output, report: tables)
     }
 

@@ -114,7 +114,7 @@ import Testing
         #expect(merged.status == 0, "\(merged.errors)")
         let asked = try String(contentsOfFile: workspace.path("asked"), encoding: .utf8)
         #expect(asked.split(separator: "\n").count == 8)
-        let report = try String(contentsOfFile: fixture.path("out/demo/report.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: fixture.path("out/demo/details.md"), encoding: .utf8)
         #expect(report.contains("| with |") || report.contains("with") && report.contains("without"))
         #expect(report.contains("N = 4 videos per model"), "\(report.prefix(2000))")
     }
@@ -301,7 +301,7 @@ import Testing
             "report", workspace.path("scored"), workspace.path("people"), "--out", workspace.path("both"),
         ])
         #expect(joined.status == 0, "\(joined.errors)")
-        let report = try String(contentsOfFile: workspace.path("both/report.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: workspace.path("both/details.md"), encoding: .utf8)
         #expect(report.contains("Beauty (external)") && report.contains("Temporal flickering"))
     }
 
@@ -321,8 +321,8 @@ import Testing
             "import-scores", workspace.path("scores.csv"), "--suite", "demo", "--out", workspace.path("out"),
         ])
         #expect(result.status == 2 && result.errors.contains("A/odd.mp4: no sample has this name"))
-        #expect(result.output.contains("2.00  [2.00, 2.00]  4.50* [4.50, 4.50]       8"), "\(result.output)")
-        let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
+        #expect(result.output.contains("2.00 [2.00, 2.00]  4.50* ▲ [4.50, 4.50]       8"), "\(result.output)")
+        let report = try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
         #expect(report.contains("Beauty (2 judges)"))
     }
 }

@@ -6,9 +6,10 @@ import Testing
     @Test func anAnimationWithManyColoursIsReadBackClosely() throws {
         let path = FileManager.default.temporaryDirectory.appendingPathComponent("\(UUID()).gif").path
         defer { try? FileManager.default.removeItem(atPath: path) }
-        let frames = (0..<5).map { frame in
-            let pixels = (0..<61 * 40).flatMap {
-                [UInt8($0 % 61 * 4), UInt8($0 / 61 * 6), UInt8(100 + 2 * frame)]
+        let frames = (0..<5).map { (frame: Int) -> RGBImage in
+            var pixels: [UInt8] = []
+            for row in UInt8(0)..<40 {
+                for column in UInt8(0)..<61 { pixels += [column * 4, row * 6, UInt8(100 + 2 * frame)] }
             }
             return RGBImage(width: 61, height: 40, pixels: pixels)
         }
@@ -16,7 +17,8 @@ import Testing
         let read = try MediaDecoder().frames(at: path)
         #expect(read.count == frames.count)
         for (found, expected) in zip(read, frames) {
-            let error = zip(found.pixels, expected.pixels).reduce(0) { $0 + abs(Int($1.0) - Int($1.1)) }
+            var error = 0
+            for (one, other) in zip(found.pixels, expected.pixels) { error += abs(Int(one) - Int(other)) }
             #expect(error < 5 * expected.pixels.count)
         }
     }

@@ -157,8 +157,12 @@ final class ConsoleObserver: RunObserver {
     /// What is counted while videos are generated: they, or the steps of a single one.
     private let unit: String
     private let state = Mutex(State())
-    /// What was said of earlier plans, which the suites of a sweep need not repeat.
-    private let announced = Mutex<Set<String>>([])
+    /// The warnings that this process has printed before its videos. Neither further suites nor the results repeat them.
+    private static let announced = Mutex<Set<String>>([])
+
+    static func hasAnnounced(_ text: some StringProtocol) -> Bool {
+        announced.withLock { $0.contains { $0.contains(text) } }
+    }
 
     init(_ messages: OutputOptions, generating unit: String = "generating video") {
         self.messages = messages
@@ -169,7 +173,7 @@ final class ConsoleObserver: RunObserver {
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
         for line in PlanText(plan: plan, estimate: estimate).warnings
-        where announced.withLock({ $0.insert(line).inserted }) {
+        where !messages.quiet && Self.announced.withLock({ $0.insert(line).inserted }) {
             messages.note(line)
         }
     }

@@ -31,8 +31,19 @@ struct ResultScreen {
         }
         let results = [SummaryTable(table ?? page.table).text] + once(tables.map(\.totals))
         let parts =
-            scores + [once(tables.map(\.remarks)), findings, results].map { $0.joined(separator: "\n") }
+            scores
+            + [once(tables.map { $0.remarks.filter(Self.isNew) }), findings, results].map {
+                $0.joined(separator: "\n")
+            }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
+    }
+
+    /// Whether no warning has said it before the videos. Of skipped videos, the reason follows their names.
+    private static func isNew(_ remark: String) -> Bool {
+        guard let match = remark.wholeMatch(of: #/(?:note: |.* skipped for [^:]*: )(.+)/#) else {
+            return true
+        }
+        return !ConsoleObserver.hasAnnounced(match.1)
     }
 
     /// Each line once, after the names of its suites unless all have it.
@@ -48,6 +59,9 @@ struct ResultScreen {
 extension ResultScreen {
     /// - Parameter isWhole: whether the table has every metric and variant.
     init(_ report: Report, isWhole: Bool) {
+        // Scripts read these values. Only a comparison is rounded like its first page.
+        var report = report
+        report.keepsUsualDecimals = isWhole || report.content.systems.count == 1
         self.init(
             runs: [Run(report: report)], page: FirstPage(report),
             table: isWhole ? MainTable(whole: report) : nil)

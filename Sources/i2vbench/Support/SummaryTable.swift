@@ -46,7 +46,10 @@ struct SummaryTable {
     private func table(_ layout: Layout) -> ConsoleTable {
         let systems = main.systems
         guard layout != .variantRows else {
-            let titles = main.measures.map { name($0.metric.shortTitle, of: $0) + $0.metric.direction.arrow }
+            let titles = main.measures.map {
+                ($0.suite.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
+                    + $0.metric.direction.arrow
+            }
             let columns = main.measures.map { measure in aligned(systems.map { cell(measure, $0) }) }
             var table = ConsoleTable([main.labels.keys.isEmpty ? "model" : "variant"], numbers: titles)
             table.rows = systems.indices.map { row in [main.labels[systems[row].id]] + columns.map { $0[row] }
@@ -57,7 +60,9 @@ struct SummaryTable {
         if layout == .numbered {
             titles = systems.indices.map { systems[$0].competes ? "\($0 + 1)" : titles[$0] }
         }
-        var table = ConsoleTable(["metric", "better"], numbers: titles + ["videos"])
+        // The suites of a sweep need the room for their variants.
+        let hasSuites = main.measures.contains { $0.suite != nil }
+        var table = ConsoleTable(["metric", hasSuites ? "" : "better"], numbers: titles + ["videos"])
         if layout == .numbered || main.labels.isAblation {
             table.rows = main.labels.keys.map { key in
                 [key.title, ""] + systems.map { key.texts[$0.id] ?? "" } + [""]
@@ -68,6 +73,9 @@ struct SummaryTable {
             aligned(main.measures.map { cell($0, system, withInterval: layout == .withIntervals) })
         }
         for (row, measure) in main.measures.enumerated() {
+            if let suite = measure.suite, row == 0 || main.measures[row - 1].suite != suite {
+                table.rows.append([suite + ":"] + [String](repeating: "", count: systems.count + 2))
+            }
             let arrow = measure.metric.direction.arrow.trimmingCharacters(in: .whitespaces)
             table.rows.append(
                 [name(measure.metric.id, of: measure), arrow] + columns.map { $0[row] } + [videos(measure)])
@@ -76,7 +84,7 @@ struct SummaryTable {
     }
 
     private func name(_ text: String, of measure: MainTable.Measure) -> String {
-        (measure.suite.map { $0 + ": " } ?? "") + text + (main.isUntested(measure) ? " °" : "")
+        text + (main.isUntested(measure) ? " °" : "")
     }
 
     private struct Cell {
