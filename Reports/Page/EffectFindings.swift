@@ -412,8 +412,9 @@ extension EffectFindings {
     private var largestUntestedGap: String? {
         var text: String?
         var largest = 0.0
+        let removals = suite.design.steps.filter { $0.component != nil }.map(Change.init).filter(suite.shows)
         for metric in suite.metrics {
-            for change in suite.changes(in: metric) {
+            for change in removals.isEmpty ? suite.changes(in: metric) : removals {
                 guard let test = suite.test(change, metric), !test.isTested, metric.size(of: test) > largest
                 else { continue }
                 largest = metric.size(of: test)
