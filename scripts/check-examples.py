@@ -66,7 +66,7 @@ def examples(page: Path) -> Iterator[Example]:
 def options(program: Path, command: str) -> set[str]:
     """The options in the help of a command; a second word may be a subcommand or an argument."""
     result = subprocess.run([program, *command.split(), "--help-hidden"], capture_output=True, text=True, check=False)
-    return set(OPTION.findall(result.stdout))
+    return {"--help-hidden", *OPTION.findall(result.stdout)}
 
 
 def check_options(page: Path, program: Path) -> None:

@@ -97,20 +97,19 @@ struct SetUp {
         return listed(form + (gaps.isEmpty ? ["none failed"] : gaps) + unscored)
     }
 
-    /// The models with the most events; a single model with its first videos.
+    /// The models with the most events. The first is listed with its videos.
     private var events: String {
         let entries = suites.flatMap { suite -> [String] in
-            if suite.design.variants.count == 1, let notice = suite.sections.report.eventNotices.first {
-                let count = suite.eventCounts.first.map {
-                    "\($0.affected ?? 0) of \(CountText.text($0.inspected, "video"))"
-                }
-                return ["\(count ?? "")\(place(suite)): \(notice.videos)"]
+            let counts = suite.eventCounts
+            let videos =
+                suite.sections.report.eventNotices.first { $0.system == counts.first?.variant }?.videos ?? ""
+            let texts = counts.prefix(Self.mostNotes).map { count in
+                let owner = suite.design.variants.count > 1 ? " of \(suite.labels[count.variant])" : ""
+                return
+                    "\(count.affected ?? 0) of \(CountText.text(count.inspected, "video"))\(owner)\(place(suite))"
+                    + (count == counts[0] ? ": \(videos)" : "")
             }
-            let counts = suite.eventCounts.map {
-                "\($0.affected ?? 0) of \(CountText.text($0.inspected, "video")) of \(suite.labels[$0.variant])\(place(suite))"
-            }
-            return counts.prefix(Self.mostNotes)
-                + (counts.count > Self.mostNotes ? ["fewer or as many of others"] : [])
+            return texts + (counts.count > Self.mostNotes ? ["fewer or as many of others"] : [])
         }
         return listed(entries)
     }

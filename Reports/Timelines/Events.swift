@@ -75,6 +75,8 @@ package struct EventSummary: Sendable, Codable, Equatable {
 extension Report {
     /// Names the first videos of one model that have events.
     package struct EventNotice {
+        /// Id of the model.
+        var system: String
         /// `Events in 4 of 12 videos of mine`
         package var title: String
         /// `02 (glitch at frame 10), 08 (freeze in frames 9–15)`
@@ -99,6 +101,7 @@ extension Report {
             let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
             let model = content.systems.count > 1 ? " of \(content.title(of: count.variant))" : ""
             return EventNotice(
+                system: count.variant,
                 title: "Events in \(timelines.count) of \(CountText.text(count.inspected, "video"))\(model)",
                 videos: names.joined(separator: ", ") + rest)
         }

@@ -37,6 +37,9 @@ with server("view", runs, "--port", "0") as lines:
         "return [...document.querySelectorAll('.clip video')].every(video => video.readyState > 2 && !video.paused)"))
     click(wait, By.LINK_TEXT, "Full report")
     wait.until(lambda _: driver.execute_script(
+        "return [...document.querySelectorAll('.tiles video')].some(video => video.readyState > 2 && !video.paused)"))
+    click(wait, By.LINK_TEXT, "Play all videos")
+    wait.until(lambda _: driver.execute_script(
         "return [...document.querySelectorAll('#gallery-list video')].some(video => video.readyState > 0)"))
     driver.get(address)
     if pictures:
