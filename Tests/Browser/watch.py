@@ -36,6 +36,9 @@ with server("view", runs, "--port", "0") as lines:
     wait.until(lambda _: driver.execute_script(
         "return [...document.querySelectorAll('.clip video')].every(video => video.readyState > 2 && !video.paused)"))
     click(wait, By.LINK_TEXT, "Full report")
+    # Browsers play only the videos that are in view.
+    tiles = wait.until(lambda _: driver.find_elements(By.CSS_SELECTOR, ".tiles"))
+    driver.execute_script("arguments[0].scrollIntoView()", tiles[0])
     wait.until(lambda _: driver.execute_script(
         "return [...document.querySelectorAll('.tiles video')].some(video => video.readyState > 2 && !video.paused)"))
     click(wait, By.LINK_TEXT, "Play all videos")
