@@ -97,6 +97,25 @@ import Testing
         #expect(try MediaDecoder.turnsImage(at: fixture(name)) == !name.contains("-1"))
     }
 
+    /// The stored image is red and green above blue and white. Pillow shows these colours in the upper corners.
+    @Test(arguments: zip(1...8, ["rg", "gr", "wb", "bw", "rb", "br", "wg", "gw"]))
+    func avifImagesAreTurned(orientation: Int, corners: String) throws {
+        let image = try MediaDecoder().image(at: fixture("orientation-\(orientation).avif"))
+        let names = [2, image.width - 3].map { column -> String in
+            let start = (2 * image.width + column) * 3
+            let lit = zip("rgb", image.pixels[start..<start + 3]).filter { $1 > 200 }.map(\.0)
+            return lit.count == 3 ? "w" : String(lit)
+        }
+        #expect(names.joined() == corners)
+        #expect(image.width == (orientation < 5 ? 32 : 16))
+    }
+
+    /// libav would deliver a black image.
+    @Test func aTIFFWithJPEGCompressionIsRejected() {
+        let error = #expect(throws: MediaError.self) { try MediaDecoder().image(at: fixture("jpeg.tiff")) }
+        #expect(error?.description.contains("JPEG compression") == true)
+    }
+
     @Test func framesAreReadAsStored() throws {
         let frame = try #require(try VideoReader(path: fixture("orientation-6.png")).next())
         #expect((frame.width, frame.height) == (13, 19))

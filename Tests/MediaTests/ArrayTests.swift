@@ -109,6 +109,29 @@ import Testing
         #expect(try MediaDecoder().frames(at: path + "#1") == dark[1])
     }
 
+    /// Three videos of one frame of 32×32 with the value 0.2, whose first values are changed.
+    private func greyBatch(beginningWith first: [Float]) throws -> String {
+        let values = first + [Float](repeating: 0.2, count: 3 * 3072 - first.count)
+        return try write(
+            "grey.npy", type: "<f4", shape: [3, 1, 32, 32, 3], values.withUnsafeBytes(Array.init))
+    }
+
+    @Test(arguments: [-0.2, -0.02, 1.02, 7] as [Float])
+    func oneValueDoesNotChangeTheRange(_ stray: Float) throws {
+        let reader = try VideoReader(path: greyBatch(beginningWith: [stray]) + "#1")
+        #expect(try Set(reader.next()?.pixels ?? []) == [51])
+        #expect(reader.properties.notes.contains { $0.contains("is a guess") } == (abs(stray - 0.5) > 0.6))
+    }
+
+    @Test(
+        arguments: [[.nan], [Float](repeating: 900, count: 3072), [Float](repeating: 200, count: 3072)]
+            as [[Float]])
+    func aBadVideoFailsAlone(_ values: [Float]) throws {
+        let path = try greyBatch(beginningWith: values)
+        #expect(throws: MediaError.self) { try VideoReader(path: path + "#0") }
+        #expect(try Set(MediaDecoder().image(at: path + "#2").pixels) == [51])
+    }
+
     /// Sixteen bits are told from ten or twelve by their largest value.
     @Test func integersOfUnknownDepthAreRefused() throws {
         func frames(highest: UInt16) throws -> [RGBImage] {

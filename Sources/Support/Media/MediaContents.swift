@@ -35,7 +35,7 @@ package enum MediaContents: Sendable, Hashable {
         case .numpy, .zip:
             let contents = try ArrayFile(path: path.file).layout.contents
             if case .videos = contents, path.video != nil { self = .video } else { self = contents }
-        case .jpeg, .tiff, .still, .heic: self = .image
+        case .jpeg, .tiff, .still, .heic, .avif: self = .image
         case .png, .webp, .gif:
             self = try ImageStructure(path: path.file, signature).isAnimated ? .video : .image
         }
@@ -89,7 +89,7 @@ package struct MediaPath: Sendable, Hashable {
 
 /// What a path is, from its first bytes.
 enum FileSignature {
-    case folder, jpeg, png, webp, gif, tiff, numpy, zip
+    case folder, jpeg, png, webp, gif, tiff, avif, numpy, zip
     /// An image in a format that holds one picture and no orientation.
     case still
     /// A photograph of a phone.
@@ -129,7 +129,8 @@ enum FileSignature {
                 String(decoding: head[$0..<$0 + 4], as: UTF8.self)
             }
             let isPicture = ["heic", "heix", "heim", "heis", "mif1"].contains(brands.first)
-            return isPicture && !brands.contains("avif") ? .heic : .other
+            guard brands.contains("avif") else { return isPicture ? .heic : .other }
+            return brands.contains("avis") ? .other : .avif
         }
         if starts("GIF8") { return .gif }
         if starts([0x49, 0x49, 42, 0]) || starts([0x4D, 0x4D, 0, 42]) { return .tiff }
@@ -156,6 +157,8 @@ struct ImageStructure {
     private(set) var isGenerated = false
     /// The EXIF orientation; upright without one.
     private(set) var orientation = Orientation.upright
+    /// A feature of the file that libav would decode to a wrong picture without an error.
+    private(set) var unsupported: String?
 
     init(path: String, _ signature: FileSignature) throws {
         read(try ImageBytes(path: path), signature)
@@ -167,7 +170,14 @@ struct ImageStructure {
         case .png: readPNG(file)
         case .webp: readWebP(file)
         case .gif: isAnimated = file.gifFrames(upTo: 2).count == 2
-        case .tiff: orientation = file.orientation(at: 0) ?? .upright
+        case .tiff:
+            orientation = file.orientation(at: 0) ?? .upright
+            // Schemes 6 and 7 are JPEG, which libav decodes only in raw photographs.
+            if [6, 7].contains(file.tag(259, at: 0)) { unsupported = "a TIFF image with JPEG compression" }
+        case .avif:
+            let properties = AVIFProperties(file)
+            orientation = properties.orientation
+            unsupported = properties.unsupported
         default: break
         }
     }
@@ -264,8 +274,11 @@ final class ImageBytes {
         name.utf8.enumerated().allSatisfy { byte(offset + $0.offset) == Int($0.element) }
     }
 
-    /// Tag 274 in the first directory of a TIFF structure.
-    func orientation(at start: Int) -> Orientation? {
+    /// The EXIF orientation in a TIFF structure.
+    func orientation(at start: Int) -> Orientation? { tag(274, at: start).flatMap(Orientation.init(exif:)) }
+
+    /// The 16-bit value of a tag in the first directory of a TIFF structure.
+    func tag(_ wanted: Int, at start: Int) -> Int? {
         let isLittle = has("II*\0", at: start)
         guard isLittle || has("MM\0*", at: start) else { return nil }
         func number(_ offset: Int, _ width: Int) -> Int? {
@@ -275,7 +288,7 @@ final class ImageBytes {
         for entry in 0..<count {
             let offset = directory + 2 + 12 * entry
             guard let tag = number(offset, 2) else { return nil }
-            if tag == 274 { return number(offset + 8, 2).flatMap(Orientation.init(exif:)) }
+            if tag == wanted { return number(offset + 8, 2) }
         }
         return nil
     }
@@ -345,5 +358,15 @@ package enum FileHash {
     package static func ofImage(at path: String) throws -> String {
         let hash = try of(path)
         return try MediaDecoder.turnsImage(at: path) ? SHA256.hex(of: "\(hash) upright".utf8) : hash
+    }
+
+    /// The same, but a file that cannot be read has a hash too. Without one, metrics would skip it as absent; with one, they
+    /// read it and fail with the cause.
+    package static func identifying(imageAt path: String) -> String {
+        do {
+            return try ofImage(at: path)
+        } catch {
+            return SHA256.hex(of: "unreadable: \(error)".utf8)
+        }
     }
 }

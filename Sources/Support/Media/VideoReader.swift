@@ -72,7 +72,12 @@ public final class VideoReader: FrameSource {
         case .heic:
             throw MediaError.unsupported(
                 path: path, found: "a HEIC photograph", advice: "Save it as JPEG or PNG.")
-        case .png, .webp, .gif, .tiff, .still, .other:
+        case .tiff, .avif:
+            if let feature = try ImageStructure(path: path, signature).unsupported {
+                throw MediaError.unsupported(path: path, found: feature, advice: "Save it as JPEG or PNG.")
+            }
+            return try LibAVSource(path: path, pace)
+        case .png, .webp, .gif, .still, .other:
             return try LibAVSource(path: path, pace)
         }
     }
@@ -159,10 +164,10 @@ public struct FrameRate: Sendable, Hashable, Codable {
         (self.numerator, self.denominator) = (numerator, denominator)
     }
 
-    /// The fraction closest to `value`; exact for multiples of 1/1000.
+    /// The fraction closest to `value`; exact for multiples of 1/1000. Files can state any rate, so it is limited to
+    /// 0.001…1,000,000.
     public init(_ value: Double) {
-        precondition(value > 0 && value < 1e6, "frame rate \(value)")
-        let thousandths = max(1, Int((value * 1000).rounded()))
+        let thousandths = value > 0.001 ? Int((min(value, 1e6) * 1000).rounded()) : 1
         let divisor = Self.greatestCommonDivisor(thousandths, 1000)
         self.init(thousandths / divisor, 1000 / divisor)
     }
@@ -207,9 +212,10 @@ public struct MediaDecoder: Sendable {
     ///
     /// In folders of frames this tag is ignored, as in the reference code of metrics.
     public func image(at path: String) throws -> RGBImage {
-        guard let image = try head(of: path).next() else {
-            throw MediaError.noFrames(path: path, found: "none")
-        }
+        let reader = try head(of: path)
+        guard let image = try reader.next() else { throw MediaError.noFrames(path: path, found: "none") }
+        // Newer versions of libav turn an AVIF image themselves.
+        if let source = reader.source as? LibAVSource, source.orientation != .upright { return image }
         return try Orientation(ofImage: path).applied(to: image)
     }
 

@@ -35,11 +35,13 @@ final class ArraySource: FrameSource {
                 path: MediaPath.of(video: video, in: path.file),
                 found: "\(videos) in the file, counted from 0")
         }
-        range = try file.range()
+        let values = try file.values()
+        range = try values.range(
+            ofVideo: video, path: videos == 1 ? path.file : MediaPath.of(video: video, in: path.file))
         frames = layout.extent("T")
         properties = MediaProperties(
             width: layout.extent("W"), height: layout.extent("H"), declaredFrames: frames, codec: file.codec,
-            traits: Self.traits(file, range))
+            traits: Self.traits(file, range) + values.doubts)
     }
 
     /// What was assumed of anything but bytes of T×H×W×C.
@@ -193,61 +195,44 @@ struct ArrayFile {
     /// What black and white are, from the values of the whole array: one frame may lack either.
     ///
     /// Cost: reads the file once as long as it stays the same; nothing for bytes.
-    ///
-    /// - Throws: `MediaError.unsupported` for values that fit no range.
-    func range() throws -> PixelRange {
+    func values() throws -> ArrayValues {
         if element.isByte { return .bytes }
         let stamp = FileStamp(path: path)
-        if let stamp, let known = Self.ranges.withLock({ $0[stamp] }) { return known }
+        if let stamp, let known = Self.scanned.withLock({ $0[stamp] }) { return known }
         // A stream is read once, so the values are looked through in one of their own.
-        let found = try ArrayFile(path: path).scannedRange()
-        if let stamp { Self.ranges.withLock { $0[stamp] = found } }
+        let found = try ArrayFile(path: path).scan()
+        if let stamp { Self.scanned.withLock { $0[stamp] = found } }
         return found
     }
 
-    private static let ranges = Mutex<[FileStamp: PixelRange]>([:])
+    private static let scanned = Mutex<[FileStamp: ArrayValues]>([:])
 
-    private func scannedRange() throws -> PixelRange {
-        var (lowest, highest) = (Double.infinity, -Double.infinity)
-        while true {
+    private func scan() throws -> ArrayValues {
+        let count = layout.extent("B")
+        let perVideo = layout.shape.reduce(1, *) / count
+        var videos = [ArrayValues.Tally](repeating: .init(), count: count)
+        var position = 0
+        while position < perVideo * count {
             let values = element.values(of: try stream.read(element.size << 18))
             guard !values.isEmpty else { break }
-            guard values.allSatisfy(\.isFinite) else {
-                throw MediaError.unsupported(
-                    path: path, found: "an array with values that are infinite or not a number",
-                    advice: "Make the video again; its generator's result was not finite.")
+            // In Fortran order the videos take turns; otherwise each is in one piece.
+            var start = 0
+            while start < values.count, position < perVideo * count {
+                let video = layout.isFortranOrder ? position % count : position / perVideo
+                let length =
+                    layout.isFortranOrder ? 1 : min(values.count - start, perVideo - position % perVideo)
+                videos[video].add(values[start..<start + length])
+                start += length
+                position += length
             }
-            lowest = min(lowest, values.min()!)
-            highest = max(highest, values.max()!)
         }
-        if let range = PixelRange(lowest: lowest, highest: highest, isFloat: element.isFloat) { return range }
-        throw MediaError.unsupported(
-            path: path, found: "an array with values from \(Float(lowest)) to \(Float(highest))",
-            advice: "Save the frames as uint8, or as floats in 0…1 or −1…1.")
+        return ArrayValues(videos, isFloat: element.isFloat)
     }
 }
 
 /// What the numbers of an array mean.
 enum PixelRange: Hashable {
     case bytes, words, unit, signed
-
-    /// Frames of 10, 12 or 14 bits stay below.
-    private static let fewestWords = 16384.0
-
-    /// The range that values come from, nil where that is uncertain. Networks overshoot a little.
-    init?(lowest: Double, highest: Double, isFloat: Bool) {
-        if isFloat, lowest >= -0.01, highest <= 1.01 {
-            self = .unit
-        } else if isFloat, (-1.3 ... -0.2).contains(lowest), highest <= 1.3 {
-            self = .signed
-        } else if lowest >= 0, highest <= 255, !isFloat || highest > 2 {
-            self = .bytes
-        } else if !isFloat, lowest >= 0, (Self.fewestWords...65535).contains(highest) {
-            self = .words
-        } else {
-            return nil
-        }
-    }
 
     /// The byte that a value stands for: rounded, of 16 bits the upper 8 as in images of that depth.
     func byte(_ value: Double) -> UInt8 {

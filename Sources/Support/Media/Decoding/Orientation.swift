@@ -23,7 +23,7 @@ struct Orientation: Equatable {
     init(ofImage path: String) throws {
         let signature = try FileSignature(path: MediaPath(path).file)
         switch signature {
-        case .jpeg, .png, .webp, .tiff: self = try ImageStructure(path: path, signature).orientation
+        case .jpeg, .png, .webp, .tiff, .avif: self = try ImageStructure(path: path, signature).orientation
         case .heic, .folder, .gif, .numpy, .zip, .still, .other: self = .upright
         }
     }

@@ -6,7 +6,7 @@ package enum GIFWriter {
     /// - Throws: `MediaError`.
     package static func write(_ frames: [RGBImage], to path: String, framesPerSecond: Double) throws {
         // GIF counts in hundredths of a second, and browsers slow down frames of less than two.
-        let delay = min(500, max(2, Int((100 / framesPerSecond).rounded())))
+        let delay = Int(min(500, max(2, (100 / framesPerSecond).rounded())))
         let sink = try LibAVSink(
             path: path, width: frames[0].width, height: frames[0].height,
             frameRate: FrameRate(100 / Double(delay)), format: .gif(Palette(frames)), keepsOther: false)
