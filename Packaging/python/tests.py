@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import warnings
 from pathlib import Path
 from unittest import mock
 
@@ -51,6 +52,30 @@ class PackageTests(unittest.TestCase):
         self.assertEqual(messages.error, "clip 3/4\nerror: of a library\nhalf\nname7")
         messages.read(io.StringIO('\x1e{"kind": "error", "text": "one\\nUsage: two"}\n'), display)
         self.assertEqual(messages.error, "one\nUsage: two")
+
+    @unittest.skipIf(numpy is None, "needs NumPy")
+    def test_one_pixel_or_video_does_not_change_a_batch(self) -> None:
+        videos = numpy.random.default_rng(0).random((3, 4, 32, 32, 3), dtype="float32")
+
+        def values(result: i2vbench.Result) -> list:
+            return [score.value for score in result.video_scores()]
+
+        with i2vbench.Scorer(["flicker"], threads=1, offline=True) as scorer, warnings.catch_warnings():
+            warnings.simplefilter("error")
+            expected = values(scorer(videos))
+            self.assertEqual(values(scorer(videos * 2 - 1, value_range=(-1, 1))), expected)
+            videos[0, 0, 0, 0, 0] = -0.02
+            self.assertEqual(values(scorer(videos))[1:], expected[1:])
+            videos[0, 0, 0, 0, 0] = -0.2
+            with self.assertWarnsRegex(UserWarning, "value_range"):
+                self.assertEqual(values(scorer(videos))[1:], expected[1:])
+            self.assertEqual(values(scorer(videos, value_range=(0, 1)))[1:], expected[1:])
+            with self.assertWarnsRegex(UserWarning, "far outside"):
+                scorer(videos * 255, value_range=(0, 1))
+            videos[0, 0, 0, 0, 0] = numpy.nan
+            for value_range in (None, (0, 1)):
+                result = scorer(videos, value_range=value_range)
+                self.assertEqual((values(result)[-2:], len(result.failures)), (expected[1:], 1))
 
     def test_values(self) -> None:
         result = self.score("videos/balls", metrics=["temporal_flickering", "fvd"], reference="videos/fish")

@@ -10,7 +10,7 @@ from typing import Any, Iterable, List, Mapping, Optional, Sequence, Union
 from ._comparison import Comparison
 from ._program import execute
 from ._results import Result
-from ._videos import Inputs, PathLike, Prompts, Videos
+from ._videos import Inputs, PathLike, Prompts, ValueRange, Videos, warn_of_guesses
 
 #: The value of a command-line option. True stands for a flag; None and False omit the option.
 #: ``vary`` also takes a mapping of settings to their levels: ``{"text-guidance": [1, 4]}``.
@@ -43,6 +43,7 @@ def score(
     weights: Optional[str] = None,
     out: Optional[PathLike] = None,
     device: Optional[str] = None,
+    value_range: Optional[ValueRange] = None,
     options: Optional[Options] = None,
     progress: bool = True,
     **more: Option,
@@ -59,23 +60,27 @@ def score(
         weights: ``"official"`` (downloaded when missing), ``"demo"``, a path, or several separated by commas.
         out: folder for the report. By default one in ``runs/``, named after the videos.
         device: ``"cpu"`` or ``"cuda"``.
+        value_range: black and white in arrays of floats, such as ``(-1, 1)``. Values beyond it are clipped. By default it
+            is guessed from the values, with a warning if few of them decide.
         options: other options of ``i2vbench score``, such as ``{"limit": 10}``. They can also be keywords: ``limit=10``.
 
     Raises:
         I2VBenchError: with the program's own text. Videos that fail are no error; see ``Result.failures``.
     """
-    with Inputs() as inputs:
+    with Inputs(value_range=value_range) as inputs:
         words = ["score", *inputs.videos(videos)]
         if prompts is not None:
             words += ["--prompts", inputs.prompts(prompts)]
         if out is None and inputs.identity:
             out = f"runs/arrays-{inputs.identity}"
-        with Inputs() as others:
+        with Inputs(value_range=value_range) as others:
             if reference is not None:
                 words += ["--reference", *others.videos(reference)]
             words += command_options(options, metrics=metrics, images=images, weights=weights, out=out, device=device)
             words += command_options(None, **more)
-            return _result(words, progress)
+            result = _result(words, progress)
+    warn_of_guesses(result.notes)
+    return result
 
 
 def run(

@@ -91,6 +91,20 @@ class Scores(Mapping[str, Value]):
         return "\n".join(f"{name}: {value}" for name, value in self._values.items())
 
 
+class _Systems(Dict[str, Scores]):
+    """Also finds a variant by the short name that tables print, such as ``"w/o FrameInit"``."""
+
+    def __missing__(self, name: str) -> Scores:
+        def letters(text: str) -> str:
+            return re.sub(r"[\W_]", "", text).lower()
+
+        wanted = letters(str(name))
+        found = [own for own in self if wanted and letters(own).endswith(wanted)]
+        if len(found) != 1:
+            raise KeyError(f"{name!r} is not a model of this run; there are {', '.join(map(repr, self))}")
+        return self[found[0]]
+
+
 @dataclass(frozen=True)
 class LeftOut:
     """Files that were not used, and why."""
@@ -146,7 +160,7 @@ class Result:
     def __init__(self, record: Mapping[str, Any], is_complete: bool = True) -> None:
         self.is_complete = is_complete
         self._record = dict(record)
-        self.systems = _systems(record)
+        self.systems = _Systems(_systems(record))
         self.videos = record["videos"]
         self.left_out = [LeftOut(**group) for group in record["left_out"]]
         self.failures = [
@@ -195,6 +209,23 @@ class Result:
         columns = ["system", "metric", "value", "error", "n", "lower", "upper", "scale"]
         frame = importlib.import_module("pandas").DataFrame(rows, columns=columns)
         return self._with_factors(frame.astype({"lower": float, "upper": float}))
+
+    def contrasts(self) -> Any:
+        """A ``pandas.DataFrame`` with a row for each metric and each pair of variants that differ in one factor.
+
+        ``difference`` is the variant's mean minus the baseline's, and ``lower`` and ``upper`` are its 95 % confidence
+        interval. Numbers are unscaled.
+        """
+        keys = ["metric", "factor", "from", "to", "variant", "baseline", "difference", "p_value", "adjusted_p_value", "verdict"]
+        rows = [
+            [*map(contrast.get, keys), *map((contrast.get("interval") or {}).get, ("lower", "upper"))]
+            for contrast in self._record.get("contrasts") or []
+        ]
+        return importlib.import_module("pandas").DataFrame(rows, columns=[*keys, "lower", "upper"])
+
+    def to_markdown(self) -> str:
+        """The report's first page. Its links are relative to :attr:`folder`."""
+        return (self.folder / "report.md").read_text(encoding="utf-8")
 
     @property
     def factors(self) -> Dict[str, Dict[str, Any]]:

@@ -7,11 +7,11 @@ import subprocess
 import threading
 from typing import Any, Dict, Optional, Sequence
 
-from ._commands import Options, command_options
+from ._commands import Option, Options, command_options
 from ._program import I2VBenchError, Messages, start
 from ._progress import Progress
 from ._results import Result
-from ._videos import Inputs, PathLike, Prompts, Videos
+from ._videos import Inputs, PathLike, Prompts, ValueRange, Videos, warn_of_guesses
 
 
 class Scorer:
@@ -31,27 +31,35 @@ class Scorer:
         reference: Optional[Videos] = None,
         weights: Optional[str] = None,
         device: Optional[str] = None,
+        value_range: Optional[ValueRange] = None,
         options: Optional[Options] = None,
+        **more: Option,
     ) -> None:
-        self._inputs = Inputs()
+        self._value_range = value_range
+        self._inputs = Inputs(value_range=value_range)
         words = ["score", "-", "--json", "--quiet", "--store", str(self._inputs.file("store.sqlite"))]
         if reference is not None:
             words += ["--reference", *self._inputs.videos(reference)]
-        words += command_options(options, metrics=metrics, weights=weights, device=device)
+        words += command_options(options, metrics=metrics, weights=weights, device=device, **more)
         self._process = start(words, stdin=subprocess.PIPE)
         self._messages = Messages()
         self._reader = threading.Thread(target=self._read_messages, daemon=True)
         self._reader.start()
 
     def __call__(
-        self, videos: Videos, *, prompts: Optional[Prompts] = None, images: Optional[PathLike] = None
+        self,
+        videos: Videos,
+        *,
+        prompts: Optional[Prompts] = None,
+        images: Optional[PathLike] = None,
+        value_range: Optional[ValueRange] = None,
     ) -> Result:
         """Scores a batch. Videos that fail are no error; see ``Result.failures``.
 
         Raises:
             I2VBenchError: with the program's own text.
         """
-        with Inputs(identifies=False) as inputs:
+        with Inputs(identifies=False, value_range=value_range or self._value_range) as inputs:
             request: Dict[str, Any] = {"videos": inputs.videos(videos)}
             if prompts is not None:
                 request["prompts"] = inputs.prompts(prompts)
@@ -60,7 +68,9 @@ class Scorer:
             answer = json.loads(self._answer(json.dumps(request)))
         if "error" in answer:
             raise I2VBenchError(answer["error"], answer["exit_code"])
-        return Result(answer, answer["exit_code"] == 0)
+        result = Result(answer, answer["exit_code"] == 0)
+        warn_of_guesses(result.notes)
+        return result
 
     def close(self) -> None:
         """Ends the program, which frees the networks' memory."""

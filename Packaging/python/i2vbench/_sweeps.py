@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import html
 import importlib
 import json
@@ -77,7 +78,7 @@ class SweepResult(Mapping[str, Result]):
 
 
 def sweep(
-    plan: PathLike,
+    plan: PathLike | Mapping[str, Any],
     *,
     out: PathLike | None = None,
     options: Options | None = None,
@@ -87,7 +88,8 @@ def sweep(
     """Runs a plan of models, suites, seeds and metrics. The same call again resumes it.
 
     Args:
-        plan: a YAML file as described by ``i2vbench sweep --help``, or ``"paper"``.
+        plan: a YAML file as described by ``i2vbench sweep --help``, ``"paper"``, or the contents of such a file as a
+            mapping. A mapping is saved as ``plan-HASH.yaml`` in the working directory, so that the run can be reproduced.
         out: the results folder. By default one in ``runs/``, named after the plan.
         options: other options of ``i2vbench sweep``. They can also be keywords, such as ``limit=8, weights="demo"``.
 
@@ -98,6 +100,8 @@ def sweep(
     for option in ("--dry-run", "--print-plan", "--shard"):
         if option in words:
             raise ValueError(f"{option} produces no results to return; run `i2vbench sweep {option}` in a shell")
+    if isinstance(plan, Mapping):
+        plan = _saved(plan)
     output, is_complete = execute(["sweep", *words, "--json", "--", os.fspath(plan)], progress=progress)
     results = [Result(record) for record in json.loads(output)]
     if not is_complete:
@@ -105,6 +109,19 @@ def sweep(
         for result in results:
             result.is_complete = _load(result.reference).is_complete
     return SweepResult(results)
+
+
+def _saved(plan: Mapping[str, Any]) -> Path:
+    """The plan as a file in the working directory, to which its paths are relative. JSON is valid YAML."""
+
+    def plain(value: Any) -> Any:
+        return os.fspath(value) if isinstance(value, os.PathLike) else list(value)
+
+    # With a fixed name, an extended plan resumes in the same results folder.
+    text = json.dumps({"name": "plan", **plan}, indent=2, ensure_ascii=False, default=plain)
+    path = Path(f"plan-{hashlib.sha256(text.encode()).hexdigest()[:8]}.yaml")
+    path.write_text(text + "\n", encoding="utf-8")
+    return path
 
 
 def load(run: PathLike, *, suite: str | None = None) -> Result:
