@@ -162,7 +162,7 @@ let package = Package(
             "Generators",
             [
                 "Records", "Networks", "Tensor", "Media", "Checkpoints", "Hashing", "Files", "CFFTW3f",
-                "Workers",
+                "Workers", .product(name: "Yams", package: "Yams"),
             ],
             exclude: ["External"], resources: [.copy("Resources")]),
         module(

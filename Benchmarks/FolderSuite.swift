@@ -11,6 +11,8 @@ public struct FolderSuite: Suite {
     public let systems: [ImportedSystem]
     fileprivate let videos: VideoSet?
     public let decoder: MediaDecoder
+    /// About empty prompts and unused prompt files.
+    package private(set) var promptWarnings: [String] = []
 
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
     ///
@@ -21,32 +23,11 @@ public struct FolderSuite: Suite {
 
     init(definition: SuiteDefinition, path: String, decoder: MediaDecoder, options: InputOptions) throws {
         self.decoder = decoder
-        var samples: [Sample]
-        var counts: FileCounts
-        let excluded: [Sample]
-        switch PathKind(at: path) {
-        case nil: throw SuiteError.unreadable(file: path, reason: "no such file or folder")
-        case .folder:
-            let scan = try FolderScan(root: path, purpose: .inputs, options: options)
-            samples = scan.samples
-            counts = scan.counts
-            excluded = scan.excluded
-        case .file:
-            samples = try Manifest(file: path, options: options).samples
-            counts = FileCounts(of: samples, noun: "sample")
-            excluded = options.select(from: &samples, below: path.parentFolder, &counts)
-        }
-        guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
-        self.samples = samples
-        for note in options.unusedPatterns(among: samples + excluded) + Self.notes(onCategoriesOf: samples) {
-            counts.note(note)
-        }
-        let silent = samples.filter { ($0.prompt ?? "").isEmpty }
-        if let first = silent.first, silent.count < samples.count {
-            let text =
-                "\(silent.count) of \(samples.count) samples \(silent.count == 1 ? "has" : "have") no prompt"
-            counts.note("\(path): \(text), such as \(first.id)")
-        }
+        let found = try TestSet(at: path, options: options)
+        samples = found.samples
+        promptWarnings = found.warnings
+        var counts = found.counts
+        for note in Self.notes(onCategoriesOf: samples) { counts.note(note) }
         files = counts
         (self.definition, systems, videos) = (definition, [], nil)
     }

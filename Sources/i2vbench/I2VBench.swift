@@ -49,9 +49,14 @@ struct I2VBench: AsyncParsableCommand {
     /// Parses, runs, and turns whatever was thrown into a message on standard error and an exit code.
     static func main() async {
         do {
+            // The parser's help traps in a terminal that has no room for its two columns.
+            if let columns = ProcessInfo.processInfo.environment["COLUMNS"].flatMap({ Int($0) }), columns < 40
+            {
+                setenv("COLUMNS", "40", 1)
+            }
             _ = try KernelTier.chosen(ProcessInfo.processInfo.environment)
             try requireKnownCommand()
-            var command = try parseAsRoot()
+            var command = try parseArguments()
             try OpenFiles.check()
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
@@ -71,6 +76,17 @@ struct I2VBench: AsyncParsableCommand {
             guard MessageRecord.isWanted, status != .success, !text.isEmpty else { exit(withError: error) }
             printError(text)
             Foundation.exit(status.rawValue)
+        }
+    }
+
+    private static func parseArguments() throws -> any ParsableCommand {
+        let check = OptionCheck(Array(CommandLine.arguments.dropFirst()))
+        try check.requireRanges()
+        do {
+            return try parseAsRoot()
+        } catch  where exitCode(for: error) == .validationFailure {
+            try check.requireOwnNames()
+            throw error
         }
     }
 

@@ -308,7 +308,7 @@ struct KeepingTests {
                 arguments: [SHA256.hex(ofFile: clips[1])])
         }
         let next = try run()
-        #expect(next.status == 2 && next.output.contains("it crashed the program before"))
+        #expect(next.status == 2 && next.errors.contains("it crashed the program before"))
         #expect(try run(["--retry-crashed"]).status == 0)
     }
 

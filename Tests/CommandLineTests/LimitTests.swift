@@ -12,7 +12,7 @@ struct LimitTests {
         (["run", "demo", "--seeds", "0..99999999"], "at most 100000 seeds"),
         (["run", "demo", "--seeds", "0..60000,70000..130000"], "at most 100000 seeds"),
         (["ablate", "demo", "--seeds", "0..99999"], "at most 5000000 videos"),
-        (["run", "demo", "--workers", "100000000"], "at most 256 processes"),
+        (["run", "demo", "--workers", "100000000"], "at most 256"),
         (["run", "demo", "--negative-prompt", String(repeating: "a", count: 50_001)], "at most 50000 bytes"),
         (
             [
@@ -49,7 +49,7 @@ struct LimitTests {
         let bytes = shape.split(separator: ", ").compactMap { Int($0) }.reduce(1, *)
         try project.write(Project.arrayHeader(shape: shape) + Data(count: bytes), to: "v/huge.npy")
         let result = try project.run(["score", "v", "--metrics", "temporal_flickering"], status: 2)
-        #expect(result.errors.contains(reason))
+        #expect(result.output.contains(reason))
     }
 
     @Test func namesStayText() throws {

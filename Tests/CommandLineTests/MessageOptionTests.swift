@@ -29,6 +29,7 @@ struct MessageOptionTests {
         // `grid` sets FrameInit itself and lacks these options.
         "Sources/Models/Generators": ["run", "ablate", "sweep"],
         "Sources/Evaluation/Harness/Plan/RunConfiguration": [],
+        "Sources/Evaluation/Harness/Plan/NumericOption": [],
         "Sources/Evaluation/Harness/Plan/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Harness/Plan/DatasetOutline": generating,
         "Sources/Evaluation/Harness/Plan/Variants": generating,

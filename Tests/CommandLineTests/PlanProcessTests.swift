@@ -15,7 +15,9 @@ struct PlanProcessTests {
         #expect(result.status == 0 && result.errors.isEmpty)
         let stable = result.output.split(separator: "\n").filter {
             !["time", "memory", "disk", "fixed"].contains($0.prefix { $0 != " " })
+                && !$0.contains(", prompt “")
         }
+        #expect(result.output.contains("first      balls-0000: image rendered, prompt “a pink ball rolls"))
         #expect(
             stable.map(String.init) == [
                 "suite      demo 1.1: Toy worlds",

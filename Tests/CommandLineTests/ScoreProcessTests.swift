@@ -81,7 +81,7 @@ struct ScoreProcessTests {
         for name in ["text", "empty", "cut"] {
             #expect(
                 result.output.contains("failed: decode of 1 video (\(name)): \(workspace.path(name)).mp4"))
-            #expect(result.errors.contains("failed: \(name)"))
+            #expect(!result.errors.contains("failed: \(name)"))
         }
         #expect(!result.output.contains("failed: good"))
         let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)

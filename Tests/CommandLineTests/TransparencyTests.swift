@@ -45,6 +45,6 @@ import Testing
             "--metrics", "temporal_flickering", "--out", workspace.path("out"),
         ])
         #expect(result.status == 0, "\(result.errors)")
-        #expect(result.output.contains("input image clip.png: transparency was ignored"))
+        #expect(result.errors.contains("input image clip.png: transparency was ignored"))
     }
 }

@@ -29,6 +29,7 @@ import Testing
             "ds": .number(0.5), "dt": .number(0.5), "fps": .number(4), "no-frameinit": .flag(true),
             "no-temporal-conditioning": .flag(true), "no-spatial-conditioning": .flag(true),
             "camera": .text("zoom_in"), "chunks": .integer(2), "first-frame": .text("generate"),
+            "image-fit": .text("crop"), "sampler": .text("dpm++2m"),
         ]
         // These need a file or another option.
         let dependent = [

@@ -40,7 +40,7 @@ struct I2VBenchLayout: DatasetLayout {
         }
         if let scenes = data.dataset.scenes.flatMap({ data.match(anyOf: $0).path }) {
             try addLabels(data.absolute(scenes), Columns.scene, to: &entries) {
-                $0.scene = $1.joined(separator: " ")
+                $0.scene = $1.joined(separator: " ").lowercased()
             }
         }
         return entries
@@ -69,8 +69,8 @@ struct I2VBenchLayout: DatasetLayout {
         let paths = files.flatMap { file in places.map { $0 + file } }
         return DatasetEntry(
             id: "\(category)/\(Self.stem(name).fileName)", category: category, file: paths[0],
-            match: data.match(anyOf: paths), prompts: [caption], objects: try row.words(Columns.objects),
-            scene: try row.text(Columns.scene)?.text, line: row.line)
+            match: data.match(anyOf: paths), prompts: [caption], objects: try row.labels(Columns.objects),
+            scene: try row.scene(Columns.scene), line: row.line)
     }
 
     private static func stem(_ name: String) -> String {
@@ -98,7 +98,7 @@ struct I2VBenchLayout: DatasetLayout {
                         ? NearestNames.nearest(to: stem.fileName, in: places.keys.sorted())
                         : found.map { entries[$0].id })
             }
-            let words = try row.words(columns)
+            let words = try row.labels(columns)
             guard !words.isEmpty else {
                 throw row.lacks("a column \(columns.joined(separator: ", "))", among: row.fields)
             }

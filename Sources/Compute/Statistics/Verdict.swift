@@ -69,7 +69,7 @@ package enum EquivalenceMargin: Sendable, Hashable {
     package init?(_ text: String) {
         let text = text.filter { !$0.isWhitespace }
         let isPercent = text.hasSuffix("%")
-        guard let number = Double(text.dropLast(isPercent ? 1 : 0)), number.isFinite, number >= 0 else {
+        guard let number = Double(text.dropLast(isPercent ? 1 : 0)), (0...1e12).contains(number) else {
             return nil
         }
         self = isPercent ? .percent(abs(number)) : .absolute(abs(number))

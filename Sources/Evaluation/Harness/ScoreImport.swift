@@ -109,7 +109,11 @@ package struct ScoreImport {
         let own = units.map { values["\(plan.systems[$0.system].id)\n\($0.sample)\n\($0.seed)"] ?? [] }
         let decoder = try GuardedDecoder(store)
         let files = Parallel.map(units.count) { place in
-            Result { try own[place].lazy.compactMap(\.file).first.map { try Self.video($0, decoder) } }
+            Result {
+                try own[place].lazy.compactMap(\.file).first.map {
+                    try Self.video($0, decoder, assumedRate: plan.suite.settings.framesPerSecond)
+                }
+            }
         }
         var unreadable: [String] = []
         try store.together {
@@ -139,7 +143,9 @@ package struct ScoreImport {
         return unreadable
     }
 
-    private static func video(_ path: String, _ decoder: GuardedDecoder) throws -> VideoFile {
+    private static func video(_ path: String, _ decoder: GuardedDecoder, assumedRate: Double) throws
+        -> VideoFile
+    {
         let hash = try FileHash.of(path)
         let reader = try decoder.decode(path, content: hash) {
             let reader = try VideoReader(path: path)
@@ -149,6 +155,6 @@ package struct ScoreImport {
         let form = reader.properties
         return VideoFile(
             sha256: hash, path: decoder.store.recorded(path), frames: reader.frameCount, width: form.width,
-            height: form.height, framesPerSecond: form.frameRate?.value ?? 0)
+            height: form.height, framesPerSecond: form.frameRate?.value ?? assumedRate)
     }
 }

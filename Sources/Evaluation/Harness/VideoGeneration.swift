@@ -28,6 +28,7 @@ public struct VideoGeneration {
     public var layoutFile: String?
     /// File (PNG) that also gets a contact sheet of the frames.
     public var contactSheet: String?
+    private let sourceWarnings: [String]
 
     /// Opens a generator and downloads its published weights if they are missing.
     ///
@@ -46,6 +47,7 @@ public struct VideoGeneration {
         interruption: Interruption = Interruption()
     ) throws {
         try GeneratorRegistry.check(setup.options, for: id)
+        sourceWarnings = try GeneratorRegistry.checkWeights(of: id, setup)
         if !isOffline {
             try NeededWeights(
                 generator: id, weights: setup.weights.description, options: setup.options,
@@ -70,6 +72,25 @@ public struct VideoGeneration {
         }
         guard !provenances.isEmpty else { return "no weights" }
         return provenances.map { "\($0.rawValue) weights" }.joined(separator: " and ")
+    }
+
+    /// What the user should know before the video is made: about its settings, weights, prompts and image.
+    package var warnings: [String] {
+        get throws {
+            let abilities = generator.abilities
+            let cut = try abilities.cutPrompts(among: [prompt, negativePrompt])
+            let subjects = [
+                cut.contains(prompt) ? "the prompt" : nil,
+                cut.contains(negativePrompt) ? "the negative prompt" : nil,
+            ]
+            let framing = image.flatMap {
+                abilities.firstFrame?.warning(forWidth: $0.width, height: $0.height)
+            }
+            let ofInputs =
+                subjects.compactMap { $0.map(GeneratorAbilities.warning(ofCut:)) }
+                + [framing].compactMap(\.self)
+            return generator.settings.warnings + sourceWarnings + abilities.warnings + ofInputs
+        }
     }
 
     /// Whether an image, the painter or a layout video gives the first frame.

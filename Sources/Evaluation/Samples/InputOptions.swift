@@ -13,6 +13,15 @@ public struct InputOptions: Sendable, Hashable {
     public var keyColumn: String?
     /// The header or the number (from 1) of the column with the prompts; nil to recognise it.
     public var promptColumn: String?
+    /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.
+    package var prompts: String?
+    /// What the user says about matching names with prompts; nil if nothing.
+    package var match: SampleMatching.Choice?
+    /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
+    package var needsPrompts = false
+
+    /// What `--prompts` takes instead of a file if the names of the files are the prompts.
+    package static let promptsInFileNames = "filenames"
 
     public init() {}
 
@@ -25,6 +34,7 @@ public struct InputOptions: Sendable, Hashable {
         }
         return option("--include", include) + option("--exclude", exclude)
             + option("--key-column", [keyColumn]) + option("--prompt-column", [promptColumn])
+            + option("--prompts", [prompts])
     }
 
     /// Whether a file is used.
@@ -62,9 +72,9 @@ public struct InputOptions: Sendable, Hashable {
 
     /// The error for patterns that leave nothing.
     package func nothingSelected(in place: String, of excluded: [Sample]) -> SuiteError {
-        var patterns = self
-        patterns.keyColumn = nil
-        patterns.promptColumn = nil
+        var patterns = InputOptions()
+        patterns.include = include
+        patterns.exclude = exclude
         let example = excluded.first?.file ?? place
         return .definition(
             file: place,

@@ -150,6 +150,7 @@ package enum NearestNames {
     package static func nearest(to name: String, in known: [String]) -> [String] {
         // The comparison takes time with the square of the length; nobody misspells a whole text.
         guard name.utf8.count <= 500 else { return [] }
+        if let own = ForeignNames.translation(of: name, among: known) { return [own] }
         let wanted = name.lowercased()
         let limit = max(2, wanted.count / 3)
         return known.filter { $0.utf8.count <= 500 }.map { candidate -> (distance: Int, name: String) in

@@ -139,7 +139,7 @@ extension Store {
             arguments: [
                 "run": run, "system": position, "generator": generator, "encoding": request.encoding,
                 // Videos that came finished and alone have no number.
-                "seeds": try CanonicalJSON.text(system.seeds.isEmpty ? [0] : system.seeds),
+                "seeds": try CanonicalJSON.text(system.storedSeeds),
             ])
     }
 
@@ -251,7 +251,7 @@ extension Store {
     public func units(of request: RunRequest) throws -> [RunUnit] {
         let samples = Set(request.samples.map(\.hash))
         return try request.systems.enumerated().flatMap { position, system in
-            let seeds = Set((system.seeds.isEmpty ? [0] : system.seeds).map { Int(truncatingIfNeeded: $0) })
+            let seeds = Set(system.storedSeeds)
             return try fetch(
                 """
                 SELECT ? AS variant, sample.name, sample.hash, video.*
@@ -304,4 +304,9 @@ extension Store {
             height: row["height"], framesPerSecond: row["frames_per_second"],
             traits: notes == "[]" ? [] : try CanonicalJSON.value([FileTrait].self, notes))
     }
+}
+
+extension System {
+    /// SQLite's integers are signed, so seeds from 2^63 on are stored as negative numbers with the same bits.
+    fileprivate var storedSeeds: [Int] { (seeds.isEmpty ? [0] : seeds).map { Int(truncatingIfNeeded: $0) } }
 }

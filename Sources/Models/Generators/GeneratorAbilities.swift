@@ -18,6 +18,14 @@ public struct GeneratorAbilities: Sendable {
     package var withOptions: (@Sendable (GeneratorSetup) throws -> any VideoGenerator)?
     /// A video that guides the layout; nil if there is none.
     package var layout: LayoutSource?
+    /// How input images are resized; nil if that is unknown, or if they are not used.
+    package var firstFrame: FirstFramePreparation?
+    /// Whether prompts go through the tokenizer of Stable Diffusion, which cuts long ones.
+    package var cutsPrompts = false
+    /// What the user should know about the weights.
+    package var warnings: [String] = []
+    /// Loads the networks of the user's own checkpoints, to find errors without generating, and returns warnings.
+    package var checkNetworks: (@Sendable () throws -> [String])?
 
     /// A setting that studies vary. All variants of a generator share its loaded weights.
     package struct Variants<Setting: Sendable>: Sendable {
@@ -27,6 +35,31 @@ public struct GeneratorAbilities: Sendable {
     }
 
     public init(cost: GenerationCost? = nil) { self.cost = cost }
+}
+
+extension GeneratorAbilities {
+    /// Adds what all latent diffusion models have in common.
+    mutating func describe(_ model: DiffusionModel<some DiffusionUNet>) {
+        cutsPrompts = true
+        warnings = model.warnings
+        checkNetworks = { try model.checkNetworks() }
+    }
+
+    /// Those of the prompts whose ends the generator will not see.
+    package func cutPrompts(among prompts: [String]) throws -> Set<String> {
+        // A token has at least one byte.
+        let long = Set(prompts.filter { $0.utf8.count > Self.promptTokens })
+        guard cutsPrompts, !long.isEmpty else { return [] }
+        return long.filter(try StableDiffusionTokenizer().cuts)
+    }
+
+    /// - Parameter subject: such as `the negative prompt`.
+    package static func warning(ofCut subject: String) -> String {
+        "\(subject) is too long: the tokenizer cuts off all after \(promptTokens) tokens, which are about 55 words"
+    }
+
+    /// The tokens of a prompt that count, without those for its start and end.
+    private static let promptTokens = StableDiffusionTokenizer.length - 2
 }
 
 /// The estimated cost of one video.

@@ -1,4 +1,5 @@
 import Checkpoints
+import Records
 
 /// All generators, by name.
 public enum GeneratorRegistry {
@@ -43,6 +44,19 @@ public enum GeneratorRegistry {
         guard !video.networks.isEmpty, let firstFrame = GeneratedFirstFrame(options, videoWeights: weights)
         else { return [video] }
         return [video, NeededModel(networks: GeneratedFirstFrame.networks, weights: firstFrame.weights)]
+    }
+
+    /// Checks that every source in a list of weights supplies something.
+    ///
+    /// - Parameter ofMetrics: the weights of the metrics, whose sources need not.
+    /// - Returns: warnings.
+    package static func checkWeights(of id: String, _ setup: GeneratorSetup, ofMetrics: WeightChoice? = nil)
+        throws
+        -> [String]
+    {
+        let networks = try models(of: id, weights: setup.weights, options: setup.options)
+            .filter { $0.weights == setup.weights }.flatMap(\.networks).uniqued()
+        return try setup.locator.checkUse(of: setup.weights, for: networks, ofMetrics: ofMetrics)
     }
 
     /// Checks options for a generator: unknown names, values of the wrong type and contradictions.
@@ -131,6 +145,7 @@ extension BundledGenerator {
     var ownAbilities: GeneratorAbilities {
         var abilities = GeneratorAbilities(cost: cost)
         abilities.title = title
+        abilities.firstFrame = (settings as? any FittingSettings)?.firstFrame
         return abilities
     }
 

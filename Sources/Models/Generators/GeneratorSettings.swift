@@ -72,7 +72,7 @@ public struct VideoFormat: Sendable, Hashable {
         advice: (frames: String, pace: String) = ("The first frame is the image itself.", "8 is usual.")
     ) throws {
         for (name, value) in [("width", width), ("height", height)] {
-            let nearest = (value + reduction / 2) / reduction * reduction
+            let nearest = (min(value, Self.edgeLimit) + reduction / 2) / reduction * reduction
             try require(
                 value >= reduction && value <= Self.edgeLimit && value % reduction == 0, name,
                 "a multiple of \(reduction) from \(reduction) to \(Self.edgeLimit)", value,
@@ -177,11 +177,15 @@ public struct GeneratorOption: Sendable, Hashable {
         switch kind {
         case .integer: Int(text).map { .integer($0) }
         case .number: Double(text).flatMap { $0.isFinite ? .number($0) : nil }
-        case .flag:
-            ["true": true, "yes": true, "false": false, "no": false][text.lowercased()].map { .flag($0) }
+        case .flag: Self.truthValue(of: text).map { .flag($0) }
         case .choice(let choices): choices.contains(text) ? .text(text) : nil
         case .text, .path: .text(text)
         }
+    }
+
+    /// Reads the words that YAML has for true and false.
+    package static func truthValue(of text: String) -> Bool? {
+        ["true": true, "yes": true, "on": true, "false": false, "no": false, "off": false][text.lowercased()]
     }
 
     func accepts(_ value: OptionValue) -> Bool {

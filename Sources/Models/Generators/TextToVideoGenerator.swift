@@ -158,6 +158,7 @@ struct TextToVideoGenerator<Base: BundledGenerator>: BundledGenerator {
         var abilities = base.abilities
         abilities.title = title
         abilities.cost = cost
+        abilities.firstFrame = nil
         abilities.stream = abilities.stream.map { Streaming(generator: self, base: $0) }
         if let make = abilities.ablation?.make { abilities.ablation?.make = { try fromText(make($0)) } }
         if let make = abilities.withOptions { abilities.withOptions = { try fromText(make($0)) } }

@@ -170,8 +170,8 @@ extension GeneratorError: UserFacingError {
         case .setting(let name, let expected, let found, let advice):
             "\(name): expected \(expected), found \(found). \(advice)"
         case .schedulerConfig(let key, let expected, let found):
-            "scheduler_config.json: \(key) is \(found), expected \(expected). "
-                + "Use the scheduler configuration published with the model."
+            "the model's noise schedule (scheduler_config.json or config.yaml) is not supported: \(key) is "
+                + "\(found), expected \(expected). If the weights were trained with it, run them as a custom model."
         case .modelFile(let path, let expected, let found, let advice):
             "\(path): expected \(expected), found \(found). \(advice)"
         case .unknownGenerator(let id, let known):

@@ -106,6 +106,16 @@ package struct StableDiffusionTokenizer: Sendable {
         return ids + Array(repeating: padID, count: Self.length - ids.count)
     }
 
+    /// Whether `tokens` drops the end of a prompt.
+    package func cuts(_ prompt: String) -> Bool {
+        let room = Self.length - 2
+        var count = 0
+        for (text, special) in specials.cut(prompt) where count <= room {
+            count += encoder.encode(cleaned(text), limit: room + 1).count + (special == nil ? 0 : 1)
+        }
+        return count > room
+    }
+
     private func cleaned(_ text: ArraySlice<Unicode.Scalar>) -> [Unicode.Scalar] {
         switch cleaning {
         case .bert: BERTCleaning.apply(text)

@@ -65,11 +65,9 @@ extension DemoCommand {
         @OptionGroup var output: OutputOptions
 
         func validate() throws {
-            try require("--count", count)
             try require(
                 seed >= 0 && count <= split.seeds.count && seed <= split.seeds.count - count,
                 "--seed plus --count must be at most \(split.seeds.count), found --seed \(seed).")
-            try require((2...256).contains(frames ?? 2), "--frames must be 2 to 256, found \(frames ?? 0).")
             if let stranger = categories.first(where: { !DemoClip.categories.contains($0) }) {
                 throw ValidationError(
                     "unknown category “\(stranger)”; expected one of "

@@ -70,15 +70,6 @@ extension DemoCommand {
         @OptionGroup var output: OutputOptions
 
         func validate() throws {
-            try require((1...64).contains(clips), "--clips must be 1 to 64, found \(clips).")
-            if let frames {
-                try require((2...1000).contains(frames), "--frames must be 2 to 1000, found \(frames).")
-            }
-            if let frameStride {
-                try require(
-                    (1...1000).contains(frameStride),
-                    "--frame-stride must be 1 to 1000, found \(frameStride).")
-            }
             try require(!generator || metrics.isEmpty, "--metrics cannot be combined with --generator.")
             try require(
                 !generator || (videos == nil && weights == nil && strengths == nil),

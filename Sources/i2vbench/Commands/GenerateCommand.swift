@@ -12,8 +12,8 @@ struct GenerateCommand: ExampleCommand {
         discussion: """
             On the CPU, the same image, prompt, seed and settings always give the same file.
 
-            First frame: the image is resized (bilinear, no antialiasing) and centre-cropped to the size \
-            of the video. With --first-frame generate, Stable Diffusion generates it from the prompt.
+            First frame: the image is resized (bilinear, no antialiasing) and centre-cropped, as \
+            --image-fit says. With --first-frame generate, Stable Diffusion generates it from the prompt.
 
             Long videos: --chunks 3 generates three chunks, each starting from the last frame of the \
             previous one. An interrupted command resumes after the last finished chunk.
@@ -45,7 +45,10 @@ struct GenerateCommand: ExampleCommand {
     @Option(name: .shortAndLong, help: "Output video: .mp4 (H.264), .mkv (lossless) or a folder (PNG).")
     var output: String
 
-    @Option(help: "official, demo (small, for toy images), synthetic[:SALT] (random), or a diffusers folder.")
+    @Option(
+        help:
+            "official, demo (small, for toy images), synthetic[:SALT] (random), a diffusers folder, or CHECKPOINT,official."
+    )
     var weights = "official"
 
     @Option(help: "Model size for synthetic weights: full or demo.")
@@ -77,7 +80,6 @@ struct GenerateCommand: ExampleCommand {
     private var generatesFirstFrame: Bool { GeneratedFirstFrame.isRequested(by: sampling.values) }
 
     func validate() throws {
-        try require((0...51).contains(crf), "--crf must be from 0 to 51, found \(crf).")
         let hasLayoutVideo = sampling.values["layout-video"] != nil
         try require(
             image != nil || generatesFirstFrame || hasLayoutVideo,
@@ -113,7 +115,7 @@ struct GenerateCommand: ExampleCommand {
         let format = generation.generator.settings.format
         let cost = generation.generator.cost
         messages.note("\(cost.frames) frames of \(format.width)×\(format.height), \(generation.weightsLabel)")
-        for warning in generation.generator.settings.warnings { messages.note("warning: \(warning)") }
+        for warning in try generation.warnings { messages.note("warning: \(warning)") }
         let seconds = try PlanEstimate.seconds(of: cost)
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")

@@ -16,7 +16,7 @@ struct RunCommand: ShortHelpCommand {
 
     static let commonOptions = [
         "--dry-run", "--out", "--limit", "--metrics", "--weights", "--generator", "--ablate", "--vary",
-        "--seeds", "--steps", "--reference", "--device",
+        "--prompts", "--seeds", "--steps", "--device",
     ]
 
     static let examples = """

@@ -114,10 +114,6 @@ extension SuiteCommand {
 
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
-        func validate() throws {
-            try require("--count", count)
-        }
-
         func run() throws {
             var (definition, folder) = try dataset.definition()
             if let seed { definition.dataset?.seed = seed }

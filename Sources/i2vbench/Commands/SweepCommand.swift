@@ -23,7 +23,7 @@ struct SweepCommand: ShortHelpCommand {
 
             Further keys: name, weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
             lossless, device, precision, exact, match, match_size, match_length, workers, time_limit. A suite can have its own name, \
-            categories, reference, annotations, metrics, ablations and options. A system is a generator, a custom model, a control \
+            categories, prompts, reference, annotations, metrics, ablations and options. A system is a generator, a custom model, a control \
             such as still, or imported videos such as systems/SEINE.json. It can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
             relative to the plan. Options that select frames and files are keys too, such as crop and exclude.
@@ -78,9 +78,6 @@ struct SweepCommand: ShortHelpCommand {
 
     func validate() throws {
         try require(
-            saveEvery >= 0 && saveEvery.isFinite,
-            "--save-every must be at least 0 minutes, found \(saveEvery).")
-        try require(
             shard == nil || narrowing.part.isWhole,
             "--shard cannot be combined with --suite, --row or --metrics; write a smaller plan instead.")
     }
@@ -107,7 +104,7 @@ struct SweepCommand: ShortHelpCommand {
         sweep.threads = process.threads
         if process.isWorker { return try process.work(sweep.driver(), messages) }
         let interruption = Interruption()
-        let console = ConsoleObserver(messages)
+        let console = ConsoleObserver(messages, endsWithResults: !messages.json && shard == nil)
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
         try show(sweep.results(observer: console, interruption: interruption), of: sweep)

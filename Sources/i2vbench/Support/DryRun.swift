@@ -33,7 +33,7 @@ struct DryRun {
             }
             let more: JSONObject = [
                 "name": preview.plan.reportFolder, "shared_videos": preview.sharedVideos, "downloads": files,
-                "factors": Design(preview.plan.systems).records,
+                "first_samples": preview.firstRequests, "factors": Design(preview.plan.systems).records,
                 "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
                 "warnings": PlanText(preview).problems + [diskWarning].compactMap(\.self),
             ]

@@ -26,7 +26,7 @@ enum Examples {
     }
 
     /// The innermost command that words such as `demo render --help` name.
-    private static func command(named arguments: [String]) -> any ParsableCommand.Type {
+    static func command(named arguments: [String]) -> any ParsableCommand.Type {
         var command: any ParsableCommand.Type = I2VBench.self
         for word in arguments where word != "help" {
             let next = command.configuration.subcommands.first {

@@ -38,6 +38,7 @@ struct GenerationOptions: ParsableArguments {
     @Option(help: .value("a,b", "Imported models to include: names from `i2vbench import`, all, or files."))
     var systems: String?
 
+    @OptionGroup var prompts: PromptsOption
     @OptionGroup var chosen: SystemOption
 
     @Option(
@@ -66,10 +67,8 @@ struct GenerationOptions: ParsableArguments {
     var lossless = false
 
     func validate() throws {
-        try require((0...51).contains(crf), "--crf must be from 0 to 51, found \(crf).")
         try require(
             !HarnessOptions.list(generator).isEmpty, "--generator is empty; see `i2vbench list generators`.")
-        try require("--workers", workers)
         if let odd = programOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {
             throw ValidationError("--generator-option: expected name=value, found “\(odd)”.")
         }
@@ -110,6 +109,7 @@ struct GenerationOptions: ParsableArguments {
     ) throws -> RunConfiguration {
         var configuration = harness.configuration(try task(harness), computing)
         configuration.annotations = annotations
+        configuration.input.prompts = prompts.prompts
         configuration.generators = choices
         configuration.onlySystems = chosen.names
         configuration.systems = try SystemFolder(out: harness.out, suite: configuration.task.suite).files(

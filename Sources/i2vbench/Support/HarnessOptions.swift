@@ -185,11 +185,6 @@ struct HarnessOptions: ParsableArguments {
     @OptionGroup(title: "Input files") var own: SuiteOptions
     @OptionGroup(title: "Input files") var input: InputArguments
 
-    func validate() throws {
-        if timeLimit <= 0 { throw ValidationError("--time-limit must be above 0, found \(timeLimit).") }
-        if let limit, limit < 1 { throw ValidationError("--limit must be at least 1, found \(limit).") }
-    }
-
     func configuration(_ task: RunConfiguration.Task, _ computing: SharedComputeOptions) -> RunConfiguration {
         var configuration = RunConfiguration(task)
         configuration.compute = computing.compute
@@ -251,7 +246,7 @@ extension HarnessOptions {
         evaluation.configuration.compute.threads = process.threads
         if process.isWorker { return try process.work(evaluation.driver, messages) }
         let interruption = Interruption()
-        let console = ConsoleObserver(messages)
+        let console = ConsoleObserver(messages, endsWithResults: !messages.json)
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
         let found: EvaluationReport

@@ -35,3 +35,14 @@ struct InputArguments: ParsableArguments {
         return options
     }
 }
+
+/// The prompts of a test set that videos are generated for.
+struct PromptsOption: ParsableArguments {
+    @Option(
+        help: .value(
+            "file",
+            "Prompts for the input images of your own test set, in any form that `score` reads; or filenames, if the "
+                + "images are named after their prompts (default: those in the manifest or beside the images)."
+        ))
+    var prompts: String?
+}

@@ -60,7 +60,8 @@ struct PlanText {
                         ?? "\(plan.suite.id) \(plan.suite.version): \(plan.suite.title)"
                 ]),
             Fact("samples", ["\(estimate.samples)"]),
-            Fact("found", [plan.files?.summary]),
+            Fact("found", [plan.files?.summary] + fileNotes.filter { !problems.contains($0) }),
+            Fact("first", preview?.firstRequests.map(Self.text) ?? []),
             Fact("models", plan.systems.map { $0.id + label($0) }),
             Fact("factors", settings.varied),
             Fact("differing", settings.differing),
@@ -81,6 +82,21 @@ struct PlanText {
             Fact("slowest", [slowest]),
         ]
         return Self.table(facts + problems.map { Fact("warning", [$0]) })
+    }
+
+    /// What was assumed about a test set's files. Generating takes too long to learn that at the end.
+    private var fileNotes: [String] {
+        plan.systems.contains { $0.kind == .generated } ? plan.files?.notes ?? [] : []
+    }
+
+    private static func text(of request: RequestPreview) -> String {
+        func quoted(_ text: String) -> String {
+            let line = text.split(whereSeparator: \.isNewline).joined(separator: " ")
+            return "“\(line.prefix(200))\(line.count > 200 ? "…" : "")”".withoutControlCharacters
+        }
+        return
+            "\(request.sample.withoutControlCharacters): image \(request.image.withoutControlCharacters), prompt \(quoted(request.prompt)), "
+            + "negative prompt \(quoted(request.negativePrompt)), seed \(request.seed)"
     }
 
     private var comparisons: [String] {
@@ -138,7 +154,7 @@ struct PlanText {
 
     /// What somebody wants to know before the work begins: what it is worth, and how long it takes if that is long.
     var warnings: [String] {
-        var lines = plan.warnings.map { "warning: \($0)" } + plan.notices.map { "note: \($0)" }
+        var lines = plan.warnings.map { "warning: \($0)" } + (fileNotes + plan.notices).map { "note: \($0)" }
         if plan.suite.id != "demo", plan.systems.contains(where: { $0.weights == .demo }) {
             lines.append(
                 "note: the demo generator was trained only on the toy scenes of `i2vbench demo "

@@ -156,15 +156,21 @@ final class ConsoleObserver: RunObserver {
     private let messages: OutputOptions
     /// What is counted while videos are generated: they, or the steps of a single one.
     private let unit: String
+    private let endsWithResults: Bool
     private let state = Mutex(State())
-    /// The warnings that this process has printed before its videos. Neither further suites nor the results repeat them.
+    /// The messages that this process has printed. Neither further suites nor the results repeat them.
     private static let announced = Mutex<Set<String>>([])
 
     static func hasAnnounced(_ text: some StringProtocol) -> Bool {
         announced.withLock { $0.contains { $0.contains(text) } }
     }
 
-    init(_ messages: OutputOptions, generating unit: String = "generating video") {
+    /// - Parameter endsWithResults: whether the command will list the failed videos with its results. Until then, it
+    ///   says only why generating fails, once for each reason.
+    init(
+        _ messages: OutputOptions, generating unit: String = "generating video", endsWithResults: Bool = false
+    ) {
+        self.endsWithResults = endsWithResults
         self.messages = messages
         self.unit = unit
     }
@@ -173,8 +179,8 @@ final class ConsoleObserver: RunObserver {
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
         for line in PlanText(plan: plan, estimate: estimate).warnings
-        where !messages.quiet && Self.announced.withLock({ $0.insert(line).inserted }) {
-            messages.note(line)
+        where !Self.hasAnnounced(line.trimmingPrefix("note: ")) {
+            note(line)
         }
     }
 
@@ -199,12 +205,22 @@ final class ConsoleObserver: RunObserver {
 
     func note(_ text: String) {
         guard !messages.quiet else { return }
+        if endsWithResults, let failure = text.wholeMatch(of: #/(?s)failed: .*?: (.+)/#),
+            stage == .score || Self.hasAnnounced(failure.1)
+        {
+            return detail(text)
+        }
+        Self.announced.withLock { _ = $0.insert(text) }
+        write(text)
+    }
+
+    private func write(_ text: String) {
         state.withLock { state in
             if let reporter = state.reporter { reporter.log(text) } else { printToStandardError(text) }
         }
     }
 
-    func detail(_ text: String) { if messages.verbose { note(text) } }
+    func detail(_ text: String) { if messages.verbose { write(text) } }
 
     func end(_ stage: RunStage) {
         state.withLock { state in

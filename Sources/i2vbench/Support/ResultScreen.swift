@@ -40,10 +40,8 @@ struct ResultScreen {
 
     /// Whether no warning has said it before the videos. Of skipped videos, the reason follows their names.
     private static func isNew(_ remark: String) -> Bool {
-        guard let match = remark.wholeMatch(of: #/(?:note: |.* skipped for [^:]*: )(.+)/#) else {
-            return true
-        }
-        return !ConsoleObserver.hasAnnounced(match.1)
+        let match = remark.wholeMatch(of: #/(?:note: |.* skipped for [^:]*: )(.+)/#)
+        return !ConsoleObserver.hasAnnounced(match?.1 ?? remark[...])
     }
 
     /// Each line once, after the names of its suites unless all have it.

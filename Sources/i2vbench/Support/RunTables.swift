@@ -83,7 +83,9 @@ struct RunTables {
             + [pending].compactMap(\.self)
             // A line for each reason, with the metrics that it holds for and the first videos.
             + FailureGroup.all(of: content.allFailures).map { group in
-                "failed: \(group.stages.joined(separator: ", ")) of \(described(group)): \(group.reason)"
+                let isKnown = group.stages == ["generate"] && ConsoleObserver.hasAnnounced(group.reason)
+                return "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
+                    + (isKnown ? ", for the reason above" : ": \(group.reason)")
             }
     }
 

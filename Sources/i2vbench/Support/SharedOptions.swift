@@ -46,8 +46,6 @@ struct ThreadOption: ParsableArguments {
     var threads: Int?
 
     var count: Int { threads ?? ProcessInfo.processInfo.activeProcessorCount }
-
-    func validate() throws { try require("--threads", threads) }
 }
 
 /// Throws: `ValidationError` with the problem unless something holds.

@@ -7,6 +7,11 @@ import Statistics
 struct SummaryTable {
     private let main: MainTable
     private let weights: WeightMarks
+    /// The rows and columns of the table.
+    private let measures: [MainTable.Measure]
+    private let systems: [System]
+    /// In a sweep, the measures of suites that have a single model. They are listed as text, which takes far fewer lines.
+    private let listed: [MainTable.Measure]
 
     /// What the table shows. The first layout that fits the line is used.
     private enum Layout {
@@ -20,37 +25,69 @@ struct SummaryTable {
     init(_ main: MainTable) {
         self.main = main
         weights = WeightMarks(main.measures.map { main.report(of: $0).content })
+        let listed = main.measures.filter {
+            $0.suite != nil && main.report(of: $0).content.systems.count(where: \.competes) == 1
+        }
+        let tabled = main.measures.filter { !listed.contains($0) }
+        self.listed = listed
+        measures = tabled
+        systems = main.systems.filter { system in
+            listed.isEmpty || tabled.contains { main.group($0, system) != nil }
+        }
+    }
+
+    /// `ucf-101, 10 videos: fvd ↓ 27.39, fid ↓ 8.30`
+    private var listing: [String] {
+        listed.grouped(by: \.suite).flatMap { alike -> [String] in
+            guard let system = main.report(of: alike[0]).content.systems.first(where: \.competes) else {
+                return []
+            }
+            let values = alike.map { measure in
+                let cell = cell(measure, system)
+                return "\(measure.metric.id)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
+                    .replacing(" ", with: "\u{A0}")
+            }
+            let counts = alike.compactMap { main.group($0, system)?.summary.count }
+            let model = main.systems.count(where: \.competes) > 1 ? "\(main.labels[system.id]), " : ""
+            let line =
+                "\(alike[0].suite ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
+                + values.joined(separator: ", ")
+            return line.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
+                ($0 == 0 ? "" : "  ") + $1
+            }
+        }
     }
 
     var text: String {
-        var layouts: [Layout] = hasIntervals ? [.withIntervals, .named] : [.named]
-        if main.labels.keysIdentify(main.systems) { layouts.append(.numbered) }
-        let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
         let lines =
-            [
-                layout == .variantRows
-                    ? table(layout).text : table(layout).text(repeatingLeading: 2, trailing: 1)
-            ]
-            + legend(layout).joined(separator: " ").wrapped()
-        return (lines + weights.legend.flatMap { $0.wrapped() }).filter { !$0.isEmpty }.joined(
-            separator: "\n"
-        )
-        .replacing("\u{A0}", with: " ")
+            listing + (measures.isEmpty && !listed.isEmpty ? omitted : tableLines)
+            + weights.legend.flatMap { $0.wrapped() }
+        return lines.filter { !$0.isEmpty }.joined(separator: "\n").replacing("\u{A0}", with: " ")
+    }
+
+    private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [] }
+
+    private var tableLines: [String] {
+        var layouts: [Layout] = hasIntervals ? [.withIntervals, .named] : [.named]
+        if main.labels.keysIdentify(systems) { layouts.append(.numbered) }
+        let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
+        let text =
+            layout == .variantRows ? table(layout).text : table(layout).text(repeatingLeading: 2, trailing: 1)
+        return [text] + legend(layout).joined(separator: " ").wrapped()
     }
 
     private var hasIntervals: Bool {
-        main.measures.contains { measure in main.systems.contains { main.group(measure, $0)?.interval != nil }
+        measures.contains { measure in systems.contains { main.group(measure, $0)?.interval != nil }
         }
     }
 
     private func table(_ layout: Layout) -> ConsoleTable {
-        let systems = main.systems
         guard layout != .variantRows else {
-            let titles = main.measures.map {
+            let titles = measures.map {
                 ($0.suite.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
                     + $0.metric.direction.arrow
             }
-            let columns = main.measures.map { measure in aligned(systems.map { cell(measure, $0) }) }
+            let columns = measures.map { measure in aligned(systems.map { cell(measure, $0) }) }
             var table = ConsoleTable([main.labels.keys.isEmpty ? "model" : "variant"], numbers: titles)
             table.rows = systems.indices.map { row in [main.labels[systems[row].id]] + columns.map { $0[row] }
             }
@@ -61,7 +98,7 @@ struct SummaryTable {
             titles = systems.indices.map { systems[$0].competes ? "\($0 + 1)" : titles[$0] }
         }
         // The suites of a sweep need the room for their variants.
-        let hasSuites = main.measures.contains { $0.suite != nil }
+        let hasSuites = measures.contains { $0.suite != nil }
         var table = ConsoleTable(["metric", hasSuites ? "" : "better"], numbers: titles + ["videos"])
         if layout == .numbered || main.labels.isAblation {
             table.rows = main.labels.keys.map { key in
@@ -70,10 +107,10 @@ struct SummaryTable {
         }
         table.descriptionRows = table.rows.count
         let columns = systems.map { system in
-            aligned(main.measures.map { cell($0, system, withInterval: layout == .withIntervals) })
+            aligned(measures.map { cell($0, system, withInterval: layout == .withIntervals) })
         }
-        for (row, measure) in main.measures.enumerated() {
-            if let suite = measure.suite, row == 0 || main.measures[row - 1].suite != suite {
+        for (row, measure) in measures.enumerated() {
+            if let suite = measure.suite, row == 0 || measures[row - 1].suite != suite {
                 table.rows.append([suite + ":"] + [String](repeating: "", count: systems.count + 2))
             }
             let arrow = measure.metric.direction.arrow.trimmingCharacters(in: .whitespaces)
@@ -126,25 +163,25 @@ struct SummaryTable {
     /// The number of videos. If several models are ranked, only theirs count; the others show their own.
     private func videos(_ measure: MainTable.Measure) -> String {
         let ranked = Set(main.report(of: measure).aggregates.common[measure.metric.id]?.systems ?? [])
-        let systems = main.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
+        let systems = self.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
         let counts = Set(systems.compactMap { main.group(measure, $0)?.summary.count }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
     private func legend(_ layout: Layout) -> [String] {
         var sentences = main.legend(hasVariantRows: layout == .variantRows)
-        if main.measures.contains(where: { measure in
-            main.systems.contains { main.cell(measure, $0).emphasis == .best }
+        if measures.contains(where: { measure in
+            systems.contains { main.cell(measure, $0).emphasis == .best }
         }) {
             sentences.append("*\u{A0}Best.")
         }
-        if layout == .withIntervals, let report = main.measures.first.map(main.report) {
+        if layout == .withIntervals, let report = measures.first.map(main.report) {
             sentences.append("[…] \(NumberFormat.short(report.bootstrap.level * 100)) % confidence interval.")
-            sentences += main.measures.uniqued(by: \.suite).flatMap {
+            sentences += measures.uniqued(by: \.suite).flatMap {
                 main.report(of: $0).reasonsForMissingIntervals
             }.uniqued()
         }
-        return sentences + (main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [])
+        return sentences + omitted
     }
 }
 

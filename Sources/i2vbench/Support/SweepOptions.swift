@@ -1,4 +1,5 @@
 import ArgumentParser
+import Benchmarks
 import Foundation
 import I2VBenchKit
 import Tensor
@@ -83,12 +84,11 @@ struct OverrideOptions: ParsableArguments {
 
     @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
     @OptionGroup(title: "Input files") var input: InputArguments
+    @OptionGroup(title: "Input files") var prompts: PromptsOption
 
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
     func validate() throws {
-        try require("--limit", limit)
-        try require(timeLimit ?? 1 > 0, "--time-limit must be above 0, found \(timeLimit ?? 0).")
         if let odd = tables.first(where: { Int($0) == nil }) {
             throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
         }
@@ -100,6 +100,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.data = data
         overrides.annotations = annotations
         overrides.input = input.options
+        overrides.input.prompts = prompts.prompts
         overrides.limit = limit
         overrides.categories = categories.map(HarnessOptions.list) ?? []
         overrides.seeds = seeds

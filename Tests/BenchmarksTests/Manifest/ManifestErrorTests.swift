@@ -62,7 +62,7 @@ struct ManifestErrorTests {
         try expect("[]", as: "j.json", says: ["at least one sample"])
         try expect("{\"image\": 1, \"image\": 2}", as: "k.json", says: ["“image”", "twice"])
         try expect(
-            "[{\"image\": \"dog.png\", \"prompt\": [1]}]", as: "l.json", says: ["“prompt”", "a list of 1"])
+            "[{\"image\": \"dog.png\", \"prompt\": [1, 2]}]", as: "l.json", says: ["“prompt”", "a list of 2"])
         try expect("{\"a\": 1}\n{\"b\": }", as: "m.json", says: [":2:", ".jsonl"])
         try expect(String(repeating: "[", count: 5000), as: "n.json", says: ["deeper than 64"])
         try expect(
@@ -85,8 +85,8 @@ struct ManifestErrorTests {
             lines.append("\(name): &\(name) [\(aliases)]")
         }
         try expect(
-            lines.joined(separator: "\n") + "\nitems: *j\n", as: "m.yaml", says: [":1:", "&name", "*name"])
-        try expect("- image: *dog\n", as: "n.yaml", says: [":1:", "quote texts"])
+            lines.joined(separator: "\n") + "\nitems: *j\n", as: "m.yaml", says: [":6:", "*name", "16 MB"])
+        try expect("- image: *dog\n", as: "n.yaml", says: [":1:", "quote a text"])
     }
 
     @Test func missingFilesAreListedTogether() throws {

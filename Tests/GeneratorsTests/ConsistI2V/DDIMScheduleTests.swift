@@ -18,6 +18,35 @@ import Testing
         #expect(schedule.finalAlpha == 1)
     }
 
+    /// Seven steps of diffusers 0.35.2 with the prediction `sin(x + t / 200) / 2 + 0.4 x`.
+    @Test(
+        arguments: [
+            (
+                #""prediction_type": "v_prediction""#, [853, 711, 569, 427, 285, 143, 1],
+                [0.34130546, -0.42321986, -0.1242654]
+            ),
+            (
+                #""timestep_spacing": "linspace""#, [999, 832, 666, 500, 333, 166, 0],
+                [5.8313146, -0.59723526, 4.7813725]
+            ),
+            (
+                #""prediction_type": "v_prediction", "timestep_spacing": "trailing", "rescale_betas_zero_snr": true"#,
+                [999, 856, 713, 570, 428, 285, 142], [0.31053692, -0.4195458, -0.13121283]
+            ),
+        ] as [(String, [Int], [Float])])
+    func otherSchedulesEqualDiffusers(keys: String, timesteps: [Int], expected: [Float]) throws {
+        let schedule = try DDIMSchedule(
+            JSONDecoder().decode(DDIMSchedulerConfig.self, from: Data("{\(keys)}".utf8)))
+        #expect(try schedule.timesteps(7) == timesteps)
+        var sample = Tensor([3], [1.25, -0.5, 0.3])
+        for timestep in timesteps {
+            let phase = Float(timestep) / 200
+            let prediction = sample.mapped { (x: Float) -> Float in sin(x + phase) / 2 + 0.4 * x }
+            sample = schedule.step(sample, prediction: prediction, timestep: timestep, steps: 7)
+        }
+        for (found, value) in zip(sample.values, expected) { #expect(abs(found - value) < 1e-4) }
+    }
+
     @Test(arguments: [4, 10, 25, 30, 50])
     func timesteps(steps: Int) throws {
         #expect(try schedule.timesteps(steps) == goldens.integers("timesteps\(steps)"))
@@ -66,10 +95,10 @@ import Testing
         #expect(throws: GeneratorError.self) { try schedule.timesteps(1000) }
         #expect(try schedule.timesteps(999).first == 999)
         var config = DDIMSchedulerConfig()
-        config.predictionType = "v_prediction"
+        config.predictionType = "sample"
         #expect(
             throws: GeneratorError.schedulerConfig(
-                key: "prediction_type", expected: "epsilon", found: "v_prediction")
+                key: "prediction_type", expected: "epsilon or v_prediction", found: "sample")
         ) { try DDIMSchedule(config) }
     }
 

@@ -9,6 +9,9 @@ final class PlanProblems {
     func add(_ text: String, at line: Int) { list.append(PlanProblem(line: line, text)) }
 
     func addUnknown(_ kind: String, _ name: String, _ known: [String], at line: Int) {
+        if let variable = PlanPath.unsetVariable(in: name) {
+            return add("\(name): the environment variable \(variable) is not set", at: line)
+        }
         let near = NearestNames.nearest(to: name, in: known)
         let advice =
             near.isEmpty
@@ -34,7 +37,8 @@ struct PlanFields {
     let line: Int
 
     /// - Parameter known: the fields that the record may have; others are noted with the nearest of these.
-    init?(_ node: Node, _ what: String, known: [String], problems: PlanProblems) {
+    /// - Parameter keepsNull: whether `null` is a value. Otherwise such a field counts as absent.
+    init?(_ node: Node, _ what: String, known: [String], problems: PlanProblems, keepsNull: Bool = false) {
         line = node.mark?.line ?? node.mapping?.first?.value.mark?.line ?? 1
         self.problems = problems
         guard case .mapping(let mapping) = node else {
@@ -47,7 +51,11 @@ struct PlanFields {
                 problems.add("\(what): expected a field name, found \(key.kind)", at: line)
                 return nil
             }
-            return (name.string, line, value)
+            // Fields such as `x-common` only hold anchors.
+            let isAbsent =
+                known.contains(name.string)
+                ? !keepsNull && value.scalar?.isWrittenNull == true : name.string.hasPrefix("x-")
+            return isAbsent ? nil : (name.string, line, value)
         }
         for field in fields where !known.contains(field.name) {
             problems.addUnknown("field", field.name, known, at: field.line)

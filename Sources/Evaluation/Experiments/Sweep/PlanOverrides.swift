@@ -158,6 +158,7 @@ public struct PlanOverrides: Sendable {
                 fields.set("exclude", list: input.exclude)
                 fields.set("key_column", input.keyColumn)
                 fields.set("prompt_column", input.promptColumn)
+                fields.set("prompts", input.prompts.map { PathKind(at: $0) == nil ? $0 : Self.fullPath($0) })
             }
             if let suite = definition(of: entry) {
                 fields.set("data", locations.data(of: suite).map(Self.fullPath))

@@ -43,7 +43,8 @@ extension SweepPlanReader {
         }
         guard
             let fields = PlanFields(
-                field.value, "options", known: (known + accepted).uniqued(), problems: problems)
+                field.value, "options", known: (known + accepted).uniqued(), problems: problems,
+                keepsNull: true)
         else { return [] }
         return accepted.compactMap { name in
             // For a custom model, `weights` is an option like any other.
@@ -88,6 +89,7 @@ extension SweepPlanReader {
     private func value(_ node: Placed<Node>, of field: String, option: GeneratorOption?) -> GivenSetting
         .Value?
     {
+        if node.value.scalar?.isWrittenNull == true { return .standard }
         guard let option else {
             if let value = OptionValue(node.value, in: file.parentFolder) {
                 return .init(value, written: node.value.scalar?.string)

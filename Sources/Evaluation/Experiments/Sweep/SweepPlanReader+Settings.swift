@@ -26,8 +26,8 @@ extension SweepPlanReader {
         run.weightsOrigin = fields.line(of: "weights") == PlanProblem.commandLine ? .commandLine : .plan
         run.encoding = encoding(fields)
         run.compute = Compute(allowsWinograd: fields.flag("exact") != true, device: device)
-        run.workers = fields.integer("workers", in: 1...1024) ?? run.workers
-        run.timeLimit = fields.number("time_limit", in: 0.001...1e9) ?? run.timeLimit
+        run.workers = fields.integer("workers", in: NumericOption.workers) ?? run.workers
+        run.timeLimit = fields.number("time_limit", in: NumericOption.timeLimit) ?? run.timeLimit
         run.match = fields.word("match", of: SampleMatching.Choice.allCases.map(\.rawValue))
             .flatMap(SampleMatching.Choice.init(rawValue:))
         run.fitting.matchesSize = fields.flag("match_size") ?? false
@@ -174,7 +174,7 @@ extension SweepPlanReader {
     }
 
     private func encoding(_ fields: PlanFields) -> VideoEncoding {
-        let quality = fields.number("crf", in: 0...51)
+        let quality = fields.number("crf", in: NumericOption.crf)
         guard fields.flag("lossless") == true else {
             return quality.map { .h264(quality: $0) } ?? .standard
         }

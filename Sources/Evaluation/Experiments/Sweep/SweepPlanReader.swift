@@ -12,7 +12,7 @@ struct SweepPlanReader {
         "name", "suites", "systems", "seeds", "ablations", "metrics", "weights", "generator_weights",
         "options", "protocol", "negative_prompt", "crf", "lossless", "device", "precision", "exact",
         "with_published", "workers", "time_limit", "match", "match_size", "match_length", "margin",
-        "until_decided",
+        "until_decided", "prompts",
     ]
 
     let file: String
@@ -58,9 +58,17 @@ struct SweepPlanReader {
     }
 
     /// Paths of a plan are relative to its file.
-    func path(_ text: String) -> String {
-        let holder = URL(fileURLWithPath: file).deletingLastPathComponent()
-        return URL(fileURLWithPath: text, relativeTo: holder).standardizedFileURL.path
+    func path(_ text: String) -> String { PlanPath.full(text, in: file.parentFolder) }
+
+    /// The file that the field `prompts` names, or a word such as `filenames`.
+    func prompts(_ fields: PlanFields) -> String? {
+        guard let text = fields.text("prompts") else { return nil }
+        if PathKind(at: path(text.value)) != nil { return path(text.value) }
+        if text.value != InputOptions.promptsInFileNames {
+            problems.add(
+                "prompts: \(path(text.value)) does not exist (paths are relative to the plan)", at: text.line)
+        }
+        return text.value
     }
 
     private func name(_ fields: PlanFields) -> String {
@@ -95,7 +103,7 @@ struct SweepPlanReader {
 extension SweepPlanReader {
     private static let suiteFields = [
         "suite", "data", "name", "limit", "categories", "reference", "annotations", "metrics", "ablations",
-        "options", "table", "include", "exclude", "key_column", "prompt_column",
+        "options", "table", "include", "exclude", "key_column", "prompt_column", "prompts",
     ]
 
     private func suiteEntries(
@@ -105,12 +113,14 @@ extension SweepPlanReader {
             problems.add("suites: expected at least one suite, found none", at: fields.line)
             return []
         }
+        let commonPrompts = prompts(fields)
         var entries: [SweepPlan.SuiteEntry] = []
         for node in nodes {
             guard let (id, own) = named(node, in: "suites", "ID", known: Self.suiteFields),
                 var entry = suiteEntry(id, own)
             else { continue }
             if let own { addSettings(own, to: &entry, generators, common: common) }
+            entry.input.prompts = own.flatMap(prompts) ?? commonPrompts
             if let other = entries.first(where: { $0.name == entry.name }) {
                 problems.add(
                     "suites: “\(entry.name)” is also on line \(other.line); give one of them another “name”",
@@ -236,13 +246,17 @@ extension SweepPlanReader {
                     "generator", id.value, GeneratorRegistry.ids + WorkerProgram.adapterNames, at: id.line)
             }
         }
+        nameByDifferences(&generators)
         checkNames(generators, systems)
         return (generators, systems)
     }
 
     /// The full path of a program beside the plan, or the name of an adapter; nil for neither.
     func program(_ name: String) -> String? {
-        guard let path = WorkerProgram.path(named: name, in: file.parentFolder) else { return nil }
+        let isPath = name.contains("/")
+        guard let path = WorkerProgram.path(named: isPath ? path(name) : name, in: file.parentFolder) else {
+            return nil
+        }
         return WorkerProgram.adapterNames.contains(name) && path.hasPrefix(WorkerProgram.adapters)
             ? name : path
     }
@@ -259,28 +273,8 @@ extension SweepPlanReader {
                 problems.add("name: expected a display name, found “\(name.value)”", at: name.line)
             }
             generator.choice.name = name.value
-        } else if !generator.isProgram, let difference = Self.difference(of: generator) {
-            generator.choice.name = "\(generator.title) (\(difference))"
         }
         return generator
-    }
-
-    /// What tells a generator from its usual form; nil for that.
-    private static func difference(of generator: NamedGenerator) -> String? {
-        let fixed = generator.choice.settings.filter { !$0.isFactor }
-        let parts = (generator.choice.bundled?.settings ?? []).compactMap { option -> String? in
-            guard let text = fixed.last(where: { $0.name == option.name })?.values[0].text else { return nil }
-            if option.name == VariantSetting.weights {
-                return "weights \(text.split(separator: "/").last ?? "")"
-            }
-            if option.name == VariantSetting.negativePrompt { return "avoiding “\(text)”" }
-            return switch option.value(of: text) {
-            case .flag(true): option.name
-            case .flag(false): "\(option.name) off"
-            case let value: "\(option.name) \(value?.text ?? text)"
-            }
-        }
-        return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
     private func imported(_ name: Placed<String>, _ own: PlanFields?, _ systems: inout [Imported]) {

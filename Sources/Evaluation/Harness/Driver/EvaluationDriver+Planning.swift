@@ -1,6 +1,7 @@
 import Benchmarks
 import Checkpoints
 import Foundation
+import Generators
 import Store
 import Tensor
 
@@ -17,6 +18,8 @@ package struct PlanPreview: Sendable {
     package var hasStandInGenerator: Bool
     /// Everything that would be skipped or fail.
     package var warnings: [String]
+    /// Empty if nothing is generated, or the dataset is missing.
+    package var firstRequests: [RequestPreview]
 }
 
 extension EvaluationDriver {
@@ -107,7 +110,8 @@ extension EvaluationDriver {
                 "official weights are missing and downloads are off, so \(effect); "
                     + "`\(draft.downloads.command)` downloads them")
         }
-        warnings += PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).lines
+        warnings += try checkNetworks(of: draft.resolved)
+        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).lines
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)
@@ -115,7 +119,16 @@ extension EvaluationDriver {
         return PlanPreview(
             plan: draft.resolved.plan, estimate: try estimate(complete, request, store, shared: shared),
             sharedVideos: shared.units.count, downloads: draft.downloads,
-            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings)
+            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings,
+            firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [])
+    }
+
+    /// Finds what generating would find when it loads the networks, on the CPU.
+    private func checkNetworks(of resolved: ResolvedPlan) throws -> [String] {
+        try Compute.$current.withValue(Compute(threads: compute.threads)) {
+            try resolved.sources.uniqued(by: \.model).flatMap { try $0.abilities?.checkNetworks?() ?? [] }
+                .uniqued()
+        }
     }
 
     /// The plan of the first request as it is today, without stand-ins, and its remaining work.

@@ -29,7 +29,7 @@ extension EvaluationDriver {
             if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
             GalleryFiles.removePreviews(of: overwritten.units, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
-                for line in PlanWarnings(plan, decoder: try GuardedDecoder(store)).lines {
+                for line in try PlanWarnings(plan, decoder: GuardedDecoder(store)).lines {
                     observer.note("warning: \(name)\(line)")
                 }
             }
@@ -37,6 +37,19 @@ extension EvaluationDriver {
             bytes += estimate.disk
         }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
+    }
+
+    /// The stores that can be opened. Each of the others is named, because its results have to be computed again.
+    func readable(_ stores: [String], _ observer: any RunObserver) -> [String] {
+        stores.filter { path in
+            do {
+                _ = try Store(path: path, access: .readOnly)
+                return true
+            } catch {
+                observer.note("warning: earlier results of the same videos cannot be reused: \(error)")
+                return false
+            }
+        }
     }
 
     /// Names the settings that do not take effect, once for all suites that they concern.

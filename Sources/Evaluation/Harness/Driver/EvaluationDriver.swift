@@ -71,9 +71,8 @@ package struct EvaluationDriver: Sendable {
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked()) {
             var plans = try plans(observer, interruption)
-            for index in plans.indices where !context.recomputes {
-                plans[index].relatedStores = context.folder.relatedStores
-            }
+            let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
+            for index in plans.indices { plans[index].relatedStores = related }
             for plan in plans { try plan.plan.checkStoppingWeights() }
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }

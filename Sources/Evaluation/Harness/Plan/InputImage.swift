@@ -35,7 +35,7 @@ final class InputImage {
 
 extension SampleRecord {
     /// Looks up what a sample stands for: the hashes of its files, or of the pixels of an image that is rendered
-    /// or cut out of a video. A file that cannot be read has no hash; the sample fails later, with the reason.
+    /// or cut out of a video. If a file cannot be read, the sample fails later, with the reason.
     ///
     /// - Parameters:
     ///   - fromImage: whether videos are made from the sample's input image.
@@ -50,8 +50,8 @@ extension SampleRecord {
 
     /// - Parameter input: nil where the videos are finished.
     init(_ sample: Sample, position: Int, suite: any Suite, input: InputImage?) throws {
-        let imageHash =
-            if let image = sample.image { try? FileHash.ofImage(at: image) } else { input?.pixels?.hash }
+        let imageHash: String? =
+            if let image = sample.image { FileHash.identifying(imageAt: image) } else { input?.pixels?.hash }
         let videoHash = (input == nil ? sample.video : sample.reference).flatMap { try? FileHash.of($0) }
         let fields: [String?] = [
             sample.id, sample.category, sample.prompt, imageHash, videoHash, sample.scene,

@@ -110,7 +110,7 @@ extension PlanEstimate {
             let stored = try StoredVideos(store, resolved, system: index)
             guard !stored.isEmpty else { continue }
             for member in resolved.members {
-                for seed in system.seeds.map(Int.init) {
+                for seed in system.seeds.map(\.stored) {
                     var unit = RunUnit(expected: member.id, system: index, seed: seed, video: -1)
                     guard !known.contains(VideoAddress(unit)),
                         let found = stored.video(of: member, seed: seed)

@@ -126,6 +126,10 @@ public struct PlanResolver: Sendable {
         if let outline { return outline }
         var suites = suites
         suites.inputOptions = configuration.input
+        suites.inputOptions.match = configuration.match
+        suites.inputOptions.needsPrompts =
+            configuration.task.isGenerating
+            && configuration.generators.contains { $0.bundled?.descriptor.isControl != true }
         switch configuration.task {
         case .score(let videos, let prompts, let images):
             return try suites.systems(

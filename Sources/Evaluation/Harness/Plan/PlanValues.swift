@@ -1,4 +1,5 @@
 import Foundation
+import Generators
 import Workers
 import Yams
 
@@ -20,8 +21,7 @@ extension OptionValue {
 
     /// What stands in quotes is text. A path with a slash that leads from the settings' folder to a file becomes a full one.
     package init(_ scalar: Node.Scalar, in folder: String) {
-        let place = URL(fileURLWithPath: folder.isEmpty ? "." : folder, isDirectory: true)
-        let path = URL(fileURLWithPath: scalar.string, relativeTo: place).standardizedFileURL.path
+        let path = PlanPath.full(scalar.string, in: folder)
         if scalar.string.contains("/"), FileManager.default.fileExists(atPath: path) {
             self = .text(path)
         } else {
@@ -36,13 +36,10 @@ extension Node.Scalar {
 
     package var isNull: Bool { isPlain && ["", "~", "null", "Null", "NULL"].contains(string) }
 
-    package var flag: Bool? {
-        switch string.lowercased() {
-        case "true", "yes": true
-        case "false", "no": false
-        default: nil
-        }
-    }
+    /// `null` or `~`. Nothing at all after a key is more likely a slip.
+    package var isWrittenNull: Bool { isNull && !string.isEmpty }
+
+    package var flag: Bool? { GeneratorOption.truthValue(of: string) }
 }
 
 extension Node {

@@ -22,9 +22,12 @@ struct PlanWarnings {
     }
 
     var lines: [String] {
-        missingWeights + unreadableInputs + missingVideos
-            + Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
-            + fewSamples + Self.sentences(smallSets) + unusedMargins + metricAdvice
+        get throws {
+            let inputs = try GeneratorInputs(resolved, decoder: decoder).warnings
+            let ofMetrics = Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
+            let ofTests = fewSamples + Self.sentences(smallSets) + unusedMargins
+            return missingWeights + inputs + missingVideos + ofMetrics + ofTests + metricAdvice
+        }
     }
 
     /// What happens to one metric, such as "will be skipped: no prompt".
@@ -41,7 +44,7 @@ struct PlanWarnings {
     }
 
     /// `a, b, c and 3 more`
-    private static func listed(_ names: [String]) -> String {
+    static func listed(_ names: [String]) -> String {
         names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
     }
 
@@ -171,30 +174,6 @@ struct PlanWarnings {
         }
     }
 
-    private var unreadableInputs: [String] {
-        guard plan.systems.contains(where: { $0.kind == .generated }) else { return [] }
-        func read(_ sample: Sample) throws -> RGBImage {
-            try decoder?.firstFrame(of: sample, in: resolved.suite) ?? resolved.suite.firstFrame(of: sample)
-        }
-        // A frame that is cut out of a video has a hash only if it could be read; a file has one whatever it holds.
-        let unreadable = resolved.members.filter { member in
-            member.imageHash == nil
-                || member.sample.image != nil
-                    && InputImage(of: member.sample, in: resolved.suite, read: read).pixels == nil
-        }
-        guard let first = unreadable.first else { return [] }
-        var reason = ""
-        do {
-            _ = try read(first.sample)
-        } catch {
-            reason = ": \(error)"
-        }
-        return [
-            "\(unreadable.count) of \(CountText.text(resolved.members.count, "sample")) will fail, because the "
-                + "input image cannot be read (\(Self.listed(unreadable.map(\.id))))\(reason)"
-        ]
-    }
-
     /// Imported systems in a suite; for scored folders, matching has told this already.
     private var missingVideos: [String] {
         guard resolved.suite.finished == nil else { return [] }
@@ -231,9 +210,9 @@ struct PlanWarnings {
 }
 
 extension MetricInput {
-    /// Adapts a message to the commands that read a test set: only `score` has options for prompts and images.
+    /// Adapts a message to the commands that read a test set: only `score` has an option for images.
     package static func withoutScoreOptions(_ message: String) -> String {
-        message.replacing(#/(add (?:prompts|images)) with \S+ [A-Z]+ or (in the manifest)/#) {
+        message.replacing(#/(add images) with \S+ [A-Z]+ or (in the manifest)/#) {
             "\($0.1) \($0.2)"
         }
     }

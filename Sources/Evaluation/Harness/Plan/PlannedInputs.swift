@@ -46,7 +46,7 @@ struct PlannedInputs {
         values.prompt = sample.prompt
         values.image =
             sample.image == shared.image
-            ? shared.imageHash : sample.image.flatMap { try? FileHash.ofImage(at: $0) }
+            ? shared.imageHash : sample.image.map(FileHash.identifying(imageAt:))
         values.objects = sample.objects
         values.scene = sample.scene
         values.labels = sample.completedLabels

@@ -45,7 +45,7 @@ struct PlannedVideos {
                     // The suite's own clips are written for each sample; only generated videos are found by their keys.
                     let key = GenerationKey(
                         generator: system.kind == .generated ? generator : generator + member.hash,
-                        sample: member, seed: Int(seed), encoding: plan.encoding)
+                        sample: member, seed: seed.stored, encoding: plan.encoding)
                     return Video(key: key, system: index, sample: member.id)
                 }
             }

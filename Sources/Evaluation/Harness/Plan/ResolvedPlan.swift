@@ -27,6 +27,8 @@ public struct PlannedSystem: Sendable {
     var model: Int?
     /// For a custom generator: the files that its options name.
     private(set) var optionFiles: OptionFiles?
+    /// nil unless it generates its videos.
+    private(set) var abilities: GeneratorAbilities?
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
 
@@ -41,6 +43,7 @@ public struct PlannedSystem: Sendable {
                 id: abilities.title ?? generator.identity.id, generator: generator.identity,
                 toggles: abilities.ablation?.current), .generator { generator }, cost: abilities.cost)
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
+        self.abilities = abilities
         optionFiles = (generator as? ExternalGenerator)?.optionFiles
     }
 

@@ -283,13 +283,13 @@ package enum SeedList {
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
             let ends = part.trimmingPrefix(while: \.isWhitespace).split(
                 separator: "..", omittingEmptySubsequences: false)
-            let numbers = ends.compactMap { Int64($0.filter { !$0.isWhitespace }) }
+            let numbers = ends.compactMap { UInt64($0.filter { !$0.isWhitespace }) }
             guard numbers.count == ends.count, let first = numbers.first, let last = numbers.last,
-                numbers.count <= 2, first >= 0, first <= last
+                numbers.count <= 2, first <= last
             else { throw RunnerError.noSeeds(found: text) }
-            let total = seeds.count + Int(min(last - first, Int64(Int32.max))) + 1
+            let total = seeds.count + Int(min(last - first, UInt64(Int32.max))) + 1
             try Limits.require(total, atMost: Limits.seeds, "seeds", of: "--seeds", advice: "Use fewer.")
-            seeds += (first...last).map(UInt64.init)
+            seeds += first...last
         }
         return seeds.uniqued()
     }
@@ -306,4 +306,14 @@ package enum SeedList {
         }
         return parts.joined(separator: ",")
     }
+}
+
+extension UInt64 {
+    /// A seed as the store keeps it. SQLite's integers are signed, so seeds from 2⁶³ on become negative.
+    var stored: Int { Int(truncatingIfNeeded: self) }
+}
+
+extension RunUnit {
+    /// The seed as the user wrote it.
+    var planSeed: UInt64 { UInt64(truncatingIfNeeded: seed) }
 }

@@ -105,7 +105,7 @@ package struct JoinedReport {
         report.bold = bold
         if !formats.isDisjoint(with: [.markdown, .html, .latex]) {
             report.worstCasePictures = try WorstCasePictures(runs: runs, folder: folder).write(
-                report.worstVideos)
+                report.worstVideos, note: note)
         }
         if formats.contains(.markdown) {
             report.animationPath = try SideBySidePicture(runs: runs, folder: folder).write(for: report)

@@ -36,7 +36,7 @@ extension RunReport {
         let pictures = try sheets.write(to: folder)
         var report = try report(withPublished: withPublished, pictures: pictures)
         report.worstCasePictures = try WorstCasePictures(runs: [(self, folder)], folder: folder).write(
-            report.worstVideos)
+            report.worstVideos, note: observer.note)
         report.animationPath = try SideBySidePicture(runs: [(self, folder)], folder: folder).write(
             for: report)
         let files = GalleryFiles(report: self, decoder: decoder, folder: folder)

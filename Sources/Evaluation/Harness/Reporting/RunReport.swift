@@ -1,3 +1,4 @@
+import Benchmarks
 import Files
 import Foundation
 import Media
@@ -69,6 +70,9 @@ package struct RunReport {
         for index in units.indices {
             if let rate = plan.frameSelection(of: units[index]).rate {
                 units[index].file?.framesPerSecond = rate
+            } else if units[index].file?.framesPerSecond == 0 {
+                // Earlier versions of `import-scores` stored no rate for arrays and folders of frames.
+                units[index].file?.framesPerSecond = plan.suite.settings.framesPerSecond
             }
         }
     }
@@ -90,8 +94,8 @@ package struct RunReport {
             plan.systems.enumerated().flatMap { place, system in
                 (system.seeds.isEmpty ? [0] : system.seeds).map { seed in
                     RunUnit(
-                        absent: sample.id, system: place, seed: Int(seed),
-                        cause: .noVideo(system: system.id, number: Int(seed)))
+                        absent: sample.id, system: place, seed: seed.stored,
+                        cause: .noVideo(system: system.id, number: seed.stored))
                 }
             }
         }
@@ -248,7 +252,7 @@ extension RunReport {
     }
 
     /// The first seed of a system's videos.
-    func seed(of system: Int) -> Int { Int(plan.systems[system].seeds.first ?? 0) }
+    func seed(of system: Int) -> Int { plan.systems[system].seeds.first?.stored ?? 0 }
 
     func key(_ unit: RunUnit) -> ReportContent.VideoKey {
         plan.key(of: unit, category: samplesByID[unit.sample]?.category ?? "")
@@ -256,7 +260,7 @@ extension RunReport {
 
     /// The seed or number of a video; nil for one that came finished and alone.
     func seed(_ unit: RunUnit) -> UInt64? {
-        plan.systems[unit.system].seeds.isEmpty ? nil : UInt64(unit.seed)
+        plan.systems[unit.system].seeds.isEmpty ? nil : unit.planSeed
     }
 
     /// Why a video has no value of a metric, as far as its sample tells.

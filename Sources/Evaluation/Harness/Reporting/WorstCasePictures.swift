@@ -29,8 +29,9 @@ struct WorstCasePictures {
 
     /// Returns the pictures' paths below the folder. A video whose file is gone or has changed gets none.
     ///
+    /// - Parameter note: is told why a picture could not be drawn.
     /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
-    func write(_ cases: [WorstCase]) throws -> [ReportContent.VideoKey: String] {
+    func write(_ cases: [WorstCase], note: (String) -> Void) throws -> [ReportContent.VideoKey: String] {
         var paths: [ReportContent.VideoKey: String] = [:]
         for (run, home) in runs {
             let jobs = jobs(for: cases.filter { paths[$0.video] == nil }, in: run)
@@ -44,7 +45,13 @@ struct WorstCasePictures {
                     && (try? decoder.check(job.path, content: job.sha256)) != nil
             }
             let folder = folder
-            _ = try Parallel.map(readable.count) { try Self.draw(readable[$0], in: folder) }
+            let strips = Parallel.map(readable.count) { place in
+                Result { try Self.draw(readable[place], in: folder) }
+            }
+            for case .failure(let error) in strips {
+                guard !error.endsRun else { throw error }
+                note("warning: the report lacks the picture of a worst frame: \(error)")
+            }
             for job in jobs where exists(job) { paths[job.video] = job.name }
         }
         let used = Set(paths.values)
@@ -81,12 +88,12 @@ struct WorstCasePictures {
     }
 
     private static func draw(_ job: Job, in folder: URL) throws {
-        guard let strip = try? strip(job) else { return }
+        let strip = try strip(job)
         let image = strip.render(titles: ["frame \(job.earlierFrame)", "frame \(job.frame)"])
         try PNGWriter.write(image, to: folder.appendingPathComponent(job.name).path)
     }
 
-    private static func strip(_ job: Job) throws -> FrameStrip? {
+    private static func strip(_ job: Job) throws -> FrameStrip {
         let reader = try VideoReader(path: job.path)
         var earlier: RGBImage?
         for number in 0...job.frame {
@@ -96,6 +103,7 @@ struct WorstCasePictures {
                 return FrameStrip(earlier: earlier, later: try image.cropped(to: job.crop, of: job.path))
             }
         }
-        return nil
+        throw MediaError.noFrames(
+            path: job.path, found: "\(reader.frameCount), of which number \(job.frame) is needed")
     }
 }

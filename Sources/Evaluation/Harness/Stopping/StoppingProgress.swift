@@ -96,6 +96,6 @@ extension RunPlan {
         let system = systems[unit.system]
         return ReportContent.VideoKey(
             sample: unit.sample, category: category, system: system.id,
-            seed: system.seeds.isEmpty ? nil : UInt64(unit.seed))
+            seed: system.seeds.isEmpty ? nil : unit.planSeed)
     }
 }

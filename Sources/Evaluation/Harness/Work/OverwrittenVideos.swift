@@ -34,7 +34,7 @@ struct OverwrittenVideos {
     func warning(consequence: String) -> String? {
         guard !units.isEmpty else { return nil }
         let names = units.map { unit in
-            "\(unit.sample) (\(plan.systems[unit.system].id), seed \(unit.seed), \(unit.file?.path ?? ""))"
+            "\(unit.sample) (\(plan.systems[unit.system].id), seed \(unit.planSeed), \(unit.file?.path ?? ""))"
         }
         let count = CountText.text(units.count, "video was", "videos were")
         return "\(count) overwritten with another video and \(consequence): \(names.joined(separator: ", "))"

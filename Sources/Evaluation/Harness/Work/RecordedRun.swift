@@ -48,7 +48,7 @@ struct RecordedRun {
 
     func describe(_ unit: RunUnit) -> String {
         let system = resolved.plan.systems[unit.system]
-        let seed = system.kind == .generated ? ", seed \(unit.seed)" : ""
+        let seed = system.kind == .generated ? ", seed \(unit.planSeed)" : ""
         return unit.sample + (resolved.plan.systems.count > 1 ? " (\(system.id)\(seed))" : "")
     }
 

@@ -132,7 +132,7 @@ struct VideoMaker {
         return GenerationRequest(
             firstFrame: try decoder.firstFrame(of: sample, in: resolved.suite), prompt: sample.prompt ?? "",
             negativePrompt: resolved.sources[unit.system].negativePrompt,
-            seed: SampleSeed.derive(planSeed: UInt64(unit.seed), sampleID: unit.sample))
+            seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample))
     }
 
     /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
@@ -309,7 +309,8 @@ struct VideoFolder {
     }
 
     func path(of key: GenerationKey) -> String {
-        let name = "\(path)/\(Self.safe(key.sample))-\(key.inputsDigest.prefix(8))-seed\(key.seed)"
+        let name =
+            "\(path)/\(Self.safe(key.sample))-\(key.inputsDigest.prefix(8))-seed\(UInt64(truncatingIfNeeded: key.seed))"
         return fileExtension.isEmpty ? name : "\(name).\(fileExtension)"
     }
 

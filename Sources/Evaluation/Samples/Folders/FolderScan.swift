@@ -57,6 +57,7 @@ package struct FolderScan {
             try addCaptions(free, to: Array(samples.indices))
             try addPrompts(free)
             tell(try issues.filter { try !addPrompts(in: $0) })
+            useNamedPrompts()
         }
         counts.see(tree, using: used)
     }

@@ -123,18 +123,51 @@ extension FolderScan {
         let known = Set(folders.map(\.path))
         // The nearest prompts win.
         for folder in folders.sorted(by: { $0.path.utf8.count > $1.path.utf8.count }) {
-            guard let (path, files) = prompts(in: folder, known) else { continue }
+            guard let (path, files) = prompts(in: folder, known),
+                tree.absolute(path).standardizedPath != options.prompts?.standardizedPath
+            else { continue }
             let below = members[folder.path, default: []].filter { samples[$0].prompt == nil }
             guard !below.isEmpty else { continue }
             let source = PromptSource(file: tree.absolute(path), options: options)
-            used.formUnion(files + (source.videos == nil ? [] : [folder.path + "videos.txt"]))
+            used.formUnion(files + [source.nameList(for: samples).map(tree.relative)].compactMap(\.self))
+            let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
             do {
-                let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
-                if let text = try source.give(to: &samples, below, besides: others).text { counts.note(text) }
+                if let text = try give(source, to: below, besides: others).text { counts.note(text) }
             } catch let error as SuiteError {
                 try tell(error, below)
             }
         }
+    }
+
+    /// `--match` may be meant for other files, such as reference videos. So it decides only where names do not.
+    private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws
+        -> MatchReport
+    {
+        do {
+            return try source.give(to: &samples, members, besides: others)
+        } catch is SuiteError where options.match != nil {
+            return try PromptSource(file: source.file, by: options.match, options: options)
+                .give(to: &samples, members, besides: others)
+        }
+    }
+
+    /// Counts the file of `--prompts` as used, if it lies in this folder.
+    mutating func useNamedPrompts() {
+        guard let file = options.prompts else { return }
+        let list = PromptSource(file: file, options: options).nameList(for: samples)
+        use([file] + [list].compactMap(\.self), in: tree.folders)
+    }
+
+    /// Files that may hold prompts, and that no sample uses.
+    var unusedTexts: [String] {
+        let endings = ["txt", "caption", ManifestText.parquet, "xlsx"] + ManifestText.extensions
+        let others = ["readme", "license", "licence", "requirements"]
+        let ofExcluded = Set(excluded.compactMap { $0.file.map(tree.relative)?.withoutEnding })
+        return tree.files.filter { path in
+            !used.contains(path) && endings.contains(path.fileEnding)
+                && !ofExcluded.contains(path.withoutEnding)
+                && !others.contains(path.fileName.withoutEnding.lowercased())
+        }.map(tree.absolute)
     }
 
     /// Takes the prompts from a `metadata` table that names the videos without their paths. Returns whether it does.
@@ -160,9 +193,12 @@ extension FolderScan {
             .first { !$1.isEmpty && $1.allSatisfy(Caption.isText) }
     }
 
-    /// Finished videos do without prompts that cannot be read; those for generation do not.
+    /// Finished videos do without prompts that cannot be read; those for generation do not, unless the user names others.
     private mutating func tell(_ error: SuiteError, _ members: [Int]) throws {
-        guard purpose != .inputs else { throw error }
+        guard purpose != .inputs else {
+            if options.prompts == nil { throw error }
+            return
+        }
         counts.note("\(error)")
         for index in members where samples[index].prompt == nil { samples[index].promptIssue = "\(error)" }
     }

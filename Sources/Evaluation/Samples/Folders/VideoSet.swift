@@ -138,17 +138,13 @@ public struct VideoSet: Sendable {
     }
 
     private mutating func add(prompts file: String, by choice: SampleMatching.Choice?) throws {
-        guard PathKind(at: file) != nil else {
-            throw SuiteError.unreadable(file: file, reason: "no such file")
-        }
+        let source = try PromptSource(named: file, by: choice, options: options)
         if let list = VBenchPrompts(file: file) {
             vbenchDimensions = try list.give(to: &samples, counts: &counts)
             return
         }
         do {
-            matches.append(
-                try PromptSource(file: file, by: choice, options: options).give(
-                    to: &samples, Array(samples.indices), besides: excluded))
+            matches.append(try source.give(to: &samples, Array(samples.indices), besides: excluded))
         } catch let error as SuiteError {
             counts.note("\(error)")
             for index in samples.indices where samples[index].prompt == nil {

@@ -12,11 +12,24 @@ package struct MatchReport: Sendable {
     private var example: (video: String, file: String)?
     /// What else was assumed about the files.
     var remarks: [String] = []
+    /// What the files belong to, such as `video`.
+    var owner: String
+
+    /// For as many videos that each have what their name says.
+    init(byName videos: Int, place: String, use: SampleMatching.Use) {
+        self.place = place
+        self.use = use
+        self.videos = videos
+        rule = .name
+        unused = []
+        owner = use.owner
+    }
 
     package init(
         _ matching: SampleMatching, place: String, use: SampleMatching.Use, videos: [String], files: [String]
     ) {
         (self.place, self.use, rule, self.videos) = (place, use, matching.rule, videos.count)
+        owner = use.owner
         without = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
         example = matching.pairs.first.map { (videos[$0], files[$1]) }
@@ -45,8 +58,8 @@ package struct MatchReport: Sendable {
         }
         let count =
             without.isEmpty
-            ? CountText.text(videos, "\(use.owner) has", "\(use.owner)s have")
-            : "\(videos - without.count) of \(videos) \(use.owner)s have"
+            ? CountText.text(videos, "\(owner) has", "\(owner)s have")
+            : "\(videos - without.count) of \(videos) \(owner)s have"
         var parts = ["\(place): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
         if let rule { parts[0] += ", \(rule.text)" }
         if let example, rule?.isObvious == false { parts[0] += " (\(example.video) has \(example.file))" }
@@ -55,7 +68,7 @@ package struct MatchReport: Sendable {
         }
         if !unused.isEmpty {
             parts.append(
-                CountText.text(unused.count, "\(use.noun) matches", "\(use.noun)s match") + " no \(use.owner)"
+                CountText.text(unused.count, "\(use.noun) matches", "\(use.noun)s match") + " no \(owner)"
                     + examples(unused))
         }
         return (parts + remarks).joined(separator: "; ")
@@ -102,7 +115,9 @@ extension SampleMatching.Failure {
     /// What is wrong, with one way out.
     ///
     /// - Parameter place: the file or folder that the second list comes from.
-    package func text(_ place: String, _ use: SampleMatching.Use) -> String {
+    /// - Parameter owner: what the first list holds, if not videos.
+    package func text(_ place: String, _ use: SampleMatching.Use, owner: String? = nil) -> String {
+        let owner = owner ?? use.owner
         func short(_ name: String) -> String { String(name.prefix(80)) }
         switch self {
         case .ambiguous(let name, let others):
@@ -114,7 +129,7 @@ extension SampleMatching.Failure {
             let advice =
                 switch use {
                 case .systems, .joined: "give the videos of one sample the same name in every folder"
-                case .prompts: "use the names of the videos in the file"
+                case .prompts: "use the names of the \(owner)s in the file"
                 case .import: "name the videos after the ids of their samples, or list them in a manifest"
                 case .clips where Set(others.map { FileName($0).leaf }).count == 1:
                     "to compare several models, give each model's folder separately; otherwise put "
@@ -134,11 +149,11 @@ extension SampleMatching.Failure {
             }
             let advice =
                 use == .prompts
-                ? "write a name and a prompt in each line, or, if prompts and videos are in the same "
+                ? "write a name and a prompt in each line, or, if prompts and \(owner)s are in the same "
                     + "order, add --match order"
                 : "rename them, or add --match order if there are equally many"
             return
-                "\(place): no \(use.noun) has the name of a \(use.owner); \(use.owner)s are called \(called[0]), "
+                "\(place): no \(use.noun) has the name of \(owner == "image" ? "an" : "a") \(owner); \(owner)s are called \(called[0]), "
                 + "\(use.noun)s \(called[1]); \(advice)"
         }
     }

@@ -140,16 +140,16 @@ extension Matcher {
     /// - Parameter isAsked: whether the user asked for the order. Otherwise the samples have to be numbered.
     func linesForSeeds(isAsked: Bool) -> Columns? {
         guard use == .prompts, lists.count == 2, items[lists[1]].allSatisfy({ $0.name.path == nil }),
-            items[lists[0]].allSatisfy({ $0.seed != nil })
+            let seeded = seededNames()
         else { return nil }
-        func sample(_ name: Int) -> [Word] { items[name].folderWords.flatMap(\.self) + items[name].bare }
+        func sample(_ name: Int) -> [Word] { items[name].folderWords.flatMap(\.self) + seeded[name].words }
         let samples = lists[0].grouped(by: sample)
         let series = Set(samples.map { Series.reading(sample($0[0]))?.series })
         guard samples.count == lists[1].count, isAsked || series.count == 1 && !series.contains(nil) else {
             return nil
         }
         // A plain number is a seed only if the samples share it.
-        let seeds = Set(lists[0].map { items[$0].seed })
+        let seeds = Set(seeded.map(\.seed))
         guard
             items[lists[0]].allSatisfy(\.hasCertainSeed)
                 || 4 * lists[0].count >= 3 * samples.count * seeds.count
@@ -161,9 +161,31 @@ extension Matcher {
             columns.keys[lists[1].lowerBound + line] = Int32(line)
             for name in samples[place] {
                 columns.keys[name] = Int32(line)
-                columns.seeds[name] = items[name].seed ?? -1
+                columns.seeds[name] = seeded[name].seed
             }
         }
         return columns
+    }
+
+    private struct SeededWords {
+        var words: [Word]
+        var seed: Word
+    }
+
+    /// The names of the first list, split into sample and seed; nil unless all have a seed. It may stand before words that all
+    /// names end with, as in `3-1_regular`.
+    private func seededNames() -> [SeededWords]? {
+        let names = items[lists[0]]
+        let seeded = names.compactMap { name in name.seed.map { SeededWords(words: name.bare, seed: $0) } }
+        if seeded.count == names.count { return seeded }
+        let suffix = Array(names[0].words.reversed().prefix { !Vocabulary.isNumber($0) }.reversed())
+        let suffixed = names.compactMap { name -> SeededWords? in
+            let stem = name.words.dropLast(suffix.count)
+            guard name.words.suffix(suffix.count).elementsEqual(suffix), stem.count > 1, let seed = stem.last,
+                Vocabulary.isNumber(seed)
+            else { return nil }
+            return SeededWords(words: Array(stem.dropLast()), seed: seed)
+        }
+        return !suffix.isEmpty && suffixed.count == names.count ? suffixed : nil
     }
 }

@@ -101,10 +101,10 @@ package struct Manifest: Sendable {
             sample.promptSource = prompt.name == "prompt" ? nil : prompt.name
         }
         sample.system = try record.text(ManifestColumns.system)?.text
-        sample.objects = try record.words(ManifestColumns.objects)
-        sample.scene = try record.text(ManifestColumns.scene)?.text
+        sample.objects = try record.labels(ManifestColumns.objects)
+        sample.scene = try record.scene(ManifestColumns.scene)
         sample.labels = record.semanticLabels
-        sample.motion = try record.words(ManifestColumns.motion)
+        sample.motion = try record.labels(ManifestColumns.motion)
         sample.framesPerSecond = try record.frameRate(of: sample.video)
         sample.generatorColumns = record.generatorColumns
         return (sample, written == nil ? place.id : nil)
@@ -176,9 +176,8 @@ extension ManifestRecord {
     /// Only texts count: datasets have columns of these names with other contents, such as the actions of a robot.
     fileprivate var semanticLabels: SemanticLabels? {
         func label(_ names: String...) -> String? {
-            guard case .text(let text)? = field(names)?.value, !text.trimmed.isEmpty, !text.utf8.contains(0)
-            else { return nil }
-            return text.trimmed
+            guard case .text? = field(names)?.value else { return nil }
+            return try? self.label(names)
         }
         return SemanticLabels(
             color: label("color", "colour"), relationship: label("relationship", "spatial_relationship"),

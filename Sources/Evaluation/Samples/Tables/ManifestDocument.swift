@@ -146,23 +146,6 @@ package struct ManifestRecord: Sendable, Hashable {
         return found
     }
 
-    /// The words of a column: a list, or a text with commas or semicolons between them.
-    package func words(_ names: [String]) throws -> [String] {
-        guard let field = field(names) else { return [] }
-        switch field.value {
-        case .text(let text), .literal(let text):
-            return text.split { $0 == "," || $0 == ";" }.map(\.trimmed).filter { !$0.isEmpty }
-        case .list(let values):
-            return try values.map { value in
-                guard case .text(let word) = value else {
-                    throw wrong(field, expected: "a list of words", found: "\(value.kind) in it")
-                }
-                return word
-            }
-        default: throw wrong(field, expected: "words")
-        }
-    }
-
     package func wrong(_ field: Field, expected: String, found: String? = nil) -> SuiteError {
         .badField(
             file: file, line: field.line, column: field.name, expected: expected,

@@ -17,7 +17,7 @@ struct ManifestRoles {
 
     /// - Throws: `SuiteError` for a column that the user names and that is not there, and for several columns of files.
     init(_ document: ManifestDocument, options: InputOptions) throws {
-        records = try document.records()
+        records = try document.records().flatMap(\.oneForEachPrompt)
         header = document.header
         let table = ColumnTable(records, header: header, file: document.file)
         let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
@@ -35,7 +35,7 @@ struct ManifestRoles {
             else { return }
             rename(column, to: "prompt")
             promptColumn = column.name == "prompt" ? nil : column.header
-        } catch let error as SuiteError where options.promptColumn == nil {
+        } catch let error as SuiteError where options.promptColumn == nil && !options.needsPrompts {
             promptIssue = "\(error)"
         }
     }
@@ -69,6 +69,37 @@ struct ManifestRoles {
             records[row].fields = records[row].fields.map {
                 ManifestRecord.Field(name: renamed($0.name), line: $0.line, value: $0.value)
             }
+        }
+    }
+}
+
+extension ManifestRecord {
+    /// An image with a list of prompts is a sample for each of them. A video has one prompt, so its list remains an error.
+    fileprivate var oneForEachPrompt: [ManifestRecord] {
+        let names = ManifestColumns.prompt + ["prompts", "captions"]
+        let hasImage = fields.contains {
+            if case .text(let path) = $0.value { FileKind(path: path) == .image } else { false }
+        }
+        guard hasImage, field(["video", "video_path"]) == nil, let listed = field(names),
+            case .list(let prompts) = listed.value, !prompts.isEmpty
+        else { return [self] }
+        return prompts.indices.map { number in
+            var record = self
+            record.fields = fields.map { field in
+                var field = field
+                switch field.value {
+                case _ where field == listed:
+                    field = Field(name: "prompt", line: field.line, value: prompts[number])
+                case .list(let values) where ManifestColumns.negativePrompt.contains(field.column):
+                    field.value = values.count == prompts.count ? values[number] : values.first ?? .null
+                case .text(let id), .literal(let id):
+                    guard number > 0, ManifestColumns.id.contains(field.column) else { break }
+                    field.value = .text("\(id) (\(number + 1))")
+                default: break
+                }
+                return field
+            }
+            return record
         }
     }
 }

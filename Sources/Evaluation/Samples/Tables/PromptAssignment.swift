@@ -36,11 +36,12 @@ struct PromptAssignment {
 
     /// - Parameters:
     ///   - readings: the most likely first.
+    ///   - noun: what errors call the samples.
     ///   - isByOrder: whether the user asked to match by position.
     ///   - match: matches names with the videos.
     /// - Throws: `SuiteError` if no reading fits, or several fit and disagree.
     static func best(
-        of readings: [PromptReading], file: String, isByOrder: Bool, match: Match
+        of readings: [PromptReading], file: String, noun: String, isByOrder: Bool, match: Match
     ) throws -> PromptAssignment {
         // With `--match order` every column would fit, so the headers decide.
         let tried =
@@ -73,14 +74,14 @@ struct PromptAssignment {
             else {
                 continue
             }
-            throw reading.conflict ?? error(failure, of: reading, among: readings, file: file)
+            throw reading.conflict ?? error(failure, of: reading, among: readings, file: file, noun: noun)
         }
         guard let byPosition else {
             guard
                 let (reading, failure) = failures.first(where: { $0.reading.kind == .images })
                     ?? failures.last
             else { throw SuiteError.empty(file: file, expected: "at least one prompt") }
-            throw error(failure, of: reading, among: readings, file: file)
+            throw error(failure, of: reading, among: readings, file: file, noun: noun)
         }
         if let partial = found.first(where: { $0.reading.kind == .unknown && $0.disagrees(with: byPosition) }
         ),
@@ -127,13 +128,14 @@ struct PromptAssignment {
 
     private static func error(
         _ failure: SampleMatching.Failure, of reading: PromptReading, among readings: [PromptReading],
-        file: String
+        file: String, noun: String
     ) -> SuiteError {
         let columns = readings.compactMap(\.column)
         guard let column = reading.column, columns.count > 1 else {
-            return .unmatched(failure.text(file, .prompts))
+            return .unmatched(failure.text(file, .prompts, owner: noun))
         }
         return .unmatched(
-            failure.text("\(file), column “\(column)”", .prompts) + ". --key-column chooses another column")
+            failure.text("\(file), column “\(column)”", .prompts, owner: noun)
+                + ". --key-column chooses another column")
     }
 }

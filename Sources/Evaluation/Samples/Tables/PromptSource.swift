@@ -3,12 +3,10 @@ import Foundation
 
 /// A file of prompts: by name, or a prompt a line.
 ///
-/// Line n of `prompts.txt` belongs to the video that line n of `videos.txt` beside it names. Without `videos.txt`, lines that
-/// name no video are the names of the videos, or belong to numbered ones in their order.
+/// Line n of `prompts.txt` belongs to the file that line n of `videos.txt` or `images.txt` beside it names. Without such a
+/// list, lines that name no video are the names of the videos, or belong to numbered ones in their order.
 struct PromptSource {
     let file: String
-    /// `videos.txt` beside a text file.
-    let videos: String?
     private let choice: SampleMatching.Choice?
     private let options: InputOptions
 
@@ -16,9 +14,33 @@ struct PromptSource {
         self.file = file
         self.choice = choice
         self.options = options
-        let beside = file.resolving("videos.txt")
-        let isText = file.fileEnding == "txt" && file.fileName != "videos.txt"
-        videos = isText && PathKind(at: beside) != nil ? beside : nil
+    }
+
+    /// What the user gave as `--prompts`. Throws: `SuiteError.unreadable` if there is no such file.
+    init(named file: String, by choice: SampleMatching.Choice?, options: InputOptions) throws {
+        guard PathKind(at: file) != nil || file == InputOptions.promptsInFileNames else {
+            throw SuiteError.unreadable(file: file, reason: "no such file")
+        }
+        self.init(file: file, by: choice, options: options)
+    }
+
+    /// The list beside a text file that names the file of each line; nil if there is none.
+    func nameList(for samples: [Sample]) -> String? {
+        let areImages = samples.allSatisfy { $0.video == nil }
+        let lists = (areImages ? ["images.txt", "image.txt"] : []) + ["videos.txt"]
+        guard file.fileEnding == "txt", !lists.contains(file.fileName) else { return nil }
+        return lists.map(file.resolving).first { PathKind(at: $0) != nil }
+    }
+
+    /// What messages call the samples.
+    private static func noun(for samples: [Sample]) -> String {
+        samples.allSatisfy { $0.video == nil } ? "image" : "video"
+    }
+
+    /// `307_a box slides` and `a_box_slides` both give “a box slides”.
+    private static func prompt(inNameOf sample: Sample) -> String {
+        let name = (sample.file ?? sample.id).fileName.withoutEnding.replacing(#/^[0-9]+[_.-]+/#, with: "")
+        return (name.contains(" ") ? name : name.replacing("_", with: " ")).trimmed
     }
 
     /// Gives some of the samples their prompts.
@@ -29,6 +51,10 @@ struct PromptSource {
         -> MatchReport
     {
         var videos = members.map { samples[$0] }
+        if file == InputOptions.promptsInFileNames, PathKind(at: file) == nil {
+            for index in members { samples[index].prompt = Self.prompt(inNameOf: samples[index]) }
+            return MatchReport(byName: videos.count, place: file, use: .prompts)
+        }
         let assignment: PromptAssignment
         do {
             assignment = try assign(to: videos)
@@ -44,12 +70,13 @@ struct PromptSource {
                 samples[index].promptSource = reading.promptColumn
                 samples[index].promptIssue = nil
             } else if partners.count > 1, samples[index].prompt == nil {
-                samples[index].promptIssue = "\(file): several prompts fit this video"
+                samples[index].promptIssue = "\(file): several prompts fit this \(Self.noun(for: videos))"
             }
         }
         var report = MatchReport(
             assignment.matching, place: file, use: .prompts, videos: videos.map(\.id),
             files: reading.entries.map { $0.name ?? $0.prompt })
+        report.owner = Self.noun(for: videos)
         report.remarks = try remarks(on: reading)
         return report
     }
@@ -61,15 +88,16 @@ struct PromptSource {
     }
 
     private func assign(to samples: [Sample]) throws -> PromptAssignment {
-        if let videos, try !namesVideos(samples) {
-            let names = try Self.lines(videos)
+        if let list = nameList(for: samples), try !namesVideos(samples) {
+            let names = try Self.lines(list)
             let prompts = try Self.lines(file)
             guard names.count == prompts.count else {
                 throw SuiteError.definition(
                     file: file,
                     reason:
-                        "has \(CountText.text(prompts.count, "line")), but videos.txt has "
-                        + "\(names.count); expected one prompt per video, each on its own line")
+                        "has \(CountText.text(prompts.count, "line")), but \(list.fileName) has "
+                        + "\(names.count); expected one prompt per \(Self.noun(for: samples)), each on its own line"
+                )
             }
             return try best(of: [PromptReading(names: names, prompts: prompts)], for: samples, by: nil)
         }
@@ -98,10 +126,11 @@ struct PromptSource {
             return try best(
                 of: [PromptReading(lines: lines.map { PromptLine($0).prompt })], for: samples, by: choice)
         } catch  where lines.count != samples.count {
+            let noun = Self.noun(for: samples)
             throw SuiteError.definition(
                 file: file,
                 reason: "has \(CountText.text(lines.count, "line")) for "
-                    + "\(CountText.text(samples.count, "video")); expected one line per video: its prompt, or "
+                    + "\(CountText.text(samples.count, noun)); expected one line per \(noun): its prompt, or "
                     + "its name and its prompt")
         }
     }
@@ -110,7 +139,9 @@ struct PromptSource {
         throws
         -> PromptAssignment
     {
-        try PromptAssignment.best(of: readings, file: file, isByOrder: choice == .order) {
+        try PromptAssignment.best(
+            of: readings, file: file, noun: Self.noun(for: samples), isByOrder: choice == .order
+        ) {
             names throws(SampleMatching.Failure) in
             try SampleMatching(samples, with: names, for: .prompts, by: choice)
         }

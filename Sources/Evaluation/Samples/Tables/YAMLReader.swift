@@ -1,4 +1,3 @@
-private import CYaml
 import Yams
 
 /// YAML through libyaml, with the line of every field.
@@ -11,12 +10,12 @@ package enum YAMLReader {
     package static func compose(_ text: String, file: String) throws -> Node {
         // Word processors put no-break spaces after colons.
         let text = text.replacing(":\u{a0}", with: ": ")
-        try requirePlain(text, file: file)
+        try YAMLLimits.check(text, file: file)
         do {
             guard let root = try Yams.compose(yaml: text) else {
                 throw SuiteError.empty(file: file, expected: "a YAML document")
             }
-            return root
+            return try merged(root, file: file)
         } catch let error as YamlError {
             if case .scanner(_, _, let mark, _) = error,
                 case let lines = ManifestText.lines(text), lines.indices.contains(mark.line - 1),
@@ -29,40 +28,37 @@ package enum YAMLReader {
         }
     }
 
-    private static let depthLimit = 64
-
-    /// Refuses aliases, which let a small file stand for an endless document, and nesting that no manifest needs. Looks at
-    /// one token at a time, so that memory does not grow with what the file would become.
-    private static func requirePlain(_ text: String, file: String) throws {
-        var parser = yaml_parser_t()
-        yaml_parser_initialize(&parser)
-        defer { yaml_parser_delete(&parser) }
-        var text = text
-        try text.withUTF8 { bytes in
-            yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING)
-            yaml_parser_set_input_string(&parser, bytes.baseAddress, bytes.count)
-            var depth = 0
-            var token = yaml_token_t()
-            // What is wrong with the syntax is found again, and told, when the document is composed.
-            while yaml_parser_scan(&parser, &token) == 1, token.type != YAML_STREAM_END_TOKEN {
-                defer { yaml_token_delete(&token) }
-                func wrong(_ reason: String) -> SuiteError {
-                    .syntax(file: file, line: Int(token.start_mark.line) + 1, reason: reason)
+    /// The node with the fields that its merge keys (`<<: *defaults`) stand for, and without anchors.
+    private static func merged(_ node: Node, file: String) throws -> Node {
+        switch node {
+        case .scalar(var scalar):
+            scalar.anchor = nil
+            return .scalar(scalar)
+        case .sequence(let list):
+            return .sequence(
+                Node.Sequence(try list.map { try merged($0, file: file) }, .implicit, list.style, list.mark))
+        case .mapping(let mapping):
+            var own: [(Node, Node)] = []
+            var inherited: [(Node, Node)] = []
+            for (key, entry) in mapping {
+                let value = try merged(entry, file: file)
+                guard key.scalar?.string == "<<", key.scalar?.style == .plain else {
+                    own.append((key, value))
+                    continue
                 }
-                switch token.type {
-                case YAML_ANCHOR_TOKEN, YAML_ALIAS_TOKEN:
-                    throw wrong(
-                        "YAML anchors (&name) and aliases (*name) are not supported; write the value "
-                            + "out, and quote texts that begin with & or *")
-                case YAML_BLOCK_SEQUENCE_START_TOKEN, YAML_BLOCK_MAPPING_START_TOKEN,
-                    YAML_FLOW_SEQUENCE_START_TOKEN, YAML_FLOW_MAPPING_START_TOKEN:
-                    depth += 1
-                case YAML_BLOCK_END_TOKEN, YAML_FLOW_SEQUENCE_END_TOKEN, YAML_FLOW_MAPPING_END_TOKEN:
-                    depth -= 1
-                default: break
+                for source in value.sequence.map(Array.init) ?? [value] {
+                    guard let fields = source.mapping else {
+                        throw SuiteError.syntax(
+                            file: file, line: key.mark?.line ?? 1,
+                            reason: "<<: expected an alias of a mapping")
+                    }
+                    inherited += fields.map { ($0.key, $0.value) }
                 }
-                guard depth <= depthLimit else { throw wrong("nested deeper than \(depthLimit) levels") }
             }
+            var names = Set(own.map(\.0.scalar?.string))
+            let fields = inherited.filter { names.insert($0.0.scalar?.string).inserted } + own
+            return .mapping(Node.Mapping(fields, .implicit, mapping.style, mapping.mark))
+        case .alias: return node
         }
     }
 
@@ -99,7 +95,7 @@ package enum YAMLReader {
                     value: try value(entry, file: file))
             }
             return .record(ManifestRecord(file: file, line: node.mark?.line ?? 1, fields: fields))
-        case .alias: preconditionFailure("aliases are refused before")
+        case .alias: preconditionFailure("composing replaces aliases by their nodes")
         }
     }
 }

@@ -32,6 +32,53 @@ extension WeightLocator {
         return networks.map { chosen[$0] ?? fallback }
     }
 
+    /// Checks that every path in a list of a generator's weights supplies something. It does not matter what is downloaded.
+    ///
+    /// - Parameters:
+    ///   - networks: the main network first.
+    ///   - ofMetrics: the weights of the metrics. Their sources need not have anything for the generator.
+    /// - Returns: warnings about sources that may be meant as a fallback.
+    /// - Throws: `CheckpointError.malformed` for the others.
+    package func checkUse(of choice: WeightChoice, for networks: [String], ofMetrics: WeightChoice? = nil)
+        throws
+        -> [String]
+    {
+        guard case .list = choice, let main = networks.first else { return [] }
+        try validate(choice)
+        var suppliers: [String: WeightChoice] = [:]
+        var warnings: [String] = []
+        for source in choice.sources {
+            let held = try networks.filter { network in
+                try source == .official
+                    ? (try? OfficialFile.file(for: network)) != nil : has(network, in: source)
+            }
+            let earlier = held.compactMap { suppliers[$0] }
+            for network in held where suppliers[network] == nil { suppliers[network] = source }
+            guard case .path(let path) = source, earlier.count == held.count else { continue }
+            guard let first = earlier.first else {
+                if ofMetrics?.sources.contains(source) == true { continue }
+                throw CheckpointError.malformed(
+                    file: "weights \(choice)", expected: "a network of the generator in \(path)",
+                    found: "none", advice: "Correct the path, or remove it from the list.")
+            }
+            guard !held.contains(main) || held.count == networks.count else {
+                throw CheckpointError.malformed(
+                    file: "weights \(choice)", expected: "every source to supply a network",
+                    found: "that \(path) supplies nothing, because \(first) comes first",
+                    advice: "Put the checkpoint before the model that supplies the rest.")
+            }
+            warnings.append(
+                "the weights \(path) supply nothing that \(first) has, which comes first in the list")
+        }
+        return warnings
+    }
+
+    /// The file of a network in a source that is a path; nil if it has none.
+    package func file(of network: String, in source: WeightChoice) throws -> String? {
+        guard case .path(let path) = source, try has(network, in: source) else { return nil }
+        return try candidate(for: network, official: try? OfficialFile.file(for: network), at: path)
+    }
+
     /// Whether `file` would be used if it were on this machine: the choice includes the official weights, and no
     /// source before them has the file's networks.
     package func wouldUse(_ file: OfficialFile, for choice: WeightChoice) -> Bool {
@@ -84,7 +131,16 @@ extension WeightLocator {
         if Checkpoint.componentFileNames.contains(name) || !OfficialFile.named(name).isEmpty { return true }
         return FileDigests.current.answer("holds a known network", about: file) {
             !NetworkOutline.found(inFile: file).isEmpty
-        }
+        } || (try? Checkpoint.open(file)).flatMap(diffusionComponent) != nil
+    }
+
+    /// The diffusers folder that a checkpoint belongs in, by tensors that models of every size have.
+    private static func diffusionComponent(_ checkpoint: Checkpoint) -> String? {
+        let marks: KeyValuePairs = [
+            "unet": "time_embedding.linear_1.weight", "vae": "decoder.conv_in.weight",
+            "text_encoder": "text_model.embeddings.token_embedding.weight",
+        ]
+        return marks.first { checkpoint.description(of: $0.value) != nil }?.key
     }
 
     private func has(_ network: String, in source: WeightChoice) throws -> Bool {
@@ -105,14 +161,18 @@ extension WeightLocator {
         if let official, official.isData { return Self.dataFile(official, at: path) != nil }
         if OfficialFile.named((path as NSString).lastPathComponent).contains(where: \.isData) { return false }
         guard let file = try candidate(for: network, official: official, at: path) else { return false }
-        let contents = NetworkOutline.found(in: try open(file))
+        let checkpoint = try open(file)
+        let contents = NetworkOutline.found(in: checkpoint)
         if !contents.isEmpty { return contents.contains { $0.networks.contains(network) } }
         guard let official else { return true }
         guard official.isComponent else {
             return official.fileNames.contains((file as NSString).lastPathComponent)
         }
         let component = (official.location.parentFolder as NSString).lastPathComponent
-        return (file.parentFolder as NSString).lastPathComponent == component
+        let isVideoUNet = checkpoint.description(of: "frame_stride_embedding.linear_1.weight") != nil
+        if isVideoUNet { return network == "consisti2v_unet" }
+        return Self.diffusionComponent(checkpoint) ?? (file.parentFolder as NSString).lastPathComponent
+            == component
     }
 
     private func candidate(for network: String, official: OfficialFile?, at path: String) throws -> String? {

@@ -94,9 +94,30 @@ public struct WeightLocator: Sendable {
         let folder = URL(fileURLWithPath: path, isDirectory: true)
         guard let official = try? OfficialFile.file(for: network) else { return path }
         if let named = Self.candidates(official, in: folder).first(where: Self.isFile) { return named.path }
+        if official.isComponent, let model = try Self.finalModel(ofTrainingRun: path) {
+            return try resolve(model, for: network)
+        }
         let contents = WeightFolder(path)
         if let file = try contents.file(with: network) { return file }
         throw CheckpointError.otherWeights(network: network, path: path, found: contents.description)
+    }
+
+    /// The folder with the finished model, if `path` is the output folder of ConsistI2V's training script.
+    ///
+    /// - Throws: `CheckpointError.malformed` for a run that has only intermediate checkpoints.
+    private static func finalModel(ofTrainingRun path: String) throws -> String? {
+        if PathKind(at: path + "/final_checkpoint") == .folder { return path + "/final_checkpoint" }
+        let checkpoints = [path, path + "/checkpoints"].flatMap { folder in
+            ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
+        }.filter {
+            ($0 as NSString).lastPathComponent.hasPrefix("checkpoint-")
+                && PathKind(at: $0 + "/unet") == .folder
+        }
+        guard checkpoints.count > 1 else { return checkpoints.first }
+        let last = checkpoints.max { ($0.count, $0) < ($1.count, $1) } ?? path
+        throw CheckpointError.malformed(
+            file: path, expected: "one model", found: "a training run with \(checkpoints.count) checkpoints",
+            advice: "Name one of them with the model that supplies the rest, such as \(last),official.")
     }
 
     /// Path of a published file in one of the caches; nil if it is missing. The user's own copy comes first.

@@ -46,6 +46,16 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     public init(model: ConsistI2VModel, settings: ConsistI2VSettings, batch: BatchSize = .automatic) throws {
         var settings = settings
         try settings.validate(reduction: model.configuration.autoencoder.reduction, schedule: model.schedule)
+        let present = model.configuration.unet.conditioning
+        for (name, isOn, exists) in [
+            ("T.Cond", settings.conditioning.temporal, present.temporal),
+            ("S.Cond", settings.conditioning.spatial, present.spatial),
+        ] {
+            try require(
+                isOn || exists, "switching off \(name)", "a model that has it",
+                "one without (unet/config.json)",
+                "Its videos would not change. Remove this option or variant.")
+        }
         try settings.layout.prepare(for: settings.format)
         (self.model, self.settings, self.batch) = (model, settings, batch)
     }
@@ -78,6 +88,14 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
 
     public var abilities: GeneratorAbilities {
         var abilities = ownAbilities
+        abilities.describe(model)
+        let present = model.configuration.unet.conditioning
+        abilities.warnings += [present.temporal ? nil : "T.Cond", present.spatial ? nil : "S.Cond"].compactMap
+        {
+            $0.map { "the U-Net's configuration has no \($0), although tables list it as not switched off" }
+        }
+        // A layout uses more of the image, or none of it.
+        if settings.layout != .still { abilities.firstFrame = nil }
         abilities.stream = self
         abilities.ablation = .init(current: ablation, make: ablated)
         abilities.withOptions = { try ConsistI2VGenerator(model, $0) }

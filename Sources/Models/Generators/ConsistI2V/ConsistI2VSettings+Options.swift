@@ -3,7 +3,7 @@ import Networks
 extension ConsistI2VSettings {
     public static var options: [SettingOption<Self>] {
         [presetOption] + samplerOptions + firstFrameOptions + layoutOptions + frameInitOptions
-            + formatOptions + chunkOptions
+            + formatOptions + [imageFitOption] + chunkOptions
     }
 
     public static func validate(_ values: GeneratorOptionValues) throws {

@@ -2,7 +2,7 @@ import Networks
 
 /// All settings that decide a ConsistI2V video, apart from weights and request. Defaults are those of the released
 /// inference configuration.
-public struct ConsistI2VSettings: GeneratorSettings, ConfigPart {
+public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart {
     @ConfigKey("width") public var width = 256
     @ConfigKey("height") public var height = 256
     /// Number of frames. The first is the input image, encoded and decoded by the VAE.
@@ -26,6 +26,7 @@ public struct ConsistI2VSettings: GeneratorSettings, ConfigPart {
     package var frameInit: FrameInit? = FrameInit()
     package var conditioning = FirstFrameConditioning()
     @ConfigKey("frames_per_second") public var framesPerSecond = 8.0
+    @ConfigKey("image_fit") package var imageFit: ImageFit? = nil
     package var layout = LayoutSource.still
     /// Number of chunks. Above 1, the video is longer, and each chunk continues from the last latent of the one before.
     package var chunks = 1
@@ -91,6 +92,10 @@ public struct ConsistI2VSettings: GeneratorSettings, ConfigPart {
             "Rescaling is defined for text guidance alone.")
         try require(frameStride, in: 1...1000, "frame stride", "The model was trained with 1 to 5.")
         try require(noiseAlpha, in: 0...1000, "noise alpha", "The released model uses 1, the paper 1.5.")
+        try require(
+            imageFit == nil || layout == .still, "--\(ImageFit.option)",
+            "\(ImageFit.shortSide.rawValue) together with a camera motion or a layout video", "crop",
+            "Crop the image to the video's shape first.")
         try frameInit.map { try validate($0, schedule: schedule) }
         try require(
             chunks, in: 1...1000, "chunks",

@@ -114,8 +114,7 @@ struct VideoWork {
     {
         var first: Tensor?
         if !settings.layout.replacesFirstFrame {
-            let prepared = FirstFramePreparation(height: settings.height, width: settings.width)(image)
-            first = try model.latents(of: prepared, random: &random)
+            first = try model.latents(of: settings.firstFrame(image), random: &random)
         }
         guard let frames = settings.layout.frames(for: image, format: settings.format) else {
             guard let first else { preconditionFailure("a still layout has a first frame of its own") }

@@ -6,8 +6,8 @@ import Networks
 extension DiffusionModel {
     /// Opens a model whose components each come from the first source of a list that has them.
     ///
-    /// In a mix, a component has the configuration in its own folder, or else that of the full-size model. The noise
-    /// schedule comes with the U-Net and the tokenizer with the text encoder.
+    /// In a mix, a component has the configuration in its own folder, or else that of the full-size model. The tokenizer comes
+    /// with the text encoder. A U-Net without a configuration or noise schedule has that of the next model in the list.
     ///
     /// - Throws: `GeneratorError.modelFile` if the components do not fit each other.
     static func open(list: WeightChoice, size: GeneratorSize, locator: WeightLocator) throws -> DiffusionModel
@@ -17,15 +17,14 @@ extension DiffusionModel {
         var parts: [Component: any WeightSource] = [:]
         var configuration = UNet.fullConfiguration
         var tokenizer: Tokenizer?
+        let warnings = try configureUNet(
+            &configuration, from: list.sources.drop { $0 != sources[0] }, locator)
         for (component, source) in zip(Component.allCases, sources) {
             let part = try weights(of: component, from: source, locator: locator)
             parts[component] = part
             guard let folder = componentFolder(of: part) else { continue }
             switch component {
-            case .unet:
-                try read(folder + "/config.json", into: &configuration.unet)
-                try read(
-                    folder.parentFolder + "/scheduler/scheduler_config.json", into: &configuration.scheduler)
+            case .unet: break
             case .autoencoder:
                 try read(folder + "/config.json", into: &configuration.autoencoder)
             case .textEncoder:
@@ -33,13 +32,42 @@ extension DiffusionModel {
                 tokenizer = try ModelFolder(folder + "/..").tokenizer()
             }
         }
-        try checkFit(of: configuration, list: list, sources: sources)
+        let origins = zip(Component.allCases, sources).map { "\($0.rawValue) from \($1)" }
+        try checkFit(of: configuration, place: "weights \(list)", origins: origins.joined(separator: ", "))
         return try DiffusionModel(
             configuration,
             source: { component in
                 guard let part = parts[component] else { preconditionFailure("\(component) was not opened") }
                 return part
-            }, tokenizer: tokenizer)
+            }, tokenizer: tokenizer, warnings: warnings)
+    }
+
+    /// Sets the U-Net's configuration and the noise schedule.
+    ///
+    /// - Parameter sources: that of the U-Net, and those after it.
+    /// - Returns: what was assumed.
+    private static func configureUNet(
+        _ configuration: inout Configuration, from sources: ArraySlice<WeightChoice>, _ locator: WeightLocator
+    ) throws -> [String] {
+        // Official weights have the configuration of the full-size model.
+        let paths = sources.prefix { if case .path = $0 { true } else { false } }
+        var scheduleSource: WeightChoice?
+        var warnings: [String] = []
+        for source in paths.reversed() {
+            guard let path = try locator.file(of: UNet.name, in: source) else { continue }
+            let file = UNetFile(path, givenAs: source.description)
+            configuration.unet = try file.configuration() ?? configuration.unet
+            if let schedule = try file.schedule(over: configuration.scheduler) {
+                configuration.scheduler = schedule
+                scheduleSource = source
+            }
+            warnings = file.warnings
+        }
+        guard let own = paths.first, scheduleSource != own else { return warnings }
+        return warnings + [
+            "\(own) has no noise schedule (scheduler/, or config.yaml of its training run), so that of "
+                + "\(scheduleSource?.description ?? "the official model") is used"
+        ]
     }
 
     private static func weights(of component: Component, from source: WeightChoice, locator: WeightLocator)
@@ -66,21 +94,5 @@ extension DiffusionModel {
 
     private static func read<Value: Decodable>(_ path: String, into value: inout Value) throws {
         if PathKind(at: path) == .file { value = try ModelFolder.decode(path) }
-    }
-
-    private static func checkFit(of configuration: Configuration, list: WeightChoice, sources: [WeightChoice])
-        throws
-    {
-        let unet = configuration.unet.unet
-        let latentChannels = configuration.autoencoder.latentChannels
-        let textWidth = configuration.textEncoder.hiddenSize
-        if unet.outChannels == latentChannels, unet.crossAttentionDim == textWidth { return }
-        let origins = zip(Component.allCases, sources).map { "\($0.rawValue) from \($1)" }
-        throw GeneratorError.modelFile(
-            path: "weights \(list)",
-            expected: "\(unet.outChannels) latent channels and text features of width "
-                + "\(unet.crossAttentionDim), as the U-Net has",
-            found: "\(latentChannels) and \(textWidth) (\(origins.joined(separator: ", ")))",
-            advice: "Use components of the same model size, or give one folder that has all three.")
     }
 }

@@ -48,6 +48,9 @@ public enum DiffusionComponent: String, Sendable, CaseIterable {
     case textEncoder = "text_encoder"
 }
 
+/// Configurations with the names and shapes of tensors that fit them. The checkpoints of one training run need one check.
+private let checkedLayouts = Mutex<Set<[String]>>([])
+
 /// The networks of a latent diffusion model with their weights.
 ///
 /// Networks are loaded when first needed and shared by all generators that use them. Embeddings of prompts and
@@ -63,6 +66,10 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package let configuration: Configuration
     package let weights: [WeightIdentity]
     package let schedule: DDIMSchedule
+    /// What was assumed about the user's checkpoint.
+    package let warnings: [String]
+    /// The checkpoints that are not official ones.
+    private let customFiles: [Component: Checkpoint]
     private let autoencoderPart: LazyPart<StableDiffusionAutoencoder>
     private let textEncoderPart: LazyPart<StableDiffusionTextEncoder>
     private let unetPart: LazyPart<UNet>
@@ -74,18 +81,26 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     /// - Parameters:
     ///   - source: the weights of each component.
     ///   - tokenizer: CLIP's published one unless told otherwise.
-    /// - Throws: `GeneratorError.schedulerConfig` for an unsupported noise schedule.
+    /// - Throws: `GeneratorError.schedulerConfig` and `NetworkError.configuration` for what is not supported.
     package init(
         _ configuration: Configuration, source: (Component) throws -> any WeightSource,
-        tokenizer: Tokenizer? = nil
+        tokenizer: Tokenizer? = nil, warnings: [String] = []
     ) throws {
+        try (configuration.unet as? any CheckedConfig)?.validate()
+        try configuration.autoencoder.validate()
         self.configuration = configuration
+        self.warnings = warnings
         self.tokenizer = tokenizer ?? Self.embeddedTokenizer()
         schedule = try DDIMSchedule(configuration.scheduler)
         let (unet, autoencoder, textEncoder) = (
             try source(.unet), try source(.autoencoder), try source(.textEncoder)
         )
         weights = [unet.identity, autoencoder.identity, textEncoder.identity]
+        let sources: [Component: any WeightSource] = [
+            .unet: unet, .autoencoder: autoencoder, .textEncoder: textEncoder,
+        ]
+        customFiles = sources.filter { $0.value.identity.provenance != .official }
+            .compactMapValues { ($0 as? CheckpointWeights)?.checkpoint }
         unetPart = LazyPart {
             try loadWeights("the \(UNet.modelTitle) U-Net", from: unet) {
                 try UNet(configuration.unet, weights: $0)
@@ -111,6 +126,31 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package func autoencoder() throws -> StableDiffusionAutoencoder { try autoencoderPart.get() }
 
     package func unet() throws -> UNet { try unetPart.get() }
+
+    /// Loads the user's own networks, one at a time, to find tensors that do not fit their configuration.
+    ///
+    /// - Returns: a warning for each network that does not fit into memory.
+    /// - Throws: what generating would throw.
+    func checkNetworks() throws -> [String] {
+        try Component.allCases.compactMap { component in
+            guard let file = customFiles[component] else { return nil }
+            let layout = [summary["model"] ?? ""] + file.weights.map { "\($0.name) \($0.shape)" }
+            guard !checkedLayouts.withLock({ $0.contains(layout) }) else { return nil }
+            // Half precision doubles in memory, and the layers keep packed copies.
+            guard 3 * file.fileByteCount < ProcessMemory.available else {
+                return
+                    "the \(component.rawValue) weights were not checked: this machine has too little memory"
+            }
+            defer { release() }
+            switch component {
+            case .unet: _ = try unetPart.get()
+            case .autoencoder: _ = try autoencoderPart.get()
+            case .textEncoder: _ = try textEncoderPart.get()
+            }
+            checkedLayouts.withLock { _ = $0.insert(layout) }
+            return nil
+        }
+    }
 
     /// Frees the networks of a large model, on the GPU as well. They are loaded again when needed.
     package func release() {
@@ -199,8 +239,10 @@ extension DiffusionModel {
                 }
             }
             let unet = try locator.resolve(path, for: UNet.name)
-            let folder = try ModelFolder(holding: URL(fileURLWithPath: unet))
-            return try model(of: folder) { try locator.weights(for: network($0), .path(folder.path)) }
+            let folder = try ModelFolder(holding: URL(fileURLWithPath: unet), givenAs: path)
+            return try model(of: folder, unet: UNetFile(unet, givenAs: path)) {
+                try locator.weights(for: network($0), .path($0 == .unet ? unet : folder.path))
+            }
         }
     }
 
@@ -246,14 +288,34 @@ extension DiffusionModel {
     }
 
     /// The model of a folder; keys that its configuration files leave out keep the full-size model's values.
+    ///
+    /// - Parameter unet: the file that the user named; nil for the one in `unet/`.
     private static func model(
-        of folder: ModelFolder, _ weights: (Component) throws -> any WeightSource
+        of folder: ModelFolder, unet: UNetFile? = nil, _ weights: (Component) throws -> any WeightSource
     ) throws -> DiffusionModel {
         let configuration = Configuration(
-            unet: try folder.decode("unet/config.json"), autoencoder: try folder.decode("vae/config.json"),
+            unet: try unet?.configuration() ?? folder.decode("unet/config.json"),
+            autoencoder: try folder.decode("vae/config.json"),
             textEncoder: try folder.decode("text_encoder/config.json"),
-            scheduler: try folder.decode("scheduler/scheduler_config.json"))
-        return try DiffusionModel(configuration, source: weights, tokenizer: folder.tokenizer())
+            scheduler: try unet?.schedule(over: UNet.fullConfiguration.scheduler)
+                ?? folder.decode("scheduler/scheduler_config.json"))
+        try checkFit(of: configuration, place: folder.path)
+        return try DiffusionModel(
+            configuration, source: weights, tokenizer: folder.tokenizer(), warnings: unet?.warnings ?? [])
+    }
+
+    /// - Parameter origins: where the components come from, if not all from `place`.
+    static func checkFit(of configuration: Configuration, place: String, origins: String = "") throws {
+        let unet = configuration.unet.unet
+        let latentChannels = configuration.autoencoder.latentChannels
+        let textWidth = configuration.textEncoder.hiddenSize
+        if unet.outChannels == latentChannels, unet.crossAttentionDim == textWidth { return }
+        throw GeneratorError.modelFile(
+            path: place,
+            expected: "\(unet.outChannels) latent channels and text features of width "
+                + "\(unet.crossAttentionDim), as the U-Net has",
+            found: "\(latentChannels) and \(textWidth)" + (origins.isEmpty ? "" : " (\(origins))"),
+            advice: "Use components of the same model size, or give one folder that has all three.")
     }
 
     /// CLIP's published vocabulary, read when the first prompt comes.
@@ -277,15 +339,23 @@ struct ModelFolder {
         self.path = path
     }
 
-    /// The folder in whose `unet` folder a file lies.
-    init(holding unet: URL) throws {
+    /// The folder in whose `unet` or `unet_ema` folder a file lies.
+    ///
+    /// - Parameter given: the path that the user wrote; nil for official weights.
+    init(holding unet: URL, givenAs given: String? = nil) throws {
         let component = unet.deletingLastPathComponent()
-        guard component.lastPathComponent == DiffusionComponent.unet.rawValue else {
+        let model = component.deletingLastPathComponent().path
+        let isInModel = component.lastPathComponent.hasPrefix(DiffusionComponent.unet.rawValue)
+        let hasOthers = ["vae", "text_encoder"].contains { PathKind(at: "\(model)/\($0)") == .folder }
+        guard isInModel, hasOthers || given == nil else {
             throw GeneratorError.modelFile(
-                path: unet.path, expected: "a folder with unet, vae, text_encoder, tokenizer and scheduler",
-                found: "a single weight file", advice: Self.advice)
+                path: given ?? unet.path,
+                expected: "a folder with unet, vae, text_encoder, tokenizer and scheduler",
+                found: isInModel ? "a U-Net alone" : "a single weight file",
+                advice: given.map { "Add the model that supplies the rest, such as \($0),official." }
+                    ?? Self.advice)
         }
-        try self.init(component.deletingLastPathComponent().path)
+        try self.init(model)
     }
 
     private static let advice =
@@ -322,13 +392,13 @@ struct ModelFolder {
         }
     }
 
-    private static func reason(_ error: any Error) -> String {
+    static func reason(_ error: any Error, format: String = "JSON") -> String {
         switch error {
         case DecodingError.typeMismatch(let type, let context),
             DecodingError.valueNotFound(let type, let context):
             let key = context.codingPath.last?.stringValue ?? "the top level"
             return "a value at \(key) that is not of type \(type)"
-        case is DecodingError: return "invalid JSON"
+        case is DecodingError: return "invalid \(format)"
         default: return "\(error)"
         }
     }

@@ -2,36 +2,6 @@ import Media
 import Networks
 import Tensor
 
-/// Resizes and crops any image to the model's first frame.
-///
-/// Bytes are scaled to [0, 1]. The shorter side is resized to `height` (bilinear, without antialiasing as in the
-/// reference, so large photographs show aliasing). The centre is cropped to the target size, with zero padding for
-/// smaller images. The result is `(x - 0.5) / 0.5`.
-/// Shapes: result `[1, height, width, 3]` in [-1, 1].
-/// Source: released inference code (torchvision `Resize` without antialias, `CenterCrop`).
-package struct FirstFramePreparation: Sendable, Hashable {
-    package var height: Int
-    package var width: Int
-
-    package init(height: Int, width: Int) { (self.height, self.width) = (height, width) }
-
-    package func callAsFunction(_ image: RGBImage) -> Tensor {
-        let resized = Self.unitRange(image, shortSide: height)
-        return Framing.centreCrop(resized, width: width, height: height).mapped { ($0 - 0.5) / 0.5 }
-            .reshaped([1, height, width, 3])
-    }
-
-    /// An image whose shorter side is `shortSide`, not cropped: `[H, W, 3]` in [-1, 1].
-    static func resized(_ image: RGBImage, shortSide: Int) -> Tensor {
-        unitRange(image, shortSide: shortSide).mapped { ($0 - 0.5) / 0.5 }
-    }
-
-    private static func unitRange(_ image: RGBImage, shortSide: Int) -> Tensor {
-        let size = Framing.shortSide(shortSide, width: image.width, height: image.height)
-        return Resize.torchBilinear(image.tensor(dividedBy: 255), height: size.height, width: size.width)
-    }
-}
-
 /// Between images and the latents that the sampler works on.
 extension StableDiffusionAutoencoder {
     /// Encodes images, such as a first frame or a layout video, to scaled latents drawn from their posteriors.

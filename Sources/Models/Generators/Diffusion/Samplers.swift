@@ -5,23 +5,26 @@ import Tensor
 ///
 /// `x̂₀ = (x - √(1-ᾱ)·e) / √ᾱ`, `σ = η √((1-ᾱ')/(1-ᾱ) · (1-ᾱ/ᾱ'))`,
 /// `x' = √ᾱ'·x̂₀ + √(1-ᾱ'-σ²)·e + σ·noise`; ᾱ' belongs to the next lower timestep.
+/// For a model that predicts the velocity v, `x̂₀ = √ᾱ·x - √(1-ᾱ)·v` and `e = √ᾱ·v + √(1-ᾱ)·x`.
 /// Arithmetic is Float32 in the reference's order; ᾱ is accumulated in Double, as PyTorch's `cumprod` does.
-/// Source: arXiv 2010.02502 equations 12 and 16; DDIMScheduler (diffusers 0.21), `leading` spacing.
+/// Source: arXiv 2010.02502 equations 12 and 16; arXiv 2305.08891 for zero terminal SNR; DDIMScheduler (diffusers 0.21).
 public struct DDIMSchedule: Sendable {
     /// ᾱ of every training timestep.
     public let alphasCumprod: [Float]
     /// ᾱ after the last step.
     public let finalAlpha: Float
     private let stepsOffset: Int
+    private let spacing: String
+    private let predictsVelocity: Bool
 
     /// - Throws: `GeneratorError.schedulerConfig` for an unsupported schedule.
     public init(_ config: DDIMSchedulerConfig = DDIMSchedulerConfig()) throws {
         try config.validate()
-        var product = 1.0
-        alphasCumprod = Self.betas(config).map { beta in
-            product *= Double(1 - beta)
-            return Float(product)
-        }
+        let betas = Self.betas(config)
+        alphasCumprod = Self.alphaProducts(
+            config.rescaleBetasZeroSNR ? Self.withZeroTerminalSNR(betas) : betas)
+        spacing = config.timestepSpacing
+        predictsVelocity = config.predictsVelocity
         finalAlpha = config.setAlphaToOne ? 1 : alphasCumprod[0]
         stepsOffset = config.stepsOffset
     }
@@ -29,14 +32,27 @@ public struct DDIMSchedule: Sendable {
     /// Number of training timesteps.
     public var trainingSteps: Int { alphasCumprod.count }
 
-    /// Timesteps for sampling in `steps` steps, highest first: multiples of `⌊T / steps⌋`, plus the offset.
+    /// Timesteps for sampling in `steps` steps, highest first. `leading` spacing gives multiples of `⌊T / steps⌋`
+    /// plus the offset; `trailing` and `linspace` begin at the last training timestep.
     /// - Throws: `GeneratorError.setting` if the schedule does not allow this number of steps.
     package func timesteps(_ steps: Int) throws -> [Int] {
         let stride = trainingSteps / max(steps, 1)
         try require(
             steps >= 1 && stride >= 1 && (steps - 1) * stride + stepsOffset < trainingSteps, "steps",
             "1 to \(trainingSteps - stepsOffset)", "\(steps)", "The released model uses 50.")
-        return (0..<steps).reversed().map { $0 * stride + stepsOffset }
+        func rounded(_ value: Double) -> Int { Int(value.rounded(.toNearestOrEven)) }
+        let total = Double(trainingSteps)
+        switch spacing {
+        case "trailing":
+            // NumPy's `arange` takes its step from the first two values.
+            let step = (total - total / Double(steps)) - total
+            return (0..<steps).map { rounded(total + Double($0) * step) - 1 }
+        case "linspace":
+            return (0..<steps).reversed().map {
+                rounded(Double($0) * ((total - 1) / Double(max(steps - 1, 1))))
+            }
+        default: return (0..<steps).reversed().map { $0 * stride + stepsOffset }
+        }
     }
 
     /// Adds noise to a clean sample of the same shape: `√ᾱ_t · z₀ + √(1-ᾱ_t) · noise`.
@@ -56,9 +72,9 @@ public struct DDIMSchedule: Sendable {
         noise: Tensor? = nil
     ) -> Tensor {
         let move = DDIMStep(self, timestep: timestep, steps: steps, eta: Float(eta))
-        let result = sample.combined(prediction) { x, e in
-            let clean = (x - move.deviation * e) / move.signal
-            return move.nextSignal * clean + move.direction * e
+        let result = sample.combined(prediction) { x, output in
+            let parts = split(x, output, signal: move.signal, deviation: move.deviation)
+            return move.nextSignal * parts.clean + move.direction * parts.noise
         }
         guard let noise, eta > 0 else { return result }
         return result.combined(noise) { $0 + move.sigma * $1 }
@@ -68,10 +84,39 @@ public struct DDIMSchedule: Sendable {
     package func reverseStep(_ sample: Tensor, prediction: Tensor, timestep: Int, steps: Int) -> Tensor {
         let move = DDIMStep(self, timestep: timestep, steps: steps, eta: 0)
         let lowerDeviation = (1 - move.nextAlpha).squareRoot()
-        return sample.combined(prediction) { x, e in
-            let clean = (x - lowerDeviation * e) / move.nextSignal
-            return move.signal * clean + move.deviation * e
+        return sample.combined(prediction) { x, output in
+            let parts = split(x, output, signal: move.nextSignal, deviation: lowerDeviation)
+            return move.signal * parts.clean + move.deviation * parts.noise
         }
+    }
+
+    /// What a noisy value consists of, according to the model.
+    struct Parts {
+        var clean: Float
+        var noise: Float
+    }
+
+    /// - Parameter output: the model's prediction for `x`, at the timestep with √ᾱ = `signal` and √(1-ᾱ) = `deviation`.
+    func split(_ x: Float, _ output: Float, signal: Float, deviation: Float) -> Parts {
+        predictsVelocity
+            ? Parts(clean: signal * x - deviation * output, noise: signal * output + deviation * x)
+            : Parts(clean: (x - deviation * output) / signal, noise: output)
+    }
+
+    private static func alphaProducts(_ betas: [Float]) -> [Float] {
+        var product = 1.0
+        return betas.map { beta in
+            product *= Double(1 - beta)
+            return Float(product)
+        }
+    }
+
+    /// Shifts and scales √ᾱ so that it ends at 0 and keeps its first value.
+    private static func withZeroTerminalSNR(_ betas: [Float]) -> [Float] {
+        let roots = alphaProducts(betas).map { $0.squareRoot() }
+        let last = roots[roots.count - 1]
+        let products = roots.map { ($0 - last) * (roots[0] / (roots[0] - last)) }.map { $0 * $0 }
+        return products.indices.map { 1 - products[$0] / ($0 == 0 ? 1 : products[$0 - 1]) }
     }
 
     private static func betas(_ config: DDIMSchedulerConfig) -> [Float] {
@@ -229,6 +274,8 @@ public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     /// Whether images are sampled with PNDM's multistep method.
     var isMultistep: Bool { samplerClass == Self.pndm }
 
+    var predictsVelocity: Bool { predictionType == "v_prediction" }
+
     private static let ddim = "DDIMScheduler"
     private static let pndm = "PNDMScheduler"
 
@@ -248,9 +295,15 @@ public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
         for beta in [$betaStart, $betaEnd] { try require(beta, "between 0 and 1") { $0 > 0 && $0 < 1 } }
         try require($betaSchedule, "linear or scaled_linear") { ["linear", "scaled_linear"].contains($0) }
         try require($stepsOffset, "0 or more") { $0 >= 0 }
-        for flag in [$clipSample, $thresholding, $rescaleBetasZeroSNR] { try require(flag, "false") { !$0 } }
-        try require($timestepSpacing, "leading") { $0 == "leading" }
-        try require($predictionType, "epsilon") { $0 == "epsilon" }
+        for flag in [$clipSample, $thresholding] { try require(flag, "false") { !$0 } }
+        let spacings = isMultistep ? ["leading"] : ["leading", "trailing", "linspace"]
+        try require($timestepSpacing, spacings.joined(separator: " or "), spacings.contains)
+        let predictions = isMultistep ? ["epsilon"] : ["epsilon", "v_prediction"]
+        try require($predictionType, predictions.joined(separator: " or "), predictions.contains)
+        // Without signal, the noise says nothing about the clean sample.
+        try require($rescaleBetasZeroSNR, "false, unless prediction_type is v_prediction") {
+            !$0 || predictsVelocity
+        }
         guard samplerClass == nil || isMultistep else {
             throw failure("_class_name", "\(Self.ddim) or \(Self.pndm)", samplerClass!)
         }

@@ -5,7 +5,7 @@ import Tensor
 
 /// All settings that decide a look-back video, apart from weights and request. Defaults are the paper's, where it gives
 /// any.
-package struct LookBackSettings: GeneratorSettings, ConfigPart {
+package struct LookBackSettings: GeneratorSettings, FittingSettings, ConfigPart {
     @ConfigKey("width") package var width = 256
     @ConfigKey("height") package var height = 256
     /// Number of frames. The first is the input image, encoded and decoded by the VAE.
@@ -16,6 +16,7 @@ package struct LookBackSettings: GeneratorSettings, ConfigPart {
     /// The content of frame 0 during denoising.
     @ConfigKey("initialization") package var initialization = LookBackInitialization.hybrid
     @ConfigKey("frames_per_second") package var framesPerSecond = 8.0
+    @ConfigKey("image_fit") package var imageFit: ImageFit? = nil
 
     package init() {}
 
@@ -36,7 +37,7 @@ package struct LookBackSettings: GeneratorSettings, ConfigPart {
                 "initialization", \.initialization,
                 "First frame during sampling: hybrid (the clean image), add_noise or inversion."
             ),
-        ] + formatOptions
+        ] + formatOptions + [imageFitOption]
     }
 
     package var warnings: [String] {
@@ -117,6 +118,7 @@ package struct LookBackGenerator: BundledGenerator {
 
     package var abilities: GeneratorAbilities {
         var abilities = ownAbilities
+        abilities.describe(model)
         abilities.withOptions = { try LookBackGenerator(model, $0) }
         return abilities
     }
@@ -146,7 +148,7 @@ package struct LookBackGenerator: BundledGenerator {
         -> GeneratedVideo
     {
         var (clock, random) = (StageClock(), TorchNormalSource(seed: request.seed))
-        let image = FirstFramePreparation(height: settings.height, width: settings.width)(request.firstFrame)
+        let image = settings.firstFrame(request.firstFrame)
         let firstLatent = try model.latents(of: image, random: &random)
         clock.finish("encode")
         let isGuided = !request.prompt.isEmpty && settings.textGuidance > 1

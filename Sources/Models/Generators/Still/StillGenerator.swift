@@ -3,15 +3,16 @@ import Networks
 import Tensor
 
 /// The size and length of a still video.
-package struct StillSettings: GeneratorSettings, ConfigPart {
+package struct StillSettings: GeneratorSettings, FittingSettings, ConfigPart {
     @ConfigKey("width") package var width = 256
     @ConfigKey("height") package var height = 256
     @ConfigKey("frames") package var frames = 16
     @ConfigKey("frames_per_second") package var framesPerSecond = 8.0
+    @ConfigKey("image_fit") package var imageFit: ImageFit? = nil
 
     package init() {}
 
-    package static var options: [SettingOption<Self>] { formatOptions }
+    package static var options: [SettingOption<Self>] { formatOptions + [imageFitOption] }
 }
 
 /// A control that repeats the input image. Most consistency metrics rate it best, which shows what their scores are worth.
@@ -49,14 +50,14 @@ package struct StillGenerator: BundledGenerator {
         var abilities = GeneratorAbilities()
         abilities.title = title
         abilities.format = settings.format
+        abilities.firstFrame = settings.firstFrame
         return abilities
     }
 
     package func generate(_ request: GenerationRequest, progress: (Int, Int) throws -> Void) throws
         -> GeneratedVideo
     {
-        let prepared = FirstFramePreparation(height: settings.height, width: settings.width)(
-            request.firstFrame)
+        let prepared = settings.firstFrame(request.firstFrame)
         let pixels = prepared.withElements { $0.map { UInt8(min(max(($0 + 1) * 127.5, 0), 255).rounded()) } }
         let frame = RGBImage(width: settings.width, height: settings.height, pixels: pixels)
         try progress(1, 1)

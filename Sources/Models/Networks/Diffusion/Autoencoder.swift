@@ -3,7 +3,7 @@ import Foundation
 import Tensor
 
 /// Configuration of the VAE, in the keys of its `config.json`; defaults are Stable Diffusion 2.1's.
-public struct AutoencoderConfig: Codable, Hashable, Sendable, NetworkConfig {
+public struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
     package var network: String { StableDiffusionAutoencoder.name }
 
     @ConfigKey("in_channels") public var inChannels = 3
@@ -18,6 +18,13 @@ public struct AutoencoderConfig: Codable, Hashable, Sendable, NetworkConfig {
 
     /// Pixels per latent cell along each side.
     public var reduction: Int { 1 << (blockOutChannels.count - 1) }
+
+    package func validate() throws {
+        try requirePositive($inChannels, $outChannels, $latentChannels, $layersPerBlock, $normNumGroups)
+        try require($blockOutChannels, "1 to 8 widths that are multiples of the groups") { widths in
+            (1...8).contains(widths.count) && widths.allSatisfy { $0 > 0 && $0 % normNumGroups == 0 }
+        }
+    }
 }
 
 /// The VAE of Stable Diffusion: encodes images to latents and decodes latents to images.

@@ -2,7 +2,7 @@ import Checkpoints
 import Tensor
 
 /// Configuration of the ConsistI2V U-Net, in the keys of its `unet/config.json`; defaults are the published model's.
-public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, NetworkConfig {
+public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
     public var unet = UNetConfig(ConsistI2VUNet.name)
     @ConfigKey("use_temporal") public var useTemporal = true
     @ConfigKey("n_temp_heads") public var temporalHeads = 8
@@ -16,7 +16,13 @@ public struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig,
 
     public init() {}
 
-    func validate() throws {
+    /// The kinds of first-frame conditioning that the model has.
+    package var conditioning: FirstFrameConditioning {
+        FirstFrameConditioning(
+            spatial: firstFrameConditionMode == "concat", temporal: augmentTemporalAttention)
+    }
+
+    package func validate() throws {
         try unet.validate()
         try require(unet.$useLinearProjection, "true") { $0 }
         try require($useTemporal, "true") { $0 }
@@ -61,10 +67,7 @@ public struct ConsistI2VUNet: Network {
     public func prepare(text: Tensor) -> TextContext { trunk.prepare(text: text) }
 
     /// The first-frame conditioning of the configuration.
-    public var configuredConditioning: FirstFrameConditioning {
-        FirstFrameConditioning(
-            spatial: config.firstFrameConditionMode == "concat", temporal: config.augmentTemporalAttention)
-    }
+    public var configuredConditioning: FirstFrameConditioning { config.conditioning }
 
     /// Predicts the noise of frames 2…F.
     public func callAsFunction(

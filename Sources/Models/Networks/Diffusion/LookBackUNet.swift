@@ -3,7 +3,7 @@ import Tensor
 
 /// Configuration of the look-back U-Net: the keys of Stable Diffusion's `unet/config.json` and two of its own; defaults
 /// are Stable Diffusion 1.5's and the paper's.
-public struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, NetworkConfig {
+public struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
     public var unet = UNetConfig(LookBackUNet.name)
     /// Number of frames that the look-back convolution sees, including the current one.
     @ConfigKey("look_back_depth") public var lookBackDepth = 5
@@ -15,7 +15,7 @@ public struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, N
         unet.useLinearProjection = false
     }
 
-    func validate() throws {
+    package func validate() throws {
         try unet.validate()
         try unet.requireWidths("multiples of the groups and of the head counts")
         try unet.requirePositive(unet.$layersPerBlock)

@@ -2,14 +2,14 @@ import Checkpoints
 import Tensor
 
 /// Configuration of Stable Diffusion's U-Net, in the keys of its `unet/config.json`; defaults are 2.1-base's.
-public struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, NetworkConfig {
+public struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, CheckedConfig {
     public var unet = UNetConfig(StableDiffusionUNet.name)
     /// Latent height and width that the model was trained for.
     @ConfigKey("sample_size") package var sampleSize = 64
 
     package init() {}
 
-    func validate() throws {
+    package func validate() throws {
         try require($sampleSize, "1 to 4096") { (1...4096).contains($0) }
         try unet.validate()
         try require(unet.$useLinearProjection, "true") { $0 }

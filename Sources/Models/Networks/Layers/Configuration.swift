@@ -67,7 +67,8 @@ extension ConfigKey: ConfigField {
     }
 
     package var texts: [String: String] {
-        [name: "\((box.value as? any RawRepresentable)?.rawValue ?? box.value)"]
+        guard (box.value as? any Absence)?.isAbsent != true else { return [:] }
+        return [name: "\((box.value as? any RawRepresentable)?.rawValue ?? box.value)"]
     }
 }
 
@@ -133,4 +134,10 @@ extension NetworkConfig {
     func requirePositive(_ keys: ConfigKey<Int>...) throws {
         for key in keys { try require(key, "at least 1") { $0 > 0 } }
     }
+}
+
+/// A configuration that can be checked before any weights are read.
+package protocol CheckedConfig: NetworkConfig {
+    /// - Throws: `NetworkError.configuration` naming the key of a value that is not supported.
+    func validate() throws
 }

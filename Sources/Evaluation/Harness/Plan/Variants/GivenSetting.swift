@@ -7,6 +7,14 @@ package struct GivenSetting: Sendable, Hashable {
         package var parsed: OptionValue
         /// As it was written: `0500`, although that looks like the number 500.
         package var text: String
+        /// Whether it asks for the generator's default, as `null` does in a plan.
+        package private(set) var isDefault = false
+
+        package static var standard: Value {
+            var value = Value(.text("default"))
+            value.isDefault = true
+            return value
+        }
 
         package init(_ parsed: OptionValue, written: String? = nil) {
             self.parsed = parsed

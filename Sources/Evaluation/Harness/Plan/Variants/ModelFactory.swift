@@ -20,6 +20,8 @@ struct BuiltGenerator {
     var networks: Int
     /// What it runs with, where its identity does not say so in the user's words.
     var values: [VariantSetting]
+    /// About sources of weights that supply nothing.
+    var warnings: [String] = []
 }
 
 /// The variants of a bundled generator share their networks as far as they have the same weights.
@@ -56,11 +58,15 @@ struct BundledFactory: ModelFactory {
         let weights = values[VariantSetting.weights]?.text ?? commonWeights
         var setup = setup
         setup.weights = WeightChoice(weights)
+        setup.options = try Self.options(values, of: options)
+        let warnings = try GeneratorRegistry.checkWeights(
+            of: type.id, setup, ofMetrics: WeightChoice(commonWeights))
         if standsInForOfficial, setup.weights.includesOfficial {
             // They have the shapes, and so the cost, of the official ones. The salt keeps checkpoints apart.
-            setup.weights = .synthetic(salt: "stand-in for \(weights)")
+            let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
+            let own = setup.weights.sources.prefix { $0 != .official }
+            setup.weights = own.isEmpty ? standIn : .list(own + [standIn])
         }
-        setup.options = try Self.options(values, of: options)
         let others = GeneratedFirstFrame.removed(from: setup.options)
         let key = Networks(
             weights: weights, firstFrameOptions: setup.options.filter { others[$0.key] == nil })
@@ -71,7 +77,8 @@ struct BundledFactory: ModelFactory {
         }
         let built = BuiltGenerator(
             generator: try GeneratorRegistry.make(type.id, setup), networks: opened.count,
-            values: type.descriptor.isControl ? [] : [VariantSetting(VariantSetting.weights, weights)])
+            values: type.descriptor.isControl ? [] : [VariantSetting(VariantSetting.weights, weights)],
+            warnings: warnings)
         opened[key] = built
         return built
     }
@@ -112,7 +119,9 @@ extension BundledGenerator {
     package static func check(_ given: [GivenSetting]) throws {
         let fixed = given.filter { !$0.isFactor || Ablation.Component(flag: $0.name) == nil }
         let declared = Dictionary(uniqueKeysWithValues: settings.map { ($0.name, $0) })
-        let values = SettingValues(fixed.map { ($0.name, $0.values[0]) }) { $1 }
+        let values = SettingValues(fixed.map { ($0.name, $0.values[0]) }) { $1 }.filter {
+            !$0.value.isDefault
+        }
         try GeneratorRegistry.check(BundledFactory.options(values, of: declared), for: id)
     }
 }
@@ -146,7 +155,9 @@ struct CustomFactory: ModelFactory {
         }
         // The program rejects an option of its own entry that it does not have. Others may be meant for other models.
         let own = options.filter { $0.origin == .system }.map(\.name)
-        let values = SettingValues(options.map { ($0.name, $0.values[0]) }) { $1 }
+        let values = SettingValues(options.map { ($0.name, $0.values[0]) }) { $1 }.filter {
+            !$0.value.isDefault
+        }
         first = try programs.generator(
             Self.program(path, values, required: own), count: configuration.workers,
             timeLimit: configuration.timeLimit)

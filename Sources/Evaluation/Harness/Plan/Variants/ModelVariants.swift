@@ -80,6 +80,7 @@ struct ModelVariants {
         throws -> [Ablation]
     {
         let states = try setting.values.map { value in
+            if value.isDefault { return true }
             guard
                 case .flag(let isOff)? = GeneratorOption(setting.name, .flag, help: "").value(of: value.text)
             else {
@@ -119,10 +120,12 @@ struct ModelVariants {
     ) throws -> Planned {
         var variants: [Variant] = []
         var titles: Set<String?> = []
+        var warnings: [String] = []
         for combination in combinations {
             let values = values(of: combination)
             let built = try factory.build(values)
             titles.insert(built.generator.abilities.title)
+            warnings += built.warnings + built.generator.abilities.warnings
             variants += try rows.map { try variant(of: built, combination, values, row: $0) }
         }
         // Variants without some factor are the same for all its levels, and follow the others.
@@ -130,7 +133,7 @@ struct ModelVariants {
             .grouped(by: \.choices.count).sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
-        var planned = Planned()
+        var planned = Planned(warnings: warnings.uniqued())
         // An option may have switched off what a row of the ablation switches off.
         for alike in variants.grouped(by: { Place(choices: $0.choices, row: components(of: $0)) }) {
             planned.systems.append(system(alike[0], of: model, defaults))
@@ -157,7 +160,7 @@ struct ModelVariants {
     private func values(of combination: [Choice]) -> SettingValues {
         var values = SettingValues(given.filter { !$0.isFactor }.map { ($0.name, $0.values[0]) }) { $1 }
         for choice in combination { values[choice.factor] = choice.level.value }
-        return values
+        return values.filter { !$0.value.isDefault }
     }
 
     private func isConditional(_ name: String) -> Bool {

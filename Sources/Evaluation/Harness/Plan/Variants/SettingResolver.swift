@@ -44,7 +44,9 @@ package struct SettingResolver {
 
     /// Every choice of weights that a model runs with.
     func weights(of choice: ChosenGenerator, otherwise common: String) -> [String] {
-        winners(for: choice).first { $0.name == VariantSetting.weights }?.values.map(\.text) ?? [common]
+        winners(for: choice).first { $0.name == VariantSetting.weights }?.values.map {
+            $0.isDefault ? common : $0.text
+        } ?? [common]
     }
 
     /// Every combination of the options that decide which networks generate a model's first frames.
@@ -52,7 +54,9 @@ package struct SettingResolver {
         winners(for: choice).filter { GeneratedFirstFrame.networkOptions.contains($0.name) }
             .reduce([[:]]) { combinations, setting in
                 combinations.flatMap { options in
-                    setting.values.map { options.merging([setting.name: .text($0.text)]) { $1 } }
+                    setting.values.map {
+                        $0.isDefault ? options : options.merging([setting.name: .text($0.text)]) { $1 }
+                    }
                 }
             }
     }

@@ -149,7 +149,9 @@ struct VariantPlanner {
                 let origin = others.first?.system.settings?.first { $0.name == name }?.origin
                 return GivenSetting(name, .init(value), origin: origin ?? .standard)
             }
-            sized.winners = (inherited + model.winners.filter { $0.origin == .system }).grouped(by: \.key)
+            sized.winners =
+                (inherited + model.winners.filter { $0.origin == .system || $0.name == ImageFit.option })
+                .grouped(by: \.key)
                 .compactMap(\.last)
             if formats.count > 1 {
                 let rate = VariantSetting.text(ofNumber: "\(format.framesPerSecond)")

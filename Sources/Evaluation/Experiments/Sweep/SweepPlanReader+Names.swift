@@ -1,0 +1,64 @@
+import Checkpoints
+import Generators
+import Harness
+
+// Names the systems that a plan gives settings but no name.
+extension SweepPlanReader {
+    /// A custom model keeps its own name unless the plan lists it several times.
+    func nameByDifferences(_ generators: inout [NamedGenerator]) {
+        let weights = generators.compactMap { Self.fixedValue(VariantSetting.weights, of: $0) }.uniqued()
+        for index in generators.indices where generators[index].choice.name == nil {
+            let generator = generators[index]
+            let isRepeated = generators.count { $0.choice.id == generator.choice.id } > 1
+            guard !generator.isProgram || isRepeated else { continue }
+            let parts = Self.differences(of: generator, amongWeights: weights)
+            if !parts.isEmpty {
+                generators[index].choice.name = "\(generator.title) (\(parts.joined(separator: ", ")))"
+            }
+        }
+    }
+
+    private static func fixedValue(_ name: String, of generator: NamedGenerator) -> String? {
+        generator.choice.settings.last { $0.name == name && !$0.isFactor }?.values[0].text
+    }
+
+    /// What tells a generator from its usual form.
+    private static func differences(of generator: NamedGenerator, amongWeights weights: [String]) -> [String]
+    {
+        let options =
+            generator.choice.bundled?.settings
+            ?? generator.choice.settings.map { GeneratorOption($0.name, .text, help: "") }
+        return options.compactMap { option -> String? in
+            guard let text = fixedValue(option.name, of: generator) else { return nil }
+            if option.name == VariantSetting.weights {
+                return "weights \(label(ofWeights: text, among: weights))"
+            }
+            if option.name == VariantSetting.negativePrompt { return "avoiding “\(text)”" }
+            if generator.isProgram, text.hasPrefix("/") {
+                return "\(option.name) \(text.split(separator: "/").suffix(2).joined(separator: "/"))"
+            }
+            return switch option.value(of: text) {
+            case .flag(true): option.name
+            case .flag(false): "\(option.name) off"
+            case let value: "\(option.name) \(value?.text ?? text)"
+            }
+        }
+    }
+
+    /// The end of each path in a list of weights, with as many folders as tell it from the other lists.
+    private static func label(ofWeights text: String, among all: [String]) -> String {
+        func label(_ text: String, folders: Int) -> String {
+            WeightChoice(text).sources.enumerated().map { place, source in
+                let parts = source.description.split(separator: "/")
+                // Every checkpoint has `unet` or `unet_ema`, and files of the same names in them.
+                let common = parts.suffix(2).firstIndex { $0.hasPrefix("unet") }.map { parts.count - $0 } ?? 0
+                return parts.suffix(1 + common + (place == 0 ? folders : 0)).joined(separator: "/")
+            }.joined(separator: ",")
+        }
+        let depth = text.count { $0 == "/" }
+        let folders = (0...depth).first { folders in
+            all.allSatisfy { $0 == text || label($0, folders: folders) != label(text, folders: folders) }
+        }
+        return folders.map { label(text, folders: $0) } ?? text
+    }
+}

@@ -1,0 +1,114 @@
+import Benchmarks
+import Generators
+import Hashing
+import Media
+import Store
+
+/// What the generators of a plan will be given, and what is wrong with it.
+struct GeneratorInputs {
+    private let resolved: ResolvedPlan
+    /// Reads input images; nil where no store may record a crash.
+    private let decoder: GuardedDecoder?
+
+    init(_ resolved: ResolvedPlan, decoder: GuardedDecoder?) {
+        self.resolved = resolved
+        self.decoder = decoder
+    }
+
+    private var generating: [PlannedSystem] { resolved.sources.filter { $0.abilities != nil } }
+
+    var warnings: [String] {
+        get throws {
+            guard !generating.isEmpty else { return [] }
+            return try ((resolved.suite as? FolderSuite)?.promptWarnings ?? []) + cutPrompts + imageWarnings
+        }
+    }
+
+    /// The first videos of the first generator.
+    var firstRequests: [RequestPreview] {
+        let models = generating.filter { $0.system.isControl != true }
+        guard let source = models.first ?? generating.first, let seed = resolved.plan.seeds.first else {
+            return []
+        }
+        return resolved.members.prefix(3).map(\.sample).map { sample in
+            let file = sample.image ?? (sample.video ?? sample.reference).map { "a frame of \($0)" }
+            return RequestPreview(
+                sample: sample.id,
+                image: source.system.generator?.generatesFirstFrame == true
+                    ? "generated" : file ?? "rendered",
+                prompt: sample.prompt ?? "", negativePrompt: source.negativePrompt,
+                seed: SampleSeed.derive(planSeed: seed, sampleID: sample.id))
+        }
+    }
+
+    private var cutPrompts: [String] {
+        get throws {
+            let cutting = generating.filter { $0.abilities?.cutsPrompts == true }
+            guard let abilities = cutting.first?.abilities else { return [] }
+            let samples = resolved.members.map(\.sample)
+            let negative = cutting.map(\.negativePrompt)
+            let cut = try abilities.cutPrompts(among: samples.compactMap(\.prompt) + negative)
+            let ids = samples.filter { cut.contains($0.prompt ?? "") }.map(\.id)
+            let subjects = [
+                ids.isEmpty ? nil : "the prompt of \(count(ids)) (\(PlanWarnings.listed(ids)))",
+                negative.contains(where: cut.contains) ? "the negative prompt" : nil,
+            ]
+            return subjects.compactMap { $0.map(GeneratorAbilities.warning(ofCut:)) }
+        }
+    }
+
+    private func count(_ ids: [String]) -> String {
+        "\(ids.count) of \(CountText.text(resolved.members.count, "sample"))"
+    }
+
+    private func read(_ sample: Sample) throws -> RGBImage {
+        try decoder?.firstFrame(of: sample, in: resolved.suite) ?? resolved.suite.firstFrame(of: sample)
+    }
+
+    /// Images that cannot be read, or that lose much when they are resized.
+    private var imageWarnings: [String] {
+        // Rendered images have one size, and are not cached.
+        let isRendered = resolved.suite.definition.source == .procedural
+        let members = isRendered ? Array(resolved.members.prefix(1)) : resolved.members
+        // A frame that is cut out of a video has a hash only if it could be read.
+        let sizes = members.map {
+            $0.imageHash == nil ? nil : InputImage(of: $0.sample, in: resolved.suite, read: read).pixels
+        }
+        let preparations = generating.compactMap(\.abilities?.firstFrame).uniqued()
+        let losses = preparations.compactMap { preparation -> String? in
+            let warnings = sizes.map {
+                $0.flatMap { preparation.warning(forWidth: $0.width, height: $0.height) }
+            }
+            guard let example = warnings.compactMap(\.self).first else { return nil }
+            let ids = zip(members, warnings).filter { $1 != nil }.map(\.0.id)
+            return isRendered
+                ? example
+                : "\(count(ids)) will not be shown as given (\(PlanWarnings.listed(ids))): \(example)"
+        }
+        return unreadable(zip(members, sizes).filter { $1 == nil }.map(\.0.sample)) + losses
+    }
+
+    private func unreadable(_ samples: [Sample]) -> [String] {
+        guard let first = samples.first else { return [] }
+        var reason = ""
+        do {
+            _ = try read(first)
+        } catch {
+            reason = ": \(error)"
+        }
+        let ids = samples.map(\.id)
+        return [
+            "\(count(ids)) will fail, because the input image cannot be read (\(PlanWarnings.listed(ids)))\(reason)"
+        ]
+    }
+}
+
+/// What a generator will get for one video.
+package struct RequestPreview: Sendable, Encodable {
+    package var sample: String
+    /// Its file, or words for where it comes from.
+    package var image: String
+    package var prompt: String
+    package var negativePrompt: String
+    package var seed: UInt64
+}

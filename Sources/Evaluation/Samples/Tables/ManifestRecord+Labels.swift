@@ -1,0 +1,57 @@
+import Foundation
+
+// A label that no detector or caption can contain would score 0, so cells are reduced to the labels that they mean.
+extension ManifestRecord {
+    /// How people, spreadsheets and pandas write that there is no label.
+    private static let noLabel: Set = [
+        "n/a", "n.a.", "na", "#n/a", "<na>", "nan", "none", "null", "nil", "unknown", "unlabeled",
+        "unlabelled",
+        "no label", "not applicable", "-", "--", "–", "—", "?", "/",
+    ]
+
+    /// The labels in a column: a list, a list as Python prints it, or a text with commas, semicolons or bars between them.
+    package func labels(_ names: [String]) throws -> [String] {
+        try cells(names).flatMap { $0.split { ",;|".contains($0) } }.compactMap(Self.label)
+    }
+
+    /// The only label in a column; nil if there is none.
+    ///
+    /// - Throws: `SuiteError.badField` for several.
+    package func label(_ names: [String]) throws -> String? {
+        let labels = try cells(names).compactMap(Self.label)
+        guard labels.count > 1, let field = field(names) else { return labels.first }
+        throw wrong(field, expected: "one label", found: "a list of \(labels.count)")
+    }
+
+    /// The scene's label, in lower case like the captions that it is looked for in.
+    package func scene(_ names: [String]) throws -> String? { try label(names)?.lowercased() }
+
+    private func cells(_ names: [String]) throws -> [String] {
+        guard let field = field(names) else { return [] }
+        guard case .list(let values) = field.value else {
+            return try text(names).map { Self.items(in: $0.text) } ?? []
+        }
+        return try values.filter { $0 != .null }.map { value in
+            guard case .text(let word) = value else {
+                throw wrong(field, expected: "a list of words", found: "\(value.kind) in it")
+            }
+            return word
+        }
+    }
+
+    /// The items of `['boat' 'sailboat']`, `("boat",)` or `[boat, sailboat]`; any other text is one item.
+    private static func items(in text: String) -> [String] {
+        guard
+            let list = text.trimmed.wholeMatch(of: #/(?s)(?:array\()?[\[({](.*?)[\])}](?:, *dtype=.*\)|\))?/#)
+        else {
+            return [text]
+        }
+        let quoted = list.1.matches(of: #/'([^']*)'|"([^"]*)"/#).map { String($0.1 ?? $0.2 ?? "") }
+        return quoted.isEmpty ? list.1.split(separator: ",").map(String.init) : quoted
+    }
+
+    private static func label(_ cell: some StringProtocol) -> String? {
+        let text = PromptTable.plain(cell.trimmed).replacing("_", with: " ").trimmed
+        return text.isEmpty || noLabel.contains(text.lowercased()) ? nil : text
+    }
+}

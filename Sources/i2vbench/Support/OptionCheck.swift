@@ -1,0 +1,53 @@
+import ArgumentParser
+import Benchmarks
+import I2VBenchKit
+import Tensor
+
+/// Looks at the options of a command line for what the parser does not know.
+struct OptionCheck {
+    private struct Given {
+        var option: String
+        var value: String?
+    }
+
+    private let command: any ParsableCommand.Type
+    private let options: [Given]
+
+    init(_ arguments: [String]) {
+        command = Examples.command(named: arguments)
+        let words = Array(arguments.prefix { $0 != "--" })
+        options = words.indices.filter { words[$0].hasPrefix("--") }.map { index in
+            let parts = words[index].split(separator: "=", maxSplits: 1).map(String.init)
+            return Given(
+                option: parts[0], value: parts.count > 1 ? parts[1] : words.dropFirst(index + 1).first)
+        }
+    }
+
+    /// Throws: `UsageError` for the first number that is out of its range.
+    func requireRanges() throws {
+        for given in options {
+            let problem = given.value.flatMap {
+                NumericOption.problem(with: $0, of: given.option, in: command._commandName)
+            }
+            if let problem { throw UsageError(description: problem) }
+        }
+    }
+
+    /// For a command line that the parser has rejected.
+    ///
+    /// - Throws: `UsageError` if it has an option under the name that another program uses.
+    func requireOwnNames() throws {
+        let known = I2VBench.helpMessage(for: command, includeHidden: true, columns: 10_000)
+            .matches(of: #/\n  (?:-., )?(--[a-z0-9-]+)/#).map { String($0.1) }
+        for given in options where !known.contains(given.option) {
+            guard let own = ForeignNames.translation(of: given.option, among: known) else { continue }
+            throw UsageError(description: "unknown option \(given.option); did you mean \(own)?")
+        }
+    }
+}
+
+struct UsageError: UserFacingError {
+    let description: String
+
+    var exitCode: Int32 { ExitStatus.usage.rawValue }
+}

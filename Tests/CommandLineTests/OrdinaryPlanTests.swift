@@ -1,0 +1,70 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Plans with the habits of other YAML files", .slow)
+struct OrdinaryPlanTests {
+    private let project: Project
+
+    init() throws {
+        project = try Project.withEcho()
+        try project.putImage("set/box.png", shade: 90, width: 32)
+        try project.write("a box", to: "set/box.txt")
+    }
+
+    private func dryRun(_ lines: String, suites: String = "set", status: Int32 = 0) throws -> String {
+        try project.write("suites: [\(suites)]\nmetrics: [flicker]\nweights: demo\n\(lines)", to: "plan.yaml")
+        let result = try project.run(line: "sweep plan.yaml --dry-run", status: status)
+        return result.output + result.errors
+    }
+
+    @Test(arguments: [
+        ("systems: [consisti2v]\noptions: {camera: null}\nablations: ~", "FrameInit on"),
+        ("systems: [consisti2v]\noptions: {camera: [null, zoom_in]}", "ConsistI2V (camera zoom_in)"),
+        ("systems: [consisti2v]\noptions: {no-frameinit: on}", "FrameInit off"),
+        ("systems: [{system: consisti2v, options: {steps: null}}]\noptions: {steps: 3}", "steps 10"),
+        (
+            "systems: [{system: consisti2v, options: &few {steps: 2}}, {system: lookback, options: *few}]",
+            "Look-back (steps 2)"
+        ),
+        (
+            "x-few: &few {steps: 2, tau: 5}\nsystems: [consisti2v]\noptions: {<<: *few, tau: 7}",
+            "steps 2, tau 7"
+        ),
+    ])
+    func theyAreRead(lines: String, expected: String) throws {
+        #expect(try dryRun(lines).contains(expected))
+    }
+
+    @Test func pathsMayHaveVariables() throws {
+        #expect(try dryRun("systems: [consisti2v]", suites: "$PWD/set").contains("set (custom test set)"))
+        #expect(
+            try dryRun("systems: [still]", suites: "$NO_SUCH/set", status: 65).contains("NO_SUCH is not set"))
+    }
+
+    @Test func oneCustomModelWithTwoSettingsGivesTwoRows() throws {
+        let shown = try dryRun(
+            "systems: [{system: echo.py, options: {steps: 2}}, {system: echo.py, options: {steps: 4}}]")
+        #expect(shown.contains("echo (steps 2)") && shown.contains("echo (steps 4)"))
+        try project.run(line: "sweep plan.yaml")
+        #expect(try project.takeRequests().map(\.steps).sorted() == [2, 4])
+    }
+
+    @Test func aliasesCannotExpandWithoutLimit() throws {
+        let levels = (1...9).map { "x-\($0): &a\($0) [" + String(repeating: "*a\($0 - 1), ", count: 9) + "]" }
+        let text = (["x-0: &a0 [x]"] + levels).joined(separator: "\n")
+        #expect(try dryRun(text, status: 65).contains("expand to more than"))
+    }
+
+    @Test(arguments: [
+        ("guidance_scale", "text-guidance"), ("noise_level", "tau"), ("num_inference_steps", "steps"),
+    ])
+    func namesOfOtherProgramsPointToOurs(theirs: String, ours: String) throws {
+        #expect(
+            try dryRun("systems: [consisti2v]\noptions: {\(theirs): 5}", status: 65).contains(
+                "did you mean “\(ours)”?"))
+        #expect(
+            try project.run(line: "run set --\(theirs) 5", status: 64).errors.contains(
+                "did you mean --\(ours)?"))
+    }
+}
