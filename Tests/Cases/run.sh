@@ -27,3 +27,4 @@ for program; do
     python3 "$here/check_formats.py" "$program" "$scratch/inputs"
     python3 "$here/check_outputs.py" "$program" "$scratch/outputs"
 done
+python3 "$here/crashes.py" "$1"
