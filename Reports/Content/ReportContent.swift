@@ -292,9 +292,19 @@ extension ReportContent {
 }
 
 extension ReportContent {
+    /// False for a run that saves work by stopping early or with a faster sampler. It is never shown beside published numbers.
+    package var followsPublishedProtocols: Bool {
+        stopping == nil && !systems.contains(where: \.hasFastSampler)
+    }
+
     package var systemNames: [(name: String, id: String)] { systems.names }
 
     package func system(called name: String) -> System? { systems.called(name) }
+}
+
+extension System {
+    /// Whether ConsistI2V ran with another sampler than its paper's.
+    package var hasFastSampler: Bool { toggles != nil && generator?.settings["sampler"] != nil }
 }
 
 extension [System] {

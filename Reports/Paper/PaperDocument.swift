@@ -3,15 +3,15 @@ import Statistics
 /// Tables in the layout of a paper, filled from one or several runs.
 package struct PaperDocument: Sendable {
     private let runs: [Report]
-    /// Runs with a stopping rule. Published numbers are of whole test sets, so these are named but not shown.
-    private let stopped: [Report]
+    /// Runs that stop early or use a faster sampler. They are named but not shown.
+    private let cheaper: [Report]
     private let results = PublishedResults.bundled
     private let withPublished: Bool
 
     /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' suites.
     package init(_ runs: [Report], withPublished: Bool = true) {
-        self.runs = runs.filter { $0.content.stopping == nil }
-        stopped = runs.filter { $0.content.stopping != nil }
+        self.runs = runs.filter(\.content.followsPublishedProtocols)
+        cheaper = runs.filter { !$0.content.followsPublishedProtocols }
         self.withPublished = withPublished
     }
 
@@ -58,11 +58,14 @@ package struct PaperDocument: Sendable {
 
     private var descriptions: [[Span]] {
         runs.map(description)
-            + stopped.map {
-                [
-                    .strong($0.name),
-                    " is left out, because published results are of whole test sets. Repeat its command without ",
-                    .code("--until-decided"), ".",
+            + cheaper.map { run in
+                let isStopped = run.content.stopping != nil
+                let reason = isStopped ? "of whole test sets" : "of DDIM"
+                return [
+                    .strong(run.name),
+                    .text(
+                        " is left out, because published results are \(reason). Repeat its command without "),
+                    .code(isStopped ? "--until-decided" : "--sampler"), ".",
                 ]
             }
     }

@@ -6,6 +6,7 @@ package enum ForeignNames {
         ],
         "image-guidance": ["guidance_scale_img", "image_guidance_scale", "img_cfg_scale"],
         "steps": ["num_inference_steps", "inference_steps", "num_steps", "ddim_steps", "sample_steps"],
+        "sampler": ["scheduler", "solver", "sampler_name"],
         "eta": ["ddim_eta"],
         "frames": ["n_frames", "num_frames", "video_length", "sample_n_frames"],
         "frame-stride": ["sample_stride", "fs"],

@@ -17,9 +17,9 @@ struct PaperTables {
     /// nil where no suite names a table.
     init?(_ runs: [Run]) {
         documents = Self.numbers.compactMap { number in
-            // A run that stops early must not replace the table of an earlier, complete one.
+            // A cheaper run must not replace the table of an earlier one that followed the paper.
             let reports = runs.filter { $0.table == number }.map(\.report).filter {
-                $0.content.stopping == nil
+                $0.content.followsPublishedProtocols
             }
             guard !reports.isEmpty else { return nil }
             return (number, PaperDocument(reports).document(ofTable: number))

@@ -99,15 +99,19 @@ package struct ConsistI2VSampler: Sendable {
             firstNoise: initial.map { $0.frames(0..<1) },
             forwards: forwards)
         var samples = initial.map { $0.frames(1..<settings.frames) }
-        let timesteps = try schedule.timesteps(settings.steps)
+        var solvers = try starts.map { _ in try settings.solver(for: schedule) }
+        let timesteps = try settings.solver(for: schedule)?.timesteps ?? schedule.timesteps(settings.steps)
         for (index, timestep) in timesteps.enumerated() {
             let predictions = try copies.predict(samples, timestep: timestep)
             for video in samples.indices {
                 let noise = settings.eta > 0 ? try random[video].videoNormals(samples[video].shape) : nil
-                samples[video] = try schedule.step(
-                    samples[video], prediction: settings.guidance.combine(predictions[video]),
-                    timestep: timestep, steps: settings.steps, eta: settings.eta, noise: noise
-                ).checked(after: "denoising step \(index + 1) of \(timesteps.count)")
+                let prediction = settings.guidance.combine(predictions[video])
+                let next =
+                    solvers[video]?.step(samples[video], prediction: prediction, index: index)
+                    ?? schedule.step(
+                        samples[video], prediction: prediction, timestep: timestep, steps: settings.steps,
+                        eta: settings.eta, noise: noise)
+                samples[video] = try next.checked(after: "denoising step \(index + 1) of \(timesteps.count)")
             }
             try progress(index + 1, timesteps.count)
         }

@@ -31,7 +31,16 @@ extension ConsistI2VSettings {
     }
 
     private static let samplerOptions: [SettingOption<Self>] = [
-        .integer("steps", \.steps, "DDIM steps."),
+        // It brings its own number of steps, so it stands before that option.
+        SettingOption(
+            "sampler", .choice(SamplingMethod.allCases.map(\.rawValue)),
+            "ddim (the paper's) or dpm++2m, which needs fewer steps (default --steps \(DPMSolver.defaultSteps)).",
+            default: SamplingMethod.ddim.rawValue
+        ) { settings, value in
+            settings.sampler = SamplingMethod(rawValue: value.text) == .dpmSolver ? .dpmSolver : nil
+            if settings.sampler != nil { settings.steps = DPMSolver.defaultSteps }
+        },
+        .integer("steps", \.steps, "Denoising steps."),
         .number("eta", \.eta, "DDIM noise: 0 (deterministic) to 1."),
         .number("text-guidance", \.textGuidance, "Text guidance scale; 1 disables it."),
         .number("image-guidance", \.imageGuidance, "Image guidance scale; 1 disables it."),

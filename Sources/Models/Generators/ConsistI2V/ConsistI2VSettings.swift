@@ -8,6 +8,8 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
     /// Number of frames. The first is the input image, encoded and decoded by the VAE.
     @ConfigKey("frames") public var frames = 16
     @ConfigKey("steps") package var steps = 50
+    /// nil for DDIM, so that its videos keep their identity.
+    @ConfigKey("sampler") package var sampler: SamplingMethod? = nil
     /// Amount of DDIM noise, from 0 (deterministic) to 1 (as in ancestral sampling).
     @ConfigKey("eta") package var eta = 0.0
     /// Text guidance scale; 1 disables it.
@@ -59,6 +61,11 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         Guidance(text: textGuidance, image: imageGuidance, rescale: guidanceRescale)
     }
 
+    /// A new solver for one video; nil for DDIM, which has no state.
+    func solver(for schedule: DDIMSchedule) throws -> DPMSolver? {
+        sampler == .dpmSolver ? try DPMSolver(schedule, steps: steps) : nil
+    }
+
     /// Number of frames of the whole video, `K·F - K + 1` for K chunks. Neighbouring chunks share one frame.
     package var totalFrames: Int { chunks * (frames - 1) + 1 }
 
@@ -81,7 +88,11 @@ public struct ConsistI2VSettings: GeneratorSettings, FittingSettings, ConfigPart
         try format.validate(
             reduction: reduction,
             advice: ("The model was trained on 16 frames.", "The released scripts write 8."))
-        _ = try schedule.timesteps(steps)
+        _ = try solver(for: schedule)?.timesteps ?? schedule.timesteps(steps)
+        try require(
+            eta == 0 || sampler != .dpmSolver, "eta", "0 with --sampler \(SamplingMethod.dpmSolver.rawValue)",
+            eta,
+            "This sampler adds no noise. Remove --eta, or use DDIM.")
         try require(eta, in: 0...1, "eta", "0 is deterministic DDIM.")
         try require(textGuidance, in: 0...100, "text guidance", "The released model uses 7.5; 1 disables it.")
         try require(imageGuidance, in: 0...100, "image guidance", "1 disables it.")

@@ -242,7 +242,7 @@ package struct ImageSampler {
 
 /// Noise schedule and method of the sampler, in the keys of `scheduler/scheduler_config.json`.
 ///
-/// Defaults are those of ConsistI2V, which differ from Stable Diffusion's. Videos are always sampled with DDIM.
+/// Defaults are those of ConsistI2V, which differ from Stable Diffusion's. The class of the scheduler does not choose the sampler of videos.
 public struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     @ConfigKey("num_train_timesteps") package var trainingSteps = 1000
     @ConfigKey("beta_start") package var betaStart = 0.00085
