@@ -120,7 +120,7 @@ public struct Report: Sendable {
     package var unlikeScores: [String] { UnlikeScores.sentences(comparisons.unlike, among: content.metrics) }
 
     /// The charts that the document refers to.
-    public var charts: [Chart] { ChartSet(titled).all }
+    public var charts: [Chart] { ReportSections(titled).charts.all }
 
     /// `report.html` with its charts inside, for a server.
     package func html(gallery: Gallery?) throws -> String {

@@ -22,11 +22,12 @@ struct ChartSet {
     private(set) var extrapolations: [String: Chart] = [:]
     /// Each metric over the factors, then motion against consistency.
     private(set) var factors: [Chart] = []
+    private(set) var costs: [Chart] = []
     let tradeOffs: [TradeOff]
 
     /// In the order of the report.
     var all: [Chart] {
-        [overview].compactMap(\.self) + factors + metrics.compactMap { extrapolations[$0.id] }
+        [overview].compactMap(\.self) + factors + costs + metrics.compactMap { extrapolations[$0.id] }
             + drifts + curves
             + metrics.compactMap { bars[$0.id] }
     }
@@ -35,7 +36,7 @@ struct ChartSet {
     private let metrics: [MetricInfo]
     private var names = FileNames()
 
-    init(_ report: Report) {
+    init(_ report: Report, costs: CostTradeOff?) {
         (self.report, metrics) = (report, report.content.metrics)
         tradeOffs = TradeOff.all(in: report)
         overview = OverviewChart(report).map {
@@ -43,6 +44,7 @@ struct ChartSet {
         }
         factors = metrics.compactMap { overFactors($0) }
         factors += tradeOffs.map { $0.chart(&names, report) }
+        self.costs = costs?.charts(&names) ?? []
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         if report.content.timelines.isEmpty {

@@ -20,6 +20,8 @@ struct ScatterChart {
     var front: [Int]
     var colours: [String]
     var shapes: [String]
+    /// Places of the points that get their names; nil for those of the front.
+    var named: [Int]?
 
     var svg: String {
         let colours = Legend(colours)
@@ -43,10 +45,10 @@ struct ScatterChart {
         return plot.canvas.svg
     }
 
-    /// The points of the front are named beside them, above or below where names would meet.
+    /// Points are named beside them, above or below where names would meet.
     private func drawNames(_ places: [(x: Double, y: Double)], on canvas: inout SVGCanvas) {
         var taken: [(left: Double, right: Double, y: Double)] = []
-        for index in front {
+        for index in named ?? front {
             let (x, y) = places[index]
             let width = ChartStyle.width(of: points[index].name, size: 11) + 4
             let isLate = x + 10 + width > LinePlot.right

@@ -27,6 +27,8 @@ package struct Finding {
         case preference
         /// The best combination of several factors.
         case best
+        /// A cheaper variant is no worse than the baseline.
+        case saving
         /// Doing nothing scores better, or all variants move far less than real videos.
         case stillness
         case equivalent
@@ -77,6 +79,7 @@ package struct Finding {
         case .interaction: effect - 10
         case .preference: 75
         case .stopping: 100
+        case .saving: 65
         case .best: 45
         case .stillness: 38
         case .equivalent: 20
@@ -128,6 +131,19 @@ extension PageSuite {
     var findings: [Finding] {
         let effects = EffectFindings(self)
         return circumstances + effects.findings + doubts(about: effects.leads) + stillness + preference
+            + saving
+    }
+
+    private var saving: [Finding] {
+        guard let tradeOff = sections.costTradeOff, let cheapest = tradeOff.cheapest else { return [] }
+        let costs = [cheapest, tradeOff.baseline].map { NumberFormat.significant($0.cost) }
+        return [
+            Finding(
+                kind: .saving, title: "\(labels[cheapest.system.id]) is enough:",
+                text:
+                    "it is no worse than \(labels[tradeOff.baseline.system.id]), with \(costs[0]) instead of \(costs[1]) "
+                    + "\(tradeOff.unit) per video.")
+        ]
     }
 
     /// What the raters of a blind study said.

@@ -7,7 +7,7 @@ extension PageSuite {
     private static let mostChartRows = 10
     static let chartPath = "assets/first-page.svg"
 
-    /// A curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
+    /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
     ///
     /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
@@ -15,6 +15,12 @@ extension PageSuite {
         let weights = Provenance.warning(metrics.map(\.weights) + systems.map(\.weights))
         let label = (name.map { " · " + $0 } ?? "") + (weights.map { " · \($0.words)" } ?? "")
         let ordered = design.variedSettings.filter(\.isOrdered)
+        if let tradeOff = sections.costTradeOff,
+            findings.first?.kind == .saving || ordered.isEmpty && !labels.isAblation,
+            let metric = featured.first(where: tradeOff.metrics.contains)
+        {
+            return tradeOff.chart(of: metric, path: Self.chartPath)
+        }
         if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first,
             let metric = findings.first(where: { $0.factor == factor })?.metric ?? featured.first,
             let curve = FactorCurve(metric, over: factor, sections.report, label: label)

@@ -137,7 +137,7 @@ extension ReportSections {
     var baseline: String? {
         let systems = content.systems.filter(\.competes)
         let full = systems.first?.toggles == nil ? nil : systems.first { $0.toggles == Ablation() }
-        let named = systems.first { $0.title.lowercased().contains("baseline") }
+        let named = systems.first(where: \.isCalledBaseline)
         return content.stopping?.pairs.first?.baseline ?? (named ?? full ?? systems.first)?.id
     }
 

@@ -20,7 +20,7 @@ struct SetUp {
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Faulty videos": events, "Tests": tests,
+            "Videos": videos, "Faulty videos": events, "Cost": costs, "Tests": tests,
             "Notes": notes,
         ]
         let items = facts.filter { !$1.isEmpty }.map { [Span.strong($0 + ":"), .text(" \($1).")] }
@@ -112,6 +112,13 @@ struct SetUp {
             return texts + (counts.count > Self.mostNotes ? ["fewer or as many of others"] : [])
         }
         return listed(entries)
+    }
+
+    private var costs: String {
+        listed(
+            suites.compactMap { suite in
+                suite.sections.costTradeOff.map { $0.summary { suite.labels[$0.id] } + place(suite) }
+            })
     }
 
     private var tests: String {

@@ -72,7 +72,8 @@ package struct LevelColumn {
 extension ReportSections {
     /// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
     var factors: [Block] {
-        let costs = costTable(content.systems.filter { $0.toggles != nil }).map { [Block.table($0)] } ?? []
+        let table = costTable(content.systems.filter { $0.toggles != nil })
+        let costs = (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
         guard comparesVariants else {
             // Models that have the same components differ in something else; their cost is still worth a table.
             return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
@@ -300,6 +301,14 @@ extension ReportSections {
 // MARK: - Costs
 
 extension ReportSections {
+    private var qualityAgainstCost: [Block] {
+        guard let tradeOff = costTradeOff else { return [] }
+        let text =
+            " \(tradeOff.summary { "“\($0.title)”" }.withCapital). A variant is no worse if it passes the regression gate against "
+            + "that one in \(Phrase.names(tradeOff.metrics))."
+        return [.paragraph([.strong("Quality against cost."), .text(text)])] + charts.costs.flatMap(figure)
+    }
+
     private func costTable(_ systems: [System]) -> Table? {
         guard systems.contains(where: { system in content.costs.contains { $0.system == system.id } }) else {
             return nil

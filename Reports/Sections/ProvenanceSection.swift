@@ -133,9 +133,8 @@ extension ReportSections {
                     }
                     return [found?.seconds] + (name == "denoise" ? [step] : [])
                 }
-                let operations = cost.stages.compactMap(\.operations)
                 let rest = [
-                    operations.isEmpty ? nil : operations.reduce(0, +) / 1e12,
+                    cost.operationsPerVideo.map { $0 / 1e12 },
                     stage("denoise")?.rate.map { $0 / 1e9 }, stage("decode")?.rate.map { $0 / 1e9 },
                 ]
                 let texts =

@@ -6,7 +6,8 @@ final class ReportSections {
     let report: Report
     let content: ReportContent
     /// Drawn on first use; the terminal needs none.
-    private(set) lazy var charts = ChartSet(report)
+    private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
+    private(set) lazy var costTradeOff = CostTradeOff(report, metrics: pageMetrics)
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.

@@ -1,0 +1,131 @@
+import Statistics
+
+/// Quality against the cost of a video, for variants that differ in cost.
+struct CostTradeOff {
+    struct Entry {
+        var system: System
+        /// Per video.
+        var cost: Double
+    }
+
+    /// Operations are the same on every machine, but only the bundled generators count them.
+    private enum Measure {
+        case operations, seconds
+
+        /// Smaller differences are not worth a trade, or are noise of the clock.
+        func isCheaper(_ cost: Double, than other: Double) -> Bool {
+            self == .operations ? 1.25 * cost <= other : 1.5 * cost <= other && cost + 0.03 <= other
+        }
+    }
+
+    /// By rising cost.
+    private let entries: [Entry]
+    private let measure: Measure
+    private let report: Report
+    /// A model called “baseline”, or else the most expensive.
+    let baseline: Entry
+    /// Those with a better direction.
+    let metrics: [MetricInfo]
+    /// The cheapest variant that would pass as a replacement for the baseline; nil if no cheaper one would.
+    private(set) var cheapest: Entry?
+
+    private static let mostCharts = 4
+    private static let mostNames = 12
+
+    /// nil unless some variant costs clearly less than the baseline.
+    init?(_ report: Report, metrics: [MetricInfo]) {
+        let systems = report.content.systems.filter(\.competes)
+        let costs = systems.compactMap { system in report.content.costs.first { $0.system == system.id } }
+        let measure: Measure = costs.allSatisfy { $0.operationsPerVideo != nil } ? .operations : .seconds
+        let found = systems.compactMap { system in
+            let cost = costs.first { $0.system == system.id }
+            let value =
+                measure == .operations ? cost?.operationsPerVideo.map { $0 / 1e12 } : cost?.generatingSeconds
+            return value.map { Entry(system: system, cost: $0) }
+        }
+        guard
+            let baseline = found.first(where: \.system.isCalledBaseline)
+                ?? found.max(by: { $0.cost < $1.cost })
+        else { return nil }
+        entries = found.sorted { $0.cost < $1.cost }
+        let candidates = entries.filter { measure.isCheaper($0.cost, than: baseline.cost) }
+        self.measure = measure
+        self.report = report
+        self.baseline = baseline
+        self.metrics = metrics.filter { $0.direction != .neither }
+        guard !candidates.isEmpty, !self.metrics.isEmpty else { return nil }
+        cheapest = candidates.first { canReplaceBaseline($0.system) }
+    }
+
+    /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
+    private func canReplaceBaseline(_ system: System) -> Bool {
+        let pair = RunComparison.Pair(system: system.title, baseline: baseline.system.title)
+        // Models with another protocol or kind of weights cannot be compared, and so are not shown to be as good.
+        guard let comparison = try? RunComparison(report, with: report, pairs: [pair]) else { return false }
+        return RegressionGate(comparison, metrics: metrics.map(\.id)).outcome == .passed
+    }
+
+    var unit: String { measure == .operations ? "TFLOP" : "seconds" }
+
+    /// The result with its numbers, without a full stop.
+    func summary(name: (System) -> String) -> String {
+        func text(_ entry: Entry) -> String {
+            "\(name(entry.system)) (\(NumberFormat.significant(entry.cost)) \(unit)"
+        }
+        let reference = text(baseline) + " per video)"
+        guard let cheapest else { return "no cheaper variant is shown to be as good as \(reference)" }
+        return "\(text(cheapest))) is the cheapest variant shown to be no worse than \(reference)"
+    }
+
+    func charts(_ files: inout FileNames) -> [Chart] {
+        metrics.prefix(Self.mostCharts).map { chart(of: $0, path: files.path("cost-" + $0.id)) }
+    }
+
+    func chart(of metric: MetricInfo, path: String) -> Chart {
+        let labels = VariantLabels(report.content.systems, report.design)
+        let roles = ["baseline", "others"] + (cheapest == nil ? [] : ["cheapest that is no worse"])
+        let points = entries.map { entry in
+            let mean = report.aggregates.group(system: entry.system.id, metric: metric.id)?.summary.mean
+            let role = entry.system == baseline.system ? 0 : entry.system == cheapest?.system ? 2 : 1
+            return ScatterChart.Point(
+                name: labels[entry.system.id], colour: role, shape: 0, x: entry.cost,
+                y: (mean ?? .nan) * metric.scale)
+        }
+        let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
+        let weights = Provenance.warning([metric.weights] + entries.map(\.system.weights))
+        let description =
+            "Points: \(unit) per video, \(metric.title). "
+            + points.map {
+                "\($0.name): \(NumberFormat.significant($0.x)), \(NumberFormat.cell($0.y / metric.scale, of: metric))."
+            }
+            .prefix(Self.mostNames).joined(separator: " ")
+        var chart = ScatterChart(
+            title: "\(metric.title) against cost",
+            subtitle: "line: the best value at each cost" + (weights.map { " · \($0.words)" } ?? ""),
+            horizontalTitle: "\(unit.withCapital) per video",
+            verticalTitle: ReportSections.titleWithUnit(metric),
+            description: description, points: points, front: front, colours: roles, shapes: [])
+        chart.named = points.indices.filter {
+            points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)
+        }
+        return Chart(path: path, svg: chart.svg, description: description, caption: "")
+    }
+}
+
+extension ReportContent.Cost {
+    /// Of all stages; nil for a model that does not count them.
+    var operationsPerVideo: Double? {
+        let counts = stages.compactMap(\.operations)
+        return counts.isEmpty ? nil : counts.reduce(0, +)
+    }
+
+    /// Without loading weights and writing the file.
+    fileprivate var generatingSeconds: Double? {
+        let overhead = stages.filter { ["load", "write"].contains($0.stage) }.reduce(0) { $0 + $1.seconds }
+        return secondsPerVideo.map { max(0, $0 - overhead) }
+    }
+}
+
+extension System {
+    var isCalledBaseline: Bool { title.lowercased().contains("baseline") }
+}

@@ -1,0 +1,54 @@
+import Foundation
+import Records
+import Reports
+import Testing
+
+@Suite struct CostTests {
+    private static let steps = [5, 10, 20, 50]
+
+    /// - Parameter loss: of quality, by the number of steps.
+    private func page(
+        countsOperations: Bool = true, cost: (Int) -> Double = Double.init, loss: (Int) -> Double
+    ) throws
+        -> WrittenPage
+    {
+        let systems = FirstPageTests.grid(guidance: [2], steps: Self.steps)
+        let stepsOf = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), Self.steps))
+        var content = VerdictContent.make(
+            systems, metrics: [VerdictContent.metric("quality")], samples: 24, categories: 2
+        ) { system, _, sample in
+            let steps = stepsOf[system.id] ?? 0
+            return 0.9 - loss(steps) + 0.0008 * sin(Double(steps * (sample + 1)))
+        }
+        content.costs = zip(systems, Self.steps).map { system, steps in
+            let stage = Timing(
+                stage: "denoise", seconds: cost(steps),
+                operations: countsOperations ? cost(steps) * 1e12 : nil)
+            return ReportContent.Cost(
+                system: system.id, videos: 24, secondsPerVideo: cost(steps), stages: [stage])
+        }
+        return try WrittenPage(content)
+    }
+
+    @Test(arguments: [true, false]) func theCheapestVariantThatIsNoWorseIsNamed(countsOperations: Bool) throws
+    {
+        let page = try page(countsOperations: countsOperations) { $0 < 20 ? 0.1 : 0 }
+        let finding = try #require(page.findings.first { $0.contains("is enough") })
+        #expect(finding.hasPrefix("steps 20 is enough: it is no worse than steps 50"))
+        #expect(finding.hasSuffix(countsOperations ? "TFLOP per video." : "seconds per video."))
+        #expect(page.files["assets/cost-quality.svg"]?.contains("against cost") == true)
+        #expect(page.files["details.md"]?.contains("assets/cost-quality.svg") == true)
+    }
+
+    @Test func noneIsNamedIfAllAreWorse() throws {
+        let page = try page { $0 < 50 ? 0.1 : 0 }
+        #expect(page.text.contains("no cheaper variant is shown to be as good as steps 50"))
+        #expect(!page.text.contains("is enough"))
+    }
+
+    @Test func similarCostsAreNotCompared() throws {
+        let page = try page(cost: { 100 + Double($0) / 10 }, loss: { _ in 0 })
+        #expect(!page.text.contains("**Cost:**"))
+        #expect(page.files["assets/cost-quality.svg"] == nil)
+    }
+}
