@@ -63,6 +63,9 @@ public enum MetricRegistry {
     /// All metrics; set metrics come last.
     public static var all: [any Metric] { perVideo + sets }
 
+    /// What stands in for distribution metrics in runs that stop early. No list or group has them, but their ids are known.
+    package static let standIns: [any SetMetric] = sets.compactMap(UnpairedKernelMetric.init)
+
     /// Groups of metrics: VBench's dimensions, and the metrics that the ConsistI2V paper reports on public data sets.
     public static let groups: KeyValuePairs<String, [String]> = [
         "vbench": [
@@ -86,7 +89,7 @@ public enum MetricRegistry {
     public static func ids(named name: String) -> [String] {
         let id = name.lowercased()
         let known = all.map(\.descriptor.id)
-        if known.contains(id) { return [id] }
+        if byID[id] != nil { return [id] }
         if let group = groups.first(where: { $0.key == id }) { return group.value }
         if id == "all" { return known.filter { !Self.special.contains($0) } }
         let family = known.filter { $0.hasPrefix(id + "_") || $0.hasPrefix(id + "@") }
@@ -139,7 +142,8 @@ public enum MetricRegistry {
         return ids + families + groups.map(\.key) + ["all"]
     }
 
-    private static let byID = Dictionary(all.map { ($0.descriptor.id, $0) }) { first, _ in first }
+    private static let byID = Dictionary((all + standIns).map { ($0.descriptor.id, $0) }) { first, _ in first
+    }
 
     /// - Throws: `MetricError.unknownMetric` listing the known ids.
     public static func metric(_ id: String) throws -> any Metric {

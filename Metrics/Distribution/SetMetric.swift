@@ -17,10 +17,14 @@ public protocol FeatureSet: Sendable {
     /// The sample that a video was made from; nil, the default, if it is a sample of its own. Standard errors treat the
     /// videos of one sample as dependent, such as its seeds and its real clip in the reference.
     func sample(of video: Int) -> String?
+    /// Long evaluations call this every few seconds. It throws to end them; by default it never does.
+    func checkInterruption() throws
 }
 
 extension FeatureSet {
     public func sample(of video: Int) -> String? { nil }
+
+    public func checkInterruption() throws {}
 
     var sampleGroups: SampleGroups { SampleGroups((0..<count).map { sample(of: $0) }) }
 }
@@ -96,6 +100,7 @@ package struct SetFeatures: FeatureSource {
     }
 
     package var name: String { videos.name }
+    func checkInterruption() throws { try videos.checkInterruption() }
     package var rows: Int { units.last?.upperBound ?? 0 }
 
     package func doubles(_ indices: [Int]) throws -> [Double] {
@@ -131,10 +136,13 @@ package struct SetFeatures: FeatureSource {
     /// The distance that verdicts are based on; nil unless the samples have reference videos of their own.
     package func unpairedDistance(to reference: SetFeatures, kernel: Kernel = .cubic) throws -> BlockValues? {
         guard let blocks = blocks(against: reference) else { return nil }
-        let sides = [self, reference].map {
-            UnpairedKernelDistance.Side($0, units: $0.units, groups: $0.videos.sampleGroups)
-        }
-        return try UnpairedKernelDistance.values(sides[0], sides[1], kernel: kernel, blocks: blocks)
+        return try UnpairedKernelDistance.values(side(), reference.side(), kernel: kernel, blocks: blocks)
+    }
+
+    /// - Parameter samples: the order in which to list the samples, also those without videos; nil for their own.
+    func side(listing samples: [String]? = nil) -> UnpairedKernelDistance.Side {
+        let groups = videos.sampleGroups
+        return UnpairedKernelDistance.Side(self, units: units, groups: samples.map(groups.aligned) ?? groups)
     }
 
     func moments(of members: some Sequence<Int>) throws -> FeatureMoments {

@@ -47,6 +47,8 @@ package struct KernelDistanceMetric: SetMetric {
 
     package var extractors: [ExtractorRegistration] { form == .cmmd ? [.clipLarge336] : [] }
 
+    var kernel: Kernel { form == .cmmd ? .gaussian(width: 10, scale: 1000) : .cubic }
+
     /// Vectors of both sets together up to which KID also says what all pairs of them give.
     private static let allPairs = 16_384
 
@@ -63,7 +65,6 @@ package struct KernelDistanceMetric: SetMetric {
 
     /// The same for features that are held or read.
     package func evaluate(_ ours: SetFeatures, against theirs: SetFeatures) throws -> SetValue {
-        let kernel: Kernel = form == .cmmd ? .gaussian(width: 10, scale: 1000) : .cubic
         var value =
             switch form {
             case .kid: try kid(ours, theirs)

@@ -153,25 +153,46 @@ extension Assessment {
             self.bootstrap = bootstrap
             if let lower = metric.range?.lower, let upper = metric.range?.upper { range = upper - lower }
         }
+
+        fileprivate func rule(of sequence: SampleSequence) -> SequentialTest {
+            var test = SequentialTest(range: range)
+            test.goal = direction.goal
+            test.margin = margin
+            test.isRate = isRate
+            test.comparisons = sequence.comparisons
+            test.clearsMargin = sequence.clearsMargin
+            return test
+        }
     }
 
     /// The state at the first test that decides. Every sample has the same weight.
     init?(_ clusters: [PairedScores.Cluster], in sequence: SampleSequence, _ method: Method) {
         let bySample = Dictionary(clusters.map { ($0.sample, $0) }) { first, _ in first }
         let ordered = sequence.order.map { bySample[$0] }
-        var test = SequentialTest(range: method.range)
-        test.goal = method.direction.goal
-        test.margin = method.margin
-        test.isRate = method.isRate
-        test.comparisons = sequence.comparisons
-        test.clearsMargin = sequence.clearsMargin
-        guard let outcome = test.outcome(of: ordered.map { $0?.means }) else { return nil }
+        guard let outcome = method.rule(of: sequence).outcome(of: ordered.map { $0?.means }) else {
+            return nil
+        }
+        self.init(outcome, in: sequence, method)
+        count = ordered.prefix(outcome.position).reduce(0) { $0 + ($1?.pairs.count ?? 0) }
+    }
+
+    /// The same for a kernel distance.
+    init?(
+        _ looks: [SequentialKernelTest.Look], against others: [SequentialKernelTest.Look],
+        in sequence: SampleSequence, _ method: Method
+    ) {
+        let test = SequentialKernelTest(method.rule(of: sequence), total: sequence.order.count)
+        guard let outcome = test.outcome(of: looks, against: others) else { return nil }
+        self.init(outcome, in: sequence, method)
+        count = looks.first { $0.samples == outcome.position }?.distance.sizes.count ?? 0
+    }
+
+    private init(_ outcome: SequentialTest.Outcome, in sequence: SampleSequence, _ method: Method) {
         mean = outcome.mean
         baselineMean = outcome.baselineMean
         difference = outcome.mean - outcome.baselineMean
         direction = method.direction
         interval = outcome.interval
-        count = ordered.prefix(outcome.position).reduce(0) { $0 + ($1?.pairs.count ?? 0) }
         samples = outcome.pairs
         self.method = .confidenceSequence
         pValue = outcome.pValue

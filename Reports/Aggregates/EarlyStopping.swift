@@ -37,7 +37,12 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
         variants = models.map { model in
             let own = videos[model.id] ?? []
-            return Variant(variant: model.id, samples: Set(own.map(\.sample)).count, videos: own.count)
+            // A run with only distribution metrics has no scores of single videos.
+            let ofSets = content.setValues.filter { $0.system == model.id }.map(\.videos).max() ?? 0
+            let seeds = max(1, model.seeds.count)
+            return Variant(
+                variant: model.id, samples: max(Set(own.map(\.sample)).count, (ofSets + seeds - 1) / seeds),
+                videos: max(own.count, ofSets))
         }
         usedVideos = variants.reduce(0) { $0 + $1.videos }
         decisions = rule.pairs.flatMap { pair in

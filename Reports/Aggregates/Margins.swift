@@ -58,7 +58,8 @@ package struct Margins: Sendable, Hashable {
 
     /// In the units of the tables.
     private func shownMargin(of metric: MetricInfo) -> EquivalenceMargin {
-        if case .given(let margin) = byMetric[metric.id] ?? general { margin } else { metric.automaticMargin }
+        let choice = byMetric[metric.id] ?? metric.standsFor.flatMap { byMetric[$0] } ?? general
+        return if case .given(let margin) = choice { margin } else { metric.automaticMargin }
     }
 
     /// The margin of a metric's unscaled values.

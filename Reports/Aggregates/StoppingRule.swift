@@ -41,6 +41,21 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     /// The numbers of samples after which the comparisons are tested.
     package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
 
+    /// Those of them at which kernel distances are tested.
+    package var kernelSampleCounts: [Int] { SequentialKernelTest.sampleCounts(upTo: order.count) }
+
+    /// The verdict of a comparison in a kernel distance at one test; not enough data unless that test decides.
+    package func verdict(
+        _ look: SequentialKernelTest.Look, against baseline: SequentialKernelTest.Look, in metric: MetricInfo,
+        margins: Margins?
+    ) -> Verdict {
+        let sequence = SampleSequence(self, position: 0, among: [""])
+        let method = Assessment.Method(metric, margins, ClusterBootstrap())
+        let found = Assessment([look], against: [baseline], in: sequence, method)
+        guard let found, found.isDecided == true else { return .notEnoughData }
+        return found.verdict
+    }
+
     /// The verdict of a comparison after the first `count` samples; not enough data until it is decided.
     ///
     /// - Parameters:

@@ -40,18 +40,32 @@ struct ColumnPair {
     /// - Returns: nil if nothing can be paired.
     func assessment(_ method: Assessment.Method) -> Assessment? {
         var result: Assessment?
-        if let set = model.set, let other = baseline.set {
+        // Too small a test set has no sequential test of a distribution, and the usual one says so.
+        let isTestable = model.set == nil || sequence?.order.count ?? 0 >= Shortfall.fewestSamplesOfSets
+        if let sequence, isTestable {
+            result =
+                isSequenceOfBaseline
+                ? Self.assessment(of: baseline, against: model, in: sequence, method)?.reversed.judged(
+                    with: method.margin)
+                : Self.assessment(of: model, against: baseline, in: sequence, method)
+        } else if let set = model.set, let other = baseline.set {
             result = Assessment(set, against: other, samples: min(model.samples, baseline.samples), method)
-        } else if isSequenceOfBaseline, let sequence {
-            let clusters = PairedScores(baseline.scores, model.scores).clusters
-            result = Assessment(clusters, in: sequence, method)?.reversed.judged(with: method.margin)
-        } else if let sequence {
-            result = Assessment(paired.clusters, in: sequence, method)
         } else {
             result = Assessment(paired.clusters, method)
         }
         result?.differences = differences.isEmpty ? nil : differences
         return result
+    }
+
+    private static func assessment(
+        of model: ScoreColumn, against baseline: ScoreColumn, in sequence: SampleSequence,
+        _ method: Assessment.Method
+    ) -> Assessment? {
+        guard let set = model.set else {
+            return Assessment(PairedScores(model.scores, baseline.scores).clusters, in: sequence, method)
+        }
+        return Assessment(
+            set.result.looks ?? [], against: baseline.set?.result.looks ?? [], in: sequence, method)
     }
 
     private static func differences(between metric: MetricInfo, _ other: MetricInfo) -> [BasisDifference] {

@@ -73,7 +73,7 @@ extension ReportSections {
     private func methods(of assessments: [Assessment]) -> String {
         let methods = Set(assessments.map(\.method))
         guard !methods.contains(.confidenceSequence) else {
-            return "betting confidence sequences, each up to the test that decided it"
+            return "confidence sequences, each up to the test that decided it"
         }
         let drawn = PairedPermutationTest()
         let patterns =

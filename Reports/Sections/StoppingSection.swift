@@ -43,14 +43,21 @@ extension ReportSections {
                 + Table.texts("Verdict") + Table.numbers("N"), stopping.decisions.compactMap(row),
             note: [.text(legend.sentences.joined(separator: " "))])
         let samples = stopping.variants.map { "“\(content.title(of: $0.variant))” \($0.samples)" }
+        let kernels = content.metrics.filter { rule.metrics.contains($0.id) && $0.standsFor != nil }
+        let counts = kernels.count == rule.metrics.count ? rule.kernelSampleCounts : rule.sampleCounts
+        let statistic =
+            kernels.isEmpty
+            ? ""
+            : " A kernel distance uses the features of its metric and no pair of videos from one sample, so its expected value is the "
+                + "same at every N. It is tested after 64 samples and at each doubling, with Bonferroni's correction."
         let explanation =
             "Samples were taken in a random order (seed \(rule.seed)) that keeps the proportions of the categories, and "
-            + "tested after \(Self.abridged(rule.sampleCounts)) samples. A \(noun) stopped once all its comparisons were "
+            + "tested after \(Self.abridged(counts.isEmpty ? [rule.order.count] : counts)) samples. A \(noun) stopped once all its comparisons were "
             + "decided. Samples used: \(samples.joined(separator: ", ")). Means are over each \(noun)'s own samples and "
             + "are not ranked. Stopping tends to exaggerate a difference, so rely on its interval. Published results "
             + "are of whole test sets and are not shown."
         return [.heading(2, "Early stopping")] + (shown.isEmpty ? [] : [.table(table.explained(nil))])
-            + [.paragraph([.text(explanation)])]
+            + [.paragraph([.text(explanation + statistic)])]
     }
 
     private func row(_ decision: EarlyStopping.Decision) -> [Table.Cell]? {

@@ -24,7 +24,7 @@ struct VerdictLegend {
         guard !assessments.contains(where: { $0.method == .confidenceSequence }) else {
             let family = "the \(Phrase.list(sizes.map(String.init), last: "or")) comparisons of each metric"
             return
-                "\(rule). Intervals and p values come from a betting confidence sequence, which allows for repeated "
+                "\(rule). Intervals and p values come from a confidence sequence, which allows for repeated "
                 + (largest > 1 ? "tests, with Bonferroni's correction over \(family)." : "tests.")
         }
         guard largest > 1 else { return "\(rule); each metric has one test, so p needs no correction." }

@@ -154,7 +154,7 @@ struct UntilDecidedTests {
     }
 
     @Test(arguments: [
-        ["still", "heavy", "--metrics", "fvd", "--until-decided", "fvd", "no sequential test"],
+        ["still", "heavy", "--metrics", "IS", "--until-decided", "IS", "no sequential test"],
         ["still", "heavy", "--metrics", "flicker", "--until-decided", "isim", "Add it to --metrics"],
         ["still", "heavy", "--metrics", "flicker", "--until-decided", "flickr", "flicker"],
         ["still", "heavy", "--metrics", "clipsim", "--until-decided", "clipsim", "It would be skipped"],

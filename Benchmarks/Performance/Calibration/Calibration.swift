@@ -43,7 +43,10 @@ struct Calibration: ParsableCommand {
         try Compute.$current.withValue(Compute(threads: 1)) {
             if part.contains(.means) { MeanSimulation(simulation: simulation, real: real).run() }
             if part.contains(.distributions) { try DistributionSimulation(simulation: simulation).run() }
-            if part.contains(.stopping) { StoppingSimulation(simulation: simulation, real: real).run() }
+            if part.contains(.stopping) {
+                StoppingSimulation(simulation: simulation, real: real).run()
+                try KernelStoppingSimulation(simulation: simulation).run()
+            }
             if part.contains(.studies) { StudySimulation(simulation: simulation).run() }
         }
     }

@@ -114,8 +114,8 @@ public struct FeatureMoments: Sendable {
         Dense.addGram(of: rows, count: rows.count / columns, columns: columns, to: &scatter)
     }
 
-    /// With all vectors in the moments.
-    private var whole: FeatureMoments {
+    /// With no vectors waiting. Moments that are read more than once should be in this state.
+    package var whole: FeatureMoments {
         var copy = self
         copy.fold()
         return copy

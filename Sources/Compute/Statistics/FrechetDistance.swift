@@ -61,6 +61,30 @@ public struct FrechetDistance: Sendable, Codable, Equatable {
         try self.init(fitted[0], fitted[1])
     }
 
+    /// The value alone, for the many evaluations of a jackknife.
+    ///
+    /// With the Cholesky factor U of S₂, Tr (S₁S₂)^½ is the sum of the roots of the eigenvalues of U·S₁·Uᵀ. That is three times
+    /// as fast as singular values, but roots magnify the errors of small eigenvalues, so it is used only where these stay negligible.
+    package static func value(
+        of moments: FeatureMoments, divisor: CovarianceDivisor, against other: FittedGaussian
+    ) throws -> Double {
+        let order = moments.dimension
+        if other.isTriangular, other.dimension == order {
+            let covariance = try moments.covariance(divisor)
+            let trace = (0..<order).reduce(0) { $0 + covariance[$1 * order + $1] }
+            let squares = try Dense.eigenvalues(
+                of: covariance, between: other.factor, order: order, name: moments.name)
+            let rootTrace = squares.reduce(0) { $0 + $1.squareRoot() }
+            // Each eigenvalue is off by about ε times the largest. A negative one makes this undefined.
+            let error = 0x1p-53 * squares[order - 1] * squares.reduce(0) { $0 + 0.25 / $1 }.squareRoot()
+            if error <= 1e-11 * rootTrace {
+                let meanTerm = zip(moments.mean, other.mean).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }
+                return max(0, meanTerm + (trace + other.trace - 2 * rootTrace))
+            }
+        }
+        return try FrechetDistance(FittedGaussian(moments, divisor: divisor), other).value
+    }
+
     private static func rootTrace(_ first: FittedGaussian, _ second: FittedGaussian) throws -> Double {
         var product = [Double](repeating: 0, count: first.rank * second.rank)
         Dense.product(
@@ -91,6 +115,8 @@ public struct FittedGaussian: Sendable {
     /// Divisor of the covariance; nil if unknown.
     public let divisor: CovarianceDivisor?
     let factor: [Double]
+    /// Whether the factor is Cholesky's.
+    private(set) var isTriangular = false
 
     /// Length of a vector, D.
     public var dimension: Int { mean.count }
@@ -134,7 +160,7 @@ public struct FittedGaussian: Sendable {
     /// - Throws: `StatisticsError.tooFewVectors` with fewer than two vectors.
     public init(_ moments: FeatureMoments, divisor: CovarianceDivisor) throws {
         try self.init(
-            name: moments.name, mean: moments.mean, covariance: moments.covariance(divisor),
+            name: moments.name, mean: moments.mean, symmetric: moments.covariance(divisor),
             count: moments.count, divisor: divisor)
     }
 
@@ -148,12 +174,19 @@ public struct FittedGaussian: Sendable {
     ) throws {
         try Self.check(name: name, mean: mean, covariance: covariance)
         try StatisticsError.require(count ?? 2, atLeast: 2, for: "a covariance", in: name)
+        try self.init(name: name, mean: mean, symmetric: covariance, count: count, divisor: divisor)
+    }
+
+    private init(
+        name: String, mean: [Double], symmetric covariance: [Double], count: Int?, divisor: CovarianceDivisor?
+    ) throws {
         let order = mean.count
         // Eigenvectors and the work of finding them take four more of the covariance's size.
         try Dense.require(matrices: 4, rows: order, columns: order, for: name)
         let trace = (0..<order).reduce(0) { $0 + covariance[$1 * order + $1] }
         if let factor = Dense.cholesky(covariance, order: order) {
             self.init(name: name, count: count, mean: mean, trace: trace, divisor: divisor, factor: factor)
+            isTriangular = true
             return
         }
         let (values, vectors) = try Dense.eigen(symmetric: covariance, order: order, name: name)

@@ -67,15 +67,35 @@ enum Dense {
         -> (values: [Double], vectors: [Double])
     {
         var vectors = matrix
+        return (try eigenvalues(of: &vectors, order: order, withVectors: true, name: name), vectors)
+    }
+
+    /// The eigenvalues of U·S·Uᵀ in ascending order, for a symmetric S and an upper triangular U, both [D, D].
+    ///
+    /// Cost: about a third of a product and its singular values.
+    static func eigenvalues(
+        of symmetric: consuming [Double], between triangular: [Double], order: Int, name: String
+    ) throws -> [Double] {
+        var matrix = symmetric
+        openblas_congruence(Int32(order), &matrix, triangular)
+        return try eigenvalues(of: &matrix, order: order, withVectors: false, name: name)
+    }
+
+    private static func eigenvalues(of matrix: inout [Double], order: Int, withVectors: Bool, name: String)
+        throws
+        -> [Double]
+    {
+        let job: Int32 = withVectors ? 1 : 0
         var values = [Double](repeating: 0, count: order)
         var (query, integers) = (0.0, Int32(0))
-        _ = openblas_eigen(Int32(order), &vectors, &values, &query, -1, &integers, -1)
+        _ = openblas_eigen(job, Int32(order), &matrix, &values, &query, -1, &integers, -1)
         var work = [Double](repeating: 0, count: Int(query))
         var integerWork = [Int32](repeating: 0, count: Int(integers))
         let status = openblas_eigen(
-            Int32(order), &vectors, &values, &work, Int32(work.count), &integerWork, Int32(integerWork.count))
+            job, Int32(order), &matrix, &values, &work, Int32(work.count), &integerWork,
+            Int32(integerWork.count))
         guard status == 0 else { throw StatisticsError.noConvergence(of: "eigenvalues", set: name) }
-        return (values, vectors)
+        return values
     }
 
     /// The sum of the singular values of a row-major matrix, the nuclear norm; added up from the smallest on.

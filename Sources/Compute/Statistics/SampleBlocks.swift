@@ -27,8 +27,8 @@ package struct SampleGroups: Sendable {
     func videos(of samples: some Sequence<Int>) -> [Int] { samples.flatMap { videos[$0] }.sorted() }
 
     /// The same videos, listed for the given names; names without videos get none.
-    fileprivate func aligned(to all: [String]) -> SampleGroups {
-        let known = Dictionary(uniqueKeysWithValues: zip(names, videos))
+    package func aligned(to all: [String]) -> SampleGroups {
+        let known = Dictionary(zip(names, videos)) { first, _ in first }
         var aligned = self
         aligned.names = all
         aligned.videos = all.map { known[$0] ?? [] }
@@ -112,6 +112,28 @@ package struct SampleBlocks: Sendable {
         let omissions = omissions
         return try ifLargeEnough {
             values(value, results: try Parallel.map(omissions.count) { try statistic(omissions[$0]) })
+        }
+    }
+
+    /// The same for a statistic that is expensive to prepare for a block: `summary` is called about once for each.
+    ///
+    /// - Parameter statistic: the statistic without the blocks that have the given summaries.
+    package func values<Summary>(
+        _ value: Double, summary: @Sendable (Int) throws -> Summary,
+        without statistic: @Sendable ([Summary]) throws -> Double
+    ) throws -> BlockValues? {
+        let lanes = min(Compute.current.threads, count)
+        return try ifLargeEnough {
+            let results = try Parallel.map(lanes) { lane in
+                let blocks = lane * count / lanes..<(lane + 1) * count / lanes
+                var own = try summary(blocks.lowerBound)
+                return try blocks.map { block in
+                    let next = try summary((block + 1) % count)
+                    defer { own = next }
+                    return [try statistic([own]), try statistic([own, next])]
+                }
+            }.joined()
+            return values(value, results: results.map { $0[0] } + results.map { $0[1] })
         }
     }
 

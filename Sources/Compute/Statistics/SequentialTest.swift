@@ -127,18 +127,25 @@ package struct SequentialTest: Sendable {
             position: totals.position, pairs: totals.differences.count, mean: totals.mean,
             baselineMean: totals.baselineMean)
         guard let bets = bets(totals) else { return outcome }
-        let pValue = bets.pValue
-        outcome.interval = Interval(lower: bets.lower, upper: bets.upper, level: 1 - Self.significance)
-        outcome.pValue = pValue
-        outcome.verdict = Verdict(
-            difference: outcome.mean - outcome.baselineMean, interval: outcome.interval,
-            test: pValue * Double(comparisons) < Self.significance ? .significant : .notSignificant,
-            goal: goal,
-            margin: margin, baseline: outcome.baselineMean)
-        let width = margin.width(baseline: outcome.baselineMean)
-        let isBeyond = outcome.interval.map { $0.lower > width || $0.upper < -width } ?? false
-        outcome.isDecided =
-            outcome.verdict == .equivalent || outcome.verdict.isDifference && (isBeyond || !clearsMargin)
+        outcome.decide(
+            Interval(lower: bets.lower, upper: bets.upper, level: 1 - Self.significance), pValue: bets.pValue,
+            by: self)
         return outcome
+    }
+}
+
+extension SequentialTest.Outcome {
+    /// - Parameter interval: of the difference, corrected for the repeated tests and the number of comparisons.
+    mutating func decide(_ interval: Interval, pValue: Double, by test: SequentialTest) {
+        self.interval = interval
+        self.pValue = pValue
+        let isSignificant = pValue * Double(test.comparisons) < SequentialTest.significance
+        verdict = Verdict(
+            difference: mean - baselineMean, interval: interval,
+            test: isSignificant ? .significant : .notSignificant,
+            goal: test.goal, margin: test.margin, baseline: baselineMean)
+        let width = test.margin.width(baseline: baselineMean)
+        let isBeyond = interval.lower > width || interval.upper < -width
+        isDecided = verdict == .equivalent || verdict.isDifference && (isBeyond || !test.clearsMargin)
     }
 }

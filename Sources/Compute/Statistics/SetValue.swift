@@ -68,6 +68,8 @@ public struct SetValue: Sendable, Codable, Equatable {
     package var missingCorrection: MissingEstimate?
     /// What verdicts are based on if the samples have reference videos of their own; see ``UnpairedKernelDistance``.
     package var unpairedKernel: BlockValues?
+    /// The distance at each planned test of a run that stops early.
+    package var looks: [SequentialKernelTest.Look]?
     /// Revision of the methods behind the estimates; nil in results from before they were calibrated.
     package var calibration: Int?
 
@@ -77,7 +79,7 @@ public struct SetValue: Sendable, Codable, Equatable {
     private enum CodingKeys: String, CodingKey {
         case value, videos, vectors, referenceVideos, referenceVectors, standardError, biasCorrected, limit,
             limitError, slope, points, parts, cautions = "warnings", blocks, samples, isShare, missingError,
-            missingCorrection, calibration, unpairedKernel
+            missingCorrection, calibration, unpairedKernel, looks
     }
 
     public init(value: Double, videos: Int, vectors: Int) {
@@ -108,6 +110,7 @@ public struct SetValue: Sendable, Codable, Equatable {
         try fields.encodeIfPresent(missingError, forKey: .missingError)
         try fields.encodeIfPresent(missingCorrection, forKey: .missingCorrection)
         try fields.encodeIfPresent(unpairedKernel, forKey: .unpairedKernel)
+        try fields.encodeIfPresent(looks, forKey: .looks)
         try fields.encodeIfPresent(calibration, forKey: .calibration)
     }
 }

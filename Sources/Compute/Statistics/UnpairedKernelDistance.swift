@@ -9,7 +9,7 @@ package struct UnpairedKernelDistance {
         var features: any FeatureSource
         /// The rows of each video.
         var units: [Range<Int>]
-        var groups: SampleGroups
+        package var groups: SampleGroups
 
         package init(_ features: any FeatureSource, units: [Range<Int>], groups: SampleGroups) {
             self.features = features
@@ -43,12 +43,12 @@ package struct UnpairedKernelDistance {
 
     /// The distance, also without each block of samples.
     ///
-    /// - Returns: nil unless most samples have a reference video of their own.
-    package static func values(_ set: Side, _ reference: Side, kernel: Kernel, blocks: SampleBlocks) throws
-        -> BlockValues?
-    {
+    /// - Parameter onlyIfPaired: whether to return nil unless most samples have a reference video of their own.
+    package static func values(
+        _ set: Side, _ reference: Side, kernel: Kernel, blocks: SampleBlocks, onlyIfPaired: Bool = true
+    ) throws -> BlockValues? {
         let partners = set.groups.partners(in: reference.groups)
-        guard 2 * partners.count(where: { $0 != nil }) >= partners.count else { return nil }
+        guard !onlyIfPaired || 2 * partners.count(where: { $0 != nil }) >= partners.count else { return nil }
         let rows = try zip([set, reference], blocks.videos).map(Self.rows)
         let columns = set.features.columns
         let sums = Parallel.map(3) { part in

@@ -240,17 +240,31 @@ extension Store {
                         "parts": try CanonicalJSON.text(failure.cause.parts),
                     ])
             }
-            for score in scores {
-                try database.insert(
-                    into: "set_score",
-                    [
-                        "run": run, "variant": score.system, "metric": score.metric, "category": "",
-                        "count": score.count, "reference_count": score.referenceCount, "value": score.value,
-                        "standard_error": score.standardError, "bias_corrected": score.biasCorrected,
-                        "details": score.details, "engine": try Self.identifier(score.engine, in: database),
-                    ])
-            }
+            for score in scores { try Self.insert(score, run: run, in: database) }
         }
+    }
+
+    /// Stores one set value in place of an earlier value or failure.
+    package func add(_ score: SetScore, run: Int64) throws {
+        try write { database in
+            for table in ["set_score", "set_failure"] {
+                try database.execute(
+                    sql: "DELETE FROM \(table) WHERE run = ? AND variant = ? AND metric = ?",
+                    arguments: [run, score.system, score.metric])
+            }
+            try Self.insert(score, run: run, in: database)
+        }
+    }
+
+    private static func insert(_ score: SetScore, run: Int64, in database: Database) throws {
+        try database.insert(
+            into: "set_score",
+            [
+                "run": run, "variant": score.system, "metric": score.metric, "category": "",
+                "count": score.count, "reference_count": score.referenceCount, "value": score.value,
+                "standard_error": score.standardError, "bias_corrected": score.biasCorrected,
+                "details": score.details, "engine": try identifier(score.engine, in: database),
+            ])
     }
 
     /// The set values of a run.

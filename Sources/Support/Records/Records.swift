@@ -431,3 +431,13 @@ public struct Unavailability: Sendable, Codable, Hashable {
         (self.cause, self.reason, self.remedy) = (cause, reason, remedy)
     }
 }
+
+extension MetricInfo {
+    /// Ends the id of the kernel distance that stands in for a distribution metric in a run that stops early.
+    package static let kernelSuffix = "-kernel"
+
+    /// The id of the metric that this one stands in for; nil for most.
+    package var standsFor: String? {
+        id.hasSuffix(Self.kernelSuffix) ? String(id.dropLast(Self.kernelSuffix.count)) : nil
+    }
+}

@@ -18,6 +18,8 @@ typedef void sgemm_function(const char *, const char *, const int32_t *, const i
                             const float *, const int32_t *, const float *, const int32_t *, const float *, float *,
                             const int32_t *, size_t, size_t);
 typedef void dpotrf_function(const char *, const int32_t *, double *, const int32_t *, int32_t *, size_t);
+typedef void dsygst_function(const int32_t *, const char *, const int32_t *, double *, const int32_t *, const double *,
+                             const int32_t *, int32_t *, size_t);
 typedef void dsyevd_function(const char *, const char *, const int32_t *, double *, const int32_t *, double *, double *,
                              const int32_t *, int32_t *, const int32_t *, int32_t *, size_t, size_t);
 typedef void dgesdd_function(const char *, const int32_t *, const int32_t *, double *, const int32_t *, double *,
@@ -29,6 +31,7 @@ static struct {
     dgemm_function *dgemm;
     sgemm_function *sgemm;
     dpotrf_function *dpotrf;
+    dsygst_function *dsygst;
     dsyevd_function *dsyevd;
     dgesdd_function *dgesdd;
     const char *(*description)(void);
@@ -58,6 +61,7 @@ static void load(void) {
     library.dgemm = (dgemm_function *)symbol(handle, "dgemm_");
     library.sgemm = (sgemm_function *)symbol(handle, "sgemm_");
     library.dpotrf = (dpotrf_function *)symbol(handle, "dpotrf_");
+    library.dsygst = (dsygst_function *)symbol(handle, "dsygst_");
     library.dsyevd = (dsyevd_function *)symbol(handle, "dsyevd_");
     library.dgesdd = (dgesdd_function *)symbol(handle, "dgesdd_");
     library.description = (const char *(*)(void))symbol(handle, "openblas_get_config");
@@ -159,10 +163,19 @@ int32_t openblas_cholesky(int32_t n, double *a) {
     return status;
 }
 
-int32_t openblas_eigen(int32_t n, double *a, double *w, double *work, int32_t lwork, int32_t *iwork, int32_t liwork) {
+void openblas_congruence(int32_t n, double *a, const double *l) {
+    const int32_t kind = 2;
     int32_t status = 0;
     enter();
-    library.dsyevd("V", "L", &n, a, &n, w, work, &lwork, iwork, &liwork, &status, 1, 1);
+    library.dsygst(&kind, "L", &n, a, &n, l, &n, &status, 1);
+    leave();
+}
+
+int32_t openblas_eigen(int32_t with_vectors, int32_t n, double *a, double *w, double *work, int32_t lwork,
+                       int32_t *iwork, int32_t liwork) {
+    int32_t status = 0;
+    enter();
+    library.dsyevd(with_vectors ? "V" : "N", "L", &n, a, &n, w, work, &lwork, iwork, &liwork, &status, 1, 1);
     leave();
     return status;
 }

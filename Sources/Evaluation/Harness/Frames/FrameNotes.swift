@@ -41,7 +41,9 @@ struct FrameNotes {
                 name: (plan.systems.count > 1 ? "\(system.id)/" : "") + name)
         }
         let scored = Set(report.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
-        metrics = MetricRegistry.all.map(\.descriptor).filter { scored.contains($0.id) }
+        metrics = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).filter {
+            scored.contains($0.id)
+        }
     }
 
     var all: [String] {

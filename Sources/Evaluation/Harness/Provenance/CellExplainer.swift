@@ -16,7 +16,7 @@ public struct CellExplainer {
 
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
     public init(store: Store, run: Int64) throws {
-        try self.init(store: store, run: run, sets: MetricRegistry.sets)
+        try self.init(store: store, run: run, sets: MetricRegistry.sets + MetricRegistry.standIns)
     }
 
     package init(store: Store, run: Int64, sets: [any SetMetric]) throws {

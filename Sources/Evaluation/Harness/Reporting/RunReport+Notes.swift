@@ -47,7 +47,7 @@ extension RunReport {
     /// Whether a metric of the run reads frames at a rate of its own.
     private var thinsVideos: Bool {
         let ids = Set(plan.metrics.map(\.id))
-        return MetricRegistry.all.map(\.descriptor).contains { metric in
+        return (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).contains { metric in
             ids.contains(metric.id)
                 && metric.features.contains(where: \.isTimed)
         }
@@ -204,7 +204,8 @@ extension RunReport {
     ///
     /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
     func published(all: Bool) -> PublishedResults? {
-        guard plan.stopping == nil, all || plan.reportSettings?.omitsPublished != true else { return nil }
+        guard plan.stopping == nil, !plan.systems.contains(where: \.hasFastSampler) else { return nil }
+        guard all || plan.reportSettings?.omitsPublished != true else { return nil }
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
         let isOnPapersSuite = PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true

@@ -17,31 +17,48 @@ struct StoppingPlanner {
     ///   - metrics: those that the run would compute without the option.
     ///   - named: finds the metrics that a name stands for.
     init(_ names: [String], among metrics: [any Metric], named: (String) throws -> [any Metric]) throws {
-        self.metrics = metrics.filter { !($0 is any SetMetric) }
-        omitted = metrics.filter { $0 is any SetMetric }.map(\.descriptor.id)
-        let ids = self.metrics.map(\.descriptor.id)
+        let ids = metrics.map(\.descriptor.id)
         for name in names {
             // A custom metric is known by its id, too.
             let found = ids.contains(name) ? metrics.filter { $0.descriptor.id == name } : try named(name)
-            if found.contains(where: { $0 is any SetMetric }) {
+            let usable = found.filter { !($0 is any SetMetric) || UnpairedKernelMetric(for: $0) != nil }
+            guard !usable.isEmpty else {
                 throw Self.rejection(
-                    "metrics with a score for each video", found: name,
-                    "The value of a distribution metric such as FVD changes with the number of videos, and there is no "
-                        + "sequential test for it. Choose other metrics, or use the whole test set.")
+                    "metrics with a score for each video, or FVD, FID, KVD, KID or CMMD", found: name,
+                    "Its value changes with the number of videos, and there is no sequential test for it. Choose other "
+                        + "metrics, or use the whole test set.")
             }
-            let computed = found.map(\.descriptor.id).filter(ids.contains)
+            let computed = usable.filter {
+                ids.contains($0.descriptor.id) || ids.contains(Self.decidingID(of: $0))
+            }
             guard !computed.isEmpty else {
                 throw Self.rejection(
                     "metrics that this run computes", found: name, "Add it to --metrics, or choose another.")
             }
-            deciding = (deciding + computed).uniqued()
+            deciding = (deciding + computed.map(Self.decidingID)).uniqued()
         }
+        self.metrics = metrics.compactMap { [deciding] metric -> (any Metric)? in
+            guard metric is any SetMetric else { return metric }
+            return deciding.contains(Self.decidingID(of: metric)) ? UnpairedKernelMetric(for: metric) : nil
+        }.uniqued(by: \.descriptor.id)
+        omitted = metrics.filter { $0 is any SetMetric && !($0 is UnpairedKernelMetric) }.map(\.descriptor.id)
+    }
+
+    /// The value of a distribution metric changes with N, so the kernel distance of its features decides for it.
+    private static func decidingID(of metric: any Metric) -> String {
+        UnpairedKernelMetric(for: metric)?.descriptor.id ?? metric.descriptor.id
     }
 
     /// Adds the rule to a plan that is otherwise complete.
     func complete(_ resolved: inout ResolvedPlan) throws {
         let plan = resolved.plan
         for metric in plan.metrics where deciding.contains(metric.id) {
+            if let base = metric.standsFor, !resolved.hasReferenceVideos {
+                throw Self.rejection(
+                    "reference videos for \(base)",
+                    found: plan.reference == nil ? "none" : "only their statistics",
+                    "The kernel distance that decides for it needs the videos. Add --reference FOLDER.")
+            }
             let lacks = resolved.members.compactMap { plan.lack(of: metric, on: $0) }
             guard lacks.count == resolved.members.count, let lack = lacks.first else { continue }
             throw Self.rejection(
@@ -86,9 +103,21 @@ extension RunPlan {
 
     /// Says which metrics the stopping rule has left out, without a full stop.
     package var stoppingNote: String? {
-        omittedSetMetrics.map {
+        let standIns = metrics.filter { $0.standsFor != nil }.map(\.title)
+        let substitute =
+            standIns.isEmpty ? "" : "; the verdicts come from the " + standIns.joined(separator: " and the ")
+        return omittedSetMetrics.map {
             "\($0.joined(separator: ", ")): not computed with --until-decided, because distribution metrics need the "
-                + "whole test set"
+                + "whole test set" + substitute
+        }
+    }
+}
+
+extension ResolvedPlan {
+    fileprivate var hasReferenceVideos: Bool {
+        switch reference {
+        case .system, .videos: true
+        case .none, .statistics: false
         }
     }
 }

@@ -1,6 +1,8 @@
+import Metrics
 import Reports
 import Statistics
 import Store
+import Tensor
 
 /// Follows the stopping rule of a run from test to test, and says which videos the next test needs.
 ///
@@ -59,7 +61,29 @@ struct StoppingProgress {
     func isNew(_ unit: RunUnit) -> Bool { includes(unit) && positions[unit.sample] ?? 0 >= previousCount }
 
     /// Tests the open comparisons. Returns a message for each system that stops.
-    mutating func test(_ run: RecordedRun) throws -> [String] {
+    ///
+    /// - Parameter references: is only called if a distribution metric has to be decided.
+    mutating func test(
+        _ run: RecordedRun, _ interruption: Interruption, references: () throws -> ReferenceVideos
+    ) throws -> [String] {
+        var messages: [String] = []
+        var looks: [String: [Int: SequentialKernelTest.Look]] = [:]
+        let metrics = run.resolved.metrics.compactMap { $0 as? UnpairedKernelMetric }
+        for metric in metrics where rule.kernelSampleCounts.contains(count) {
+            let id = metric.descriptor.id
+            let systems = Set(open.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
+            guard !systems.isEmpty else { continue }
+            let source = try KernelLooks(rule, run.resolved, VideoSets(run, interruption), references())
+            for system in systems.sorted() {
+                do {
+                    looks[id, default: [:]][system] = try source.look(of: system, metric, after: count)
+                } catch  where !error.endsRun {
+                    messages.append(
+                        "warning: \(plan.systems[system].title) was not tested in \(id) after \(count) samples: \(Reason(error))"
+                    )
+                }
+            }
+        }
         let stored = try run.store.scores(run: run.id)
         let units = Dictionary(grouping: try run.units().filter(includes), by: \.system)
         func scores(of system: Int, in metric: MetricInfo) -> [ReportContent.Score] {
@@ -74,16 +98,26 @@ struct StoppingProgress {
         }
         let before = waiting
         open = open.filter { question in
-            rule.verdict(
-                scores(of: question.variant, in: question.metric),
-                against: scores(of: question.baseline, in: question.metric), in: question.metric,
-                margins: plan.reportSettings?.margins, after: count) == .notEnoughData
+            let metric = question.metric
+            let margins = plan.reportSettings?.margins
+            guard metric.standsFor == nil else {
+                // Earlier looks have not decided, so this one alone can.
+                guard let look = looks[metric.id]?[question.variant],
+                    let other = looks[metric.id]?[question.baseline]
+                else { return true }
+                return rule.verdict(look, against: other, in: metric, margins: margins) == .notEnoughData
+            }
+            return rule.verdict(
+                scores(of: question.variant, in: metric), against: scores(of: question.baseline, in: metric),
+                in: metric,
+                margins: margins, after: count) == .notEnoughData
         }
         let stopped = before.subtracting(waiting).sorted()
         for system in stopped { ends[system] = count }
-        return stopped.map {
-            "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
-        }
+        return messages
+            + stopped.map {
+                "\(plan.systems[$0].title): decided after \(count) of \(CountText.text(rule.order.count, "sample"))"
+            }
     }
 
     /// The systems with an open comparison.

@@ -202,6 +202,7 @@ struct SetMember: Sendable, Hashable, Codable {
 struct StoredFeatureSet: FeatureSet {
     let name: String
     let members: [SetMember]
+    private let interruption: Interruption?
     private let cache: FeatureCache
     /// What counts as one: a video, or a single picture of an array of images.
     private let places: [(member: Int, row: Int?)]
@@ -212,7 +213,8 @@ struct StoredFeatureSet: FeatureSet {
         let array = Mutex<(member: Int, key: FeatureKey, features: Tensor)?>(nil)
     }
 
-    init(name: String, members: [SetMember], cache: FeatureCache) {
+    init(name: String, members: [SetMember], cache: FeatureCache, interruption: Interruption? = nil) {
+        self.interruption = interruption
         (self.name, self.members, self.cache) = (name, members, cache)
         places = members.enumerated().flatMap { index, member -> [(member: Int, row: Int?)] in
             guard member.metadata.areImages == true else { return [(index, nil)] }
@@ -230,7 +232,14 @@ struct StoredFeatureSet: FeatureSet {
 
     func weights(_ key: FeatureKey) -> String? { cache.weights(key) }
 
+    func checkInterruption() throws { try interruption?.check() }
+
+    func replacing(members: [SetMember]) -> StoredFeatureSet {
+        StoredFeatureSet(name: name, members: members, cache: cache, interruption: interruption)
+    }
+
     func features(_ key: FeatureKey, of video: Int) throws -> Tensor {
+        try checkInterruption()
         let (member, row) = places[video]
         guard let row else { return try feature(key, of: members[member]) }
         return try recent.array.withLock { recent in

@@ -146,7 +146,9 @@ public final class Runner {
         while progress.advance() {
             try share.interruption.check()
             if delegate == nil { try work(on: progress.isNew) }
-            for message in try progress.test(recorded) where recordsEnd { share.observer.note(message) }
+            let messages = try progress.test(
+                recorded, share.interruption, references: referencesBeforeGenerating)
+            for message in messages where recordsEnd { share.observer.note(message) }
         }
         guard recordsEnd else { return }
         try recorded.store.remove(recorded.units().filter { !progress.includes($0) }, from: recorded.id)
@@ -246,11 +248,13 @@ public final class Runner {
             // Metrics may have lost their weights since the run was begun.
             return try recorded.store.save([], run: recorded.id)
         }
-        var evaluation = try SetEvaluation(recorded, against: references, share.interruption, share.observer)
+        var evaluation = try SetEvaluation(
+            recorded, against: references, isFinal: true, share.interruption, share.observer)
         if !evaluation.pruned.isEmpty {
             try scorer.scoreMissing(again: evaluation.pruned)
             evaluation = try SetEvaluation(
-                recorded, against: references, after: evaluation, share.interruption, share.observer)
+                recorded, against: references, after: evaluation, isFinal: true, share.interruption,
+                share.observer)
         }
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }

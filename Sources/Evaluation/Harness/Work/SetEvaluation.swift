@@ -58,6 +58,7 @@ struct SetEvaluation {
 
     private let run: RecordedRun
     private let sets: VideoSets
+    private let isFinal: Bool
     /// The user's real videos.
     private let references: ReferenceVideos
     /// Values that were computed in this process and are not in the store yet, by `SetScoreKey.digest`.
@@ -73,17 +74,18 @@ struct SetEvaluation {
 
     /// Evaluates every metric for every system; no reference is compared with itself.
     ///
-    /// - Parameter earlier: an evaluation of this run that was not saved.
+    /// - Parameters:
+    ///   - earlier: an evaluation of this run that was not saved.
+    ///   - isFinal: whether the run has all its videos. Each new value is then stored at once, so that an interruption loses none.
     init(
         _ run: RecordedRun, against references: ReferenceVideos, after earlier: SetEvaluation? = nil,
-        _ interruption: Interruption, _ observer: any RunObserver
+        isFinal: Bool = false, _ interruption: Interruption, _ observer: any RunObserver
     ) throws {
         self.run = run
         self.references = references
+        self.isFinal = isFinal
         unsaved = earlier?.unsaved ?? [:]
-        sets = VideoSets(
-            run.store, run.resolved.plan, run.resolved.members, try run.store.units(run: run.id),
-            try run.store.scores(run: run.id))
+        sets = try VideoSets(run, interruption)
         let metrics = resolved.metrics.compactMap { $0 as? any SetMetric }
         observer.begin(.sets, total: metrics.count * resolved.plan.systems.count, done: 0)
         defer { observer.end(.sets) }
@@ -116,6 +118,12 @@ struct SetEvaluation {
         let known = try unsaved[key] ?? stored(descriptor.id, key: key)
         var value = try known?.renamed(to: videos.name) ?? computed(metric, videos, against: reference)
         unsaved[key] = NamedValue(value: value, name: videos.name)
+        if let rule = resolved.plan.stopping, let metric = metric as? UnpairedKernelMetric {
+            let looks = KernelLooks(rule, resolved, sets, references)
+            value.looks = isFinal ? try looks.all(of: system, metric) : nil
+        } else {
+            value.looks = nil
+        }
         let reading =
             [real.flatMap { Self.difference(of: videos, from: $0) }].compactMap(\.self)
             + (metric.isCompared ? references.cautions(for: descriptor) : [])
@@ -131,11 +139,13 @@ struct SetEvaluation {
             unreadReferences: unused,
             unsuitableReferences: unused.map { Set($0).subtracting(references.unreadable).sorted() },
             reading: reading.map(\.description), cautions: value.cautions.map { [$0.subject, $0.matter] })
-        return SetScore(
+        let score = SetScore(
             system: system, metric: descriptor.id, count: max(1, value.videos),
             referenceCount: value.referenceVideos, value: value.value, standardError: value.standardError,
             biasCorrected: value.biasCorrected, details: try CanonicalJSON.text(details),
             engine: run.origin.engine)
+        if isFinal, known == nil { try run.store.add(score, run: run.id) }
+        return score
     }
 
     /// A value of any run, without the warnings about how that run's files were read.

@@ -12,6 +12,7 @@ struct VideoSets {
     let scores: [Int64: [ScoreRecord]]
     private let samples: [String: SampleRecord]
     private let cache: FeatureCache
+    private var interruption: Interruption?
 
     init(
         _ store: Store, _ plan: RunPlan, _ samples: [SampleRecord], _ units: [RunUnit],
@@ -20,6 +21,14 @@ struct VideoSets {
         (self.plan, self.units, self.scores) = (plan, units, scores)
         self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         cache = FeatureCache(store, plan)
+    }
+
+    /// The sets of a run as they are now. Reading them ends with an interruption.
+    init(_ run: RecordedRun, _ interruption: Interruption) throws {
+        self.init(
+            run.store, run.resolved.plan, run.resolved.members, try run.store.units(run: run.id),
+            try run.store.scores(run: run.id))
+        self.interruption = interruption
     }
 
     /// The videos of a system that add to the value of a metric: those that have a file and its features.
@@ -60,12 +69,13 @@ struct VideoSets {
                     prompt: prompt, sample: unit.sample)
             }
         }
-        return StoredFeatureSet(name: plan.systems[system].id, members: members, cache: cache)
+        return StoredFeatureSet(
+            name: plan.systems[system].id, members: members, cache: cache, interruption: interruption)
     }
 
     /// A set of real videos.
     func reference(_ members: [SetMember]) -> StoredFeatureSet {
-        StoredFeatureSet(name: "reference videos", members: members, cache: cache)
+        StoredFeatureSet(name: "reference videos", members: members, cache: cache, interruption: interruption)
     }
 
     /// The metric as the plan has it, if this program computes the same; nil otherwise.

@@ -22,10 +22,14 @@ void openblas_product_single(int32_t m, int32_t n, int32_t k, const float *a, co
  * status: above 0 where the matrix is not positive definite. */
 int32_t openblas_cholesky(int32_t n, double *a);
 
-/* Eigenvalues w and eigenvectors (in a's place) of a symmetric matrix [n, n], of which the lower triangle is read.
+/* A := L' A L for a symmetric A and a lower triangular L, both [n, n]; only lower triangles are read and written. */
+void openblas_congruence(int32_t n, double *a, const double *l);
+
+/* Eigenvalues w and, on request, eigenvectors (in a's place) of a symmetric matrix [n, n], whose lower triangle is read.
  * Returns LAPACK's status; lwork = liwork = -1 asks for the sizes of the work arrays, which are put into their first
  * elements. */
-int32_t openblas_eigen(int32_t n, double *a, double *w, double *work, int32_t lwork, int32_t *iwork, int32_t liwork);
+int32_t openblas_eigen(int32_t with_vectors, int32_t n, double *a, double *w, double *work, int32_t lwork,
+                       int32_t *iwork, int32_t liwork);
 
 /* Singular values s of a matrix [m, n], which is overwritten; iwork holds 8 min(m, n). Status and lwork as above. */
 int32_t openblas_singular_values(int32_t m, int32_t n, double *a, double *s, double *work, int32_t lwork,

@@ -1,0 +1,104 @@
+import Foundation
+import Metrics
+import Tensor
+
+/// Features with independent components, of which the k-th has the variance scale²/k^decay.
+struct FeatureModel {
+    var dimension = 32
+    /// Of the generated features, in standard deviations of every component.
+    var shift = 0.0
+    /// Correlation of a generated video with the real clip of its sample.
+    var resemblance = 0.0
+    var seeds = 1
+    /// Vectors of a video. Two of them have a correlation of 0.8.
+    var frames = 1
+    /// Whether components are exponential instead of normal.
+    var isSkewed = false
+    var referenceRatio = 1.0
+    var decay = 1.0
+    var scale = 1.0
+
+    private var deviations: [Double] { (1...dimension).map { scale * pow(Double($0), -decay / 2) } }
+
+    /// Both populations have the same covariance, so that only their means count.
+    var frechetDistance: Double { deviations.reduce(0) { $0 + shift * shift * $1 * $1 } }
+
+    func reference(samples: Int, _ draws: inout Draws) -> SimulatedSet {
+        var set = SimulatedSet(name: "reference")
+        let deviations = deviations
+        for sample in 0..<Int(Double(samples) * referenceRatio) {
+            let content = vector(&draws)
+            set.contents.append(content)
+            set.add(features(content, deviations, &draws), sample: sample)
+        }
+        return set
+    }
+
+    func videos(samples: Int, following reference: SimulatedSet, _ draws: inout Draws) -> SimulatedSet {
+        var set = SimulatedSet(name: "videos")
+        let deviations = deviations
+        let own = (1 - resemblance * resemblance).squareRoot()
+        for sample in 0..<samples {
+            for _ in 0..<seeds {
+                let content = zip(reference.contents[sample], vector(&draws)).map {
+                    resemblance * $0 + own * $1
+                }
+                set.add(features(content, deviations, shift: shift, &draws), sample: sample)
+            }
+        }
+        return set
+    }
+
+    private func vector(_ draws: inout Draws) -> [Double] {
+        (0..<dimension).map { _ in isSkewed ? draws.exponential() - 1 : draws.normal() }
+    }
+
+    /// The vectors of one video, [frames, D].
+    private func features(
+        _ content: [Double], _ deviations: [Double], shift: Double = 0, _ draws: inout Draws
+    ) -> Tensor {
+        var values: [Float] = []
+        for _ in 0..<frames {
+            for (component, deviation) in zip(content, deviations) {
+                let value =
+                    frames > 1 ? 0.8.squareRoot() * component + 0.2.squareRoot() * draws.normal() : component
+                values.append(Float((value + shift) * deviation))
+            }
+        }
+        return Tensor([frames, dimension], values)
+    }
+}
+
+struct SimulatedSet: FeatureSet {
+    let name: String
+    /// What the real clip of each sample shows, with unit variance.
+    var contents: [[Double]] = []
+    var videos: [Tensor] = []
+    var samples: [String] = []
+
+    mutating func add(_ features: Tensor, sample: Int) {
+        videos.append(features)
+        samples.append(String(sample))
+    }
+
+    /// The videos of the first samples, if each has one.
+    func prefix(_ count: Int) -> SimulatedSet {
+        SimulatedSet(name: name, videos: Array(videos.prefix(count)), samples: Array(samples.prefix(count)))
+    }
+
+    var count: Int { videos.count }
+
+    func metadata(of video: Int) -> VideoMetadata {
+        VideoMetadata(width: 64, height: 64, frames: 16, framesPerSecond: 8)
+    }
+
+    func weights(_ key: FeatureKey) -> String? { nil }
+
+    func features(_ key: FeatureKey, of video: Int) -> Tensor { videos[video] }
+
+    func prompt(_ key: FeatureKey, of video: Int) throws -> Tensor {
+        throw MetricError.missingInput(sample: name, input: .prompt)
+    }
+
+    func sample(of video: Int) -> String? { samples[video] }
+}

@@ -1,0 +1,67 @@
+import Benchmarks
+import Hashing
+import Media
+import Metrics
+import Reports
+import Statistics
+import Store
+
+/// The kernel distance of a system at the planned tests of a stopping rule. The run and its stored values both use this, so the
+/// report finds the verdicts that the run stopped on.
+struct KernelLooks {
+    private let rule: StoppingRule
+    private let resolved: ResolvedPlan
+    private let sets: VideoSets
+    private let references: ReferenceVideos
+
+    init(_ rule: StoppingRule, _ resolved: ResolvedPlan, _ sets: VideoSets, _ references: ReferenceVideos) {
+        self.rule = rule
+        self.resolved = resolved
+        self.sets = sets
+        self.references = references
+    }
+
+    /// At every test up to the one at which the system has stopped.
+    func all(of system: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
+        let taken = Set(sets.units.filter { $0.system == system }.map(\.sample))
+        let end = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
+        return try rule.kernelSampleCounts.filter { $0 <= end }.compactMap {
+            try look(of: system, metric, after: $0)
+        }
+    }
+
+    /// On the first `count` samples of the order; nil if too few of them have a video.
+    func look(of system: Int, _ metric: UnpairedKernelMetric, after count: Int) throws -> SequentialKernelTest
+        .Look?
+    {
+        let samples = Array(rule.order.prefix(count))
+        let isTaken = { [taken = Set(samples)] (member: SetMember) in
+            member.sample.map(taken.contains) == true
+        }
+        let all = sets.set(of: system, metric)
+        let videos = all.replacing(members: all.members.filter(isTaken))
+        let real = referenceMembers(for: system, metric)
+        let partners = real.filter(isTaken)
+        let isPaired = 2 * partners.count >= count
+        let reference = sets.reference(isPaired ? partners : real)
+        guard Set(videos.members.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
+            let distance = try metric.distance(
+                of: videos, on: samples, against: reference, isPaired: isPaired)
+        else { return nil }
+        let pairing = SHA256.hex(of: (samples + [reference.contentHash]).joined(separator: "\n").utf8)
+        return SequentialKernelTest.Look(samples: count, pairing: pairing, distance: distance)
+    }
+
+    /// The reference videos of the whole test set, each with its sample if it has one.
+    private func referenceMembers(for system: Int, _ metric: UnpairedKernelMetric) -> [SetMember] {
+        if case .system(let real) = resolved.reference { return sets.set(of: real, metric).members }
+        let ids = resolved.members.map(\.id)
+        let samples = resolved.plan.suite.areUserFiles ? ids.sorted(by: NaturalOrder.precedes) : ids
+        var members = references.members(for: metric.descriptor, system: system, samples: samples)
+        // As in a complete run, equally many videos without names are matched by position.
+        if members.count == samples.count, members.allSatisfy({ $0.sample == nil }) {
+            for index in members.indices { members[index].sample = samples[index] }
+        }
+        return members
+    }
+}
