@@ -21,12 +21,14 @@ package struct VBenchScores: Sendable, Codable, Equatable {
     package var dimensions: [String: Double]
     /// VBench's names of the dimensions without a value, or with that of a trial on few videos.
     package var missing: [String]
+    /// Found and expected videos of each dimension; nil on other prompts than VBench's.
+    package var coverage: [String: VBenchCoverage.Count]?
     package var quality: VBenchTotals.Value?
     package var semantic: VBenchTotals.Value?
     package var total: VBenchTotals.Value?
 
     private enum CodingKeys: String, CodingKey {
-        case system = "variant", mode = "protocol", dimensions, missing, quality, semantic, total
+        case system = "variant", mode = "protocol", dimensions, missing, coverage, quality, semantic, total
     }
 
     package subscript(part: Part) -> VBenchTotals.Value? {
@@ -63,12 +65,16 @@ package struct VBenchScores: Sendable, Codable, Equatable {
             else {
                 continue
             }
-            values[dimension.name] = VBenchValues(aggregates.compared(system, metric))
+            values[dimension.name] = VBenchValues(
+                aggregates.compared(system, metric), hasVBenchPrompts: content.hasVBenchPrompts)
         }
         self.system = system
         self.mode = mode
         dimensions = values.mapValues(\.mean)
         missing = VBenchDimension.all.map(\.name).filter { values[$0] == nil }
+        coverage = VBenchCoverage(of: system, mode, content, aggregates).map { coverage in
+            Dictionary(uniqueKeysWithValues: coverage.dimensions.map { ($0.name, $0.count) })
+        }
         quality = Self.value(.quality, values, bootstrap)
         semantic = Self.value(.semantic, values, bootstrap)
         total = Self.value(.total, values, bootstrap)
@@ -155,6 +161,11 @@ extension Report {
             return "\(scores.mode.title) scores\(name): \((values + gap).joined(separator: "; "))"
         }
         let modes = vbenchScores.filter { $0.quality != nil || $0.semantic != nil }.map(\.mode)
-        return lines + modes.flatMap { content.vbenchCaveats($0, aggregates) }.uniqued()
+        let counts = VBenchDimension.Mode.allCases.flatMap(vbenchCoverage).map { coverage in
+            let name = content.systems.count > 1 ? " of \(content.title(of: coverage.system))" : ""
+            return "\(coverage.mode.title) videos\(name), found/expected: \(coverage.text)"
+        }
+        let warning = lacksVBenchVideos ? [VBenchCoverage.warning] : []
+        return lines + counts + warning + modes.flatMap { content.vbenchCaveats($0, aggregates) }.uniqued()
     }
 }

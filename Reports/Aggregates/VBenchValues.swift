@@ -17,19 +17,33 @@ struct VBenchValues {
 
     /// nil without scores.
     ///
-    /// - Parameter scores: of one metric, with values, sorted by video.
-    init?(_ scores: [ReportContent.Score]) {
+    /// - Parameters:
+    ///   - scores: of one metric, with values, sorted by video.
+    ///   - hasVBenchPrompts: whether only five videos of a prompt count.
+    init?(_ scores: [ReportContent.Score], hasVBenchPrompts: Bool = false) {
         guard let metric = scores.first?.metric else { return nil }
         if VBenchDimension.Mode.allCases.map(VBenchDimension.flickering.staticMetric).contains(metric) {
             videos = scores.grouped(by: \.video.sample).flatMap(Self.firstStatic)
         } else {
             let isWeighted = Self.frameWeighted.contains(metric)
-            videos = scores.map { score in
+            videos = (hasVBenchPrompts ? Self.firstOfEachPrompt(scores) : scores).map { score in
                 let weight = score.clips?.count ?? (isWeighted ? score.terms : nil) ?? 1
                 return Video(score: score, value: score.value ?? 0, weight: Double(weight))
             }
         }
         mean = videos.reduce(0) { $0 + $1.value * $1.weight } / videos.reduce(0) { $0 + $1.weight }
+    }
+
+    /// VBench looks for `PROMPT-0` to `PROMPT-4` and ignores higher numbers. Of videos that are numbered otherwise, such as by
+    /// their seeds, the first five count.
+    static func firstOfEachPrompt(_ scores: [ReportContent.Score]) -> [ReportContent.Score] {
+        let most = VBenchCoverage.videosPerPrompt
+        // Where no prompt has a second video, the number is still part of the sample's name.
+        func number(_ video: ReportContent.VideoKey) -> UInt64 {
+            video.seed ?? video.sample.firstMatch(of: #/-([0-9]+)$/#).flatMap { UInt64($0.1) } ?? 0
+        }
+        let numbered = scores.filter { number($0.video) < most }
+        return (numbered.isEmpty ? scores : numbered).grouped(by: \.video.sample).flatMap { $0.prefix(most) }
     }
 
     /// The videos of one prompt with its first five static videos or clips, in the order of their names: 10 comes before 2.

@@ -149,8 +149,10 @@ package struct FirstPage {
                         + NumberFormat.fixed($0.value, decimals: 2, scale: 100)
                 }
                 let place = suite.name.map { " (\($0))" } ?? ""
+                let gap = report.lacksVBenchVideos ? ", from fewer videos than VBench expects" : ""
                 return [
-                    .strong("\(alike[0].name) total\(place):"), .text(" \(values.joined(separator: "; ")). "),
+                    .strong("\(alike[0].name) total\(place):"),
+                    .text(" \(values.joined(separator: "; "))\(gap). "),
                 ]
             }
         }

@@ -67,7 +67,8 @@ package struct VBenchFiles: Sendable {
             zip(modes, metrics).compactMap { mode, metrics -> Export? in
                 let values = metrics.compactMap { name, metric in
                     // Of all videos, also where tables leave out samples that other systems lack.
-                    metric.flatMap { VBenchValues(report.aggregates.all(system.id, $0)) }.map {
+                    let scores = metric.map { report.aggregates.all(system.id, $0) } ?? []
+                    return VBenchValues(scores, hasVBenchPrompts: report.content.hasVBenchPrompts).map {
                         (name, $0)
                     }
                 }
@@ -121,6 +122,12 @@ package struct VBenchFiles: Sendable {
     /// Why results should not be submitted. The leaderboard checks none of this.
     private func warnings(about export: Export) -> [String] {
         var lines = report.content.vbenchCaveats(export.mode, report.aggregates)
+        if let coverage = VBenchCoverage(
+            of: export.system.id, export.mode, report.content, report.aggregates, isCompared: false),
+            !coverage.isComplete
+        {
+            lines += [VBenchCoverage.warning, "Videos found/expected: \(coverage.text)."]
+        }
         let missing = VBenchDimension.all.map(\.name).filter { name in
             !export.values.contains { $0.dimension == name }
         }

@@ -1,7 +1,9 @@
 import Statistics
 
 extension ReportSections {
-    var totals: [Block] { VBenchDimension.Mode.allCases.flatMap(leaderboardScores) + i2vTotals }
+    var totals: [Block] {
+        VBenchDimension.Mode.allCases.flatMap { leaderboardScores($0) + leaderboardCoverage($0) } + i2vTotals
+    }
 
     private func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
 
@@ -21,6 +23,7 @@ extension ReportSections {
             "Quality, Semantic and Total scores of \(name) (×100).",
             (["With VBench's limits and weights; Total = 0.8 Quality + 0.2 Semantic."]
                 + ["Brackets: \(report.confidence) intervals."]
+                + (report.vbenchCoverage(mode).allSatisfy(\.isComplete) ? [] : [VBenchCoverage.warning])
                 + content.vbenchCaveats(mode, report.aggregates))
                 .joined(separator: " "),
             [systemColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
@@ -35,6 +38,24 @@ extension ReportSections {
                 return .text("No values of \(alike[0].missing.joined(separator: ", ")) for \(models). ")
             })
         return [.heading(2, "\(name) scores"), .table(table.explained(nil))]
+    }
+
+    /// Found and expected videos of each dimension, on VBench's own prompts.
+    private func leaderboardCoverage(_ mode: VBenchDimension.Mode) -> [Block] {
+        let found = report.vbenchCoverage(mode)
+        guard let dimensions = found.first?.dimensions else { return [] }
+        let name = "\(mode.title.lowercased())-videos"
+        let table = Table(
+            .init(latex: name, csv: name), "Videos behind each dimension of \(mode.title).",
+            "VBench expects five videos for each of its prompts.",
+            [Table.Column("Dimension")]
+                + Table.numbers(["Expected"] + found.map { "Found: \(content.title(of: $0.system))" }),
+            dimensions.indices.map { index in
+                let counts =
+                    [dimensions[index].count.expected] + found.map { $0.dimensions[index].count.found }
+                return [Table.Cell(dimensions[index].name)] + counts.map { Table.Cell("\($0)") }
+            })
+        return [.heading(2, "\(mode.title) videos"), .table(table.explained(nil))]
     }
 
     /// VBench-I2V's totals, where most of its dimensions were measured.

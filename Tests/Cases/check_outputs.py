@@ -68,7 +68,7 @@ CASES = [
     Case(f"score sides {FLICKER} --exclude real", 97.14, 6, None),
     Case(f"score growing {FLICKER}", videos=18, notes=("--exclude '*_10' --exclude '*_19'",)),
     Case(f"score growing {FLICKER} --exclude '*_10' --exclude '*_19'", 97.14, 6, None),
-    Case(f"score long {FLICKER}", videos=18, notes=("--exclude 'split_clip'",)),
+    Case(f"score long {FLICKER}", 97.14, 6, ("VBench leaves behind",)),
     Case(f"score long {FLICKER} --exclude split_clip", 97.14, 6, None),
     # Frames that are not only the generated picture.
     Case(f"score one-failed {FLICKER}", 97.60, 6, ("tram.mp4", "black", "--exclude")),

@@ -57,6 +57,24 @@ import Testing
         #expect(result.output.contains("1 of 3 videos have none of VBench's prompts"))
     }
 
+    @Test func vbenchsLeftoversAreSkippedAndVideosCounted() throws {
+        let project = try Project()
+        let folders = [
+            "", "split_clip/a cat-0/", "temporal_filtered_cilps/",
+            "subject_consistency_cat_firstframes_videos/",
+        ]
+        for (number, folder) in folders.enumerated() {
+            try project.put("videos/\(folder)a cat-0.npy", number)
+        }
+        try project.write(#"[{"prompt_en": "a cat", "dimension": ["temporal_flickering"]}]"#, to: "list.json")
+        let result = try project.run([
+            "score", "videos", "--prompts", "list.json", "--metrics", "temporal_flickering",
+        ])
+        let text = result.output + result.errors
+        #expect(text.contains("skipped 3 videos in folders that VBench leaves behind"), "\(text)")
+        #expect(text.contains("found/expected: temporal_flickering 1/375"), "\(text)")
+    }
+
     @Test func theOfficialListIsNamedWhenItIsMissing() throws {
         let result = try score(clip, "--prompts", "vbench")
         #expect(result.status == 69)

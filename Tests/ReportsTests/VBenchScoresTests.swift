@@ -101,12 +101,49 @@ import Testing
         #expect((180...198).contains(covered))
     }
 
-    @Test func theSubmissionHoldsOneFileWithAllDimensions() throws {
+    @Test func onlyFiveVideosOfAPromptCount() throws {
+        let report = try Self.report(.short, samples: 2) { _, _ in (0..<7).map { [$0 < 5 ? 0.5 : 0.9] } }
+        let scores = try #require(report.vbenchScores.first)
+        #expect(scores.dimensions["color"] == 0.5)
+        #expect(scores.coverage?["color"]?.found == 10)
+        #expect(scores.coverage?["color"]?.expected == 425)
+        #expect(scores.coverage?["temporal_flickering"]?.found == 10)
+    }
+
+    @Test func aFragmentIsNamedAsOne() throws {
         let report = try Self.report(.long, samples: 2) { _, sample in [[0.5, Double(sample)]] }
+        let lines = report.vbenchScoreLines.joined(separator: "\n")
+        #expect(
+            lines.contains(
+                "VBench-Long videos, found/expected: subject_consistency 2/360, background_consistency 2/430")
+        )
+        #expect(lines.contains("Videos that VBench expects are missing"))
+        #expect(report.document.blocks.contains(.heading(2, "VBench-Long videos")))
+        let bytes = try Self.submission(of: report)
+        let archive = try ZipArchive(size: bytes.count) { bytes.dropFirst($1).copyBytes(to: $0) }
+        let warnings = try #require(archive.entries.first { $0.name == "WARNINGS.txt" })
+        #expect(String(decoding: bytes[warnings.range], as: UTF8.self).contains("color 2/425"))
+    }
+
+    @Test(.needsThirdPartyFiles) func expectedPromptsAreThoseOfVBenchsList() throws {
+        struct Entry: Decodable { var dimension: [String] }
+        let file = URL(fileURLWithPath: SharedParity.path("parity/vbench-rest/VBench_full_info.json"))
+        let names = try JSONDecoder().decode([Entry].self, from: Data(contentsOf: file)).flatMap(\.dimension)
+        #expect(Dictionary(grouping: names, by: \.self).mapValues(\.count) == VBenchCoverage.prompts)
+    }
+
+    private static func submission(of report: Report) throws -> Data {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
         try VBenchFiles(report, videos: [:], samples: [:]).writeSubmissions(to: folder)
-        let bytes = try Data(contentsOf: folder.appendingPathComponent("vbench/1-model_long_submission.zip"))
+        return try Data(contentsOf: folder.appendingPathComponent("vbench/1-model_long_submission.zip"))
+    }
+
+    @Test func aCompleteSubmissionHoldsOneFileWithAllDimensions() throws {
+        let report = try Self.report(.long, samples: 100, resamples: 20) { _, sample in
+            Array(repeating: [0.5, Double(sample) / 100], count: 5)
+        }
+        let bytes = try Self.submission(of: report)
         let archive = try ZipArchive(size: bytes.count) { bytes.dropFirst($1).copyBytes(to: $0) }
         #expect(archive.entries.map(\.name) == ["1-model_long_eval_results.json"])
         let results = try #require(

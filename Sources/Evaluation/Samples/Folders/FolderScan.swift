@@ -50,6 +50,7 @@ package struct FolderScan {
         excluded = options.select(from: &samples, below: root, &counts)
         countExcludedFrames(of: contents.videos)
         if purpose != .inputs {
+            VBenchLeftovers.remove(from: &samples, in: tree, &counts)
             DuplicateVideos.remove(from: &samples, &counts)
             noteTwins(of: contents.videos)
         }

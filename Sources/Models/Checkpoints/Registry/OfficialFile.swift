@@ -353,10 +353,9 @@ extension OfficialFile {
             citation: "Wang et al. 2024, InternVid: A Large-scale Video-Text Dataset"),
         OfficialFile(
             id: "umt_l16", networks: ["umt_l16"], location: "l16_ptk710_ftk710_ftk400_f16_res224.pth",
-            origin: vbenchModel("l16_ptk710_ftk710_ftk400_f16_res224.pth"), licence: "MIT",
-            citation: "Li et al. 2023, Unmasked Teacher: Towards Training-Efficient Video Foundation Models",
-            // Its values have 16 bits.
-            approximateSize: 2 * 303_484_304),
+            origin: vbenchModel("l16_ptk710_ftk710_ftk400_f16_res224.pth"), licence: "MIT", size: 607_024_201,
+            sha256: "bfee78a03bf806fbc0c216309e8f92792011b7db6556fa860e9d869c1e69fecd",
+            citation: "Li et al. 2023, Unmasked Teacher: Towards Training-Efficient Video Foundation Models"),
         OfficialFile(
             id: "i3d_k400", networks: ["i3d_k400"], location: "i3d_pretrained_400.pt",
             otherNames: ["i3d_torchscript.pt"],
