@@ -13,7 +13,10 @@ package struct PeopleSection {
     package var blocks: [Block] {
         let heading = Block.heading(2, "People’s judgement")
         guard people.answers > 0 else {
-            return [heading, .paragraph([.text("Nobody has answered yet. \(excluded)")])]
+            let text =
+                people.excluded.isEmpty
+                ? "Nobody has answered yet." : "All raters who have answered are excluded. \(excluded)"
+            return [heading, .paragraph([.text(text)])]
         }
         return [heading, .table(results), .list(people.questions.map { [.text(finding($0))] })]
             + (people.excluded.isEmpty ? [] : [.paragraph([.text(excluded)])]) + correlations + paper

@@ -181,11 +181,13 @@ package struct KrippendorffAlpha: Sendable {
         return value.isFinite ? value : nil
     }
 
-    /// Resamples whole samples.
+    /// Resamples whole samples. nil if they are too few or too alike to show any spread.
     package func interval(_ bootstrap: PigeonholeBootstrap = PigeonholeBootstrap()) -> Interval? {
         guard tallies.count > 1 else { return nil }
         let resampled = bootstrap.resampled(raters: 0, samples: tallies.count) { [alpha(weights: $1)] }
-        return bootstrap.interval(resampled[0])?.clamped(lower: -1, upper: 1)
+        let interval = bootstrap.interval(resampled[0])?.clamped(lower: -1, upper: 1)
+        // Ends that are printed alike would claim a certainty that a few samples cannot give.
+        return interval.flatMap { $0.upper - $0.lower < 0.01 ? nil : $0 }
     }
 
     private func alpha(weights: [Double]) -> Double {

@@ -30,6 +30,8 @@ public struct WebServer: Sendable {
     public var address = "127.0.0.1"
     /// 0 for any free port.
     public var port: UInt16 = 8420
+    /// Whether one of the next ports will do if `port` is taken, for example by another command of this program.
+    package var triesNextPorts = false
     /// Seconds after which the server ends; nil to run until it is stopped.
     public var lifetime: Double?
 
@@ -51,8 +53,9 @@ public struct WebServer: Sendable {
         let handler = ClosureHTTPHandler { await Self.respond(to: $0, isLocal: isLocal, answer) }
         let name = address == "0.0.0.0" ? ProcessInfo.processInfo.hostName : address
         let known = Mutex<UInt16?>(nil)
+        var wanted = port
         while true {
-            let port = known.withLock(\.self) ?? port
+            let port = known.withLock(\.self) ?? wanted
             guard let socket = try? sockaddr_in.inet(ip4: address, port: port) else {
                 throw ServerError.address(address)
             }
@@ -66,7 +69,14 @@ public struct WebServer: Sendable {
                 }
             } catch let error as SocketError {
                 guard known.withLock({ $0 != nil }) else {
-                    throw ServerError.port(port, found: "\(error)")
+                    guard case .failed(_, let number, _) = error else {
+                        throw ServerError.port(port, found: "\(error)")
+                    }
+                    if number == EADDRINUSE, triesNextPorts, wanted - self.port < 20, wanted < .max {
+                        wanted += 1
+                        continue
+                    }
+                    throw ServerError.port(port, found: String(cString: strerror(number)))
                 }
                 // Too many open connections end the server, which closes them. It then listens again.
                 try await Task.sleep(for: .seconds(0.2))

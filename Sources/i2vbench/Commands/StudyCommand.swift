@@ -87,8 +87,8 @@ extension StudyCommand {
         @Option(help: "Number of raters, each of whom gets a personal link.")
         var raters = 10
 
-        @Option(help: "Number of raters who see each page.")
-        var ratings = 3
+        @Option(help: "Number of raters who see each page (default: 3, or all if there are fewer).")
+        var ratings: Int?
 
         @Option(help: "Attention checks per rater.")
         var checks = 4
@@ -119,11 +119,11 @@ extension StudyCommand {
         var store: String?
 
         func validate() throws {
-            for (name, value) in [("--samples", samples), ("--raters", raters), ("--ratings", ratings)] {
+            for (name, value) in [("--samples", samples), ("--raters", raters), ("--ratings", ratings ?? 1)] {
                 try require(name, value)
             }
             try require("--checks", checks, atLeast: 0)
-            if ratings > raters {
+            if let ratings, ratings > raters {
                 throw ValidationError(
                     "--ratings \(ratings): there are only \(CountText.text(raters, "rater")).")
             }
@@ -134,7 +134,9 @@ extension StudyCommand {
                 .map { (report: try RunReport(store: $0.store, run: $0.run), home: $0.home) }
             guard let first = found.first else { return }
             var maker = StudyMaker(words: try StudyWords(form, file: questions))
-            (maker.form, maker.samples, maker.raters, maker.ratings) = (form, samples, raters, ratings)
+            (maker.form, maker.samples, maker.raters, maker.ratings) = (
+                form, samples, raters, ratings ?? min(3, raters)
+            )
             (maker.checks, maker.seed, maker.real) = (checks, seed, real)
             maker.systems = systems.map(HarnessOptions.list) ?? []
             let folder =
@@ -259,15 +261,18 @@ struct ServerOptions: ParsableArguments {
     @Option(help: "IP address to listen on; 0.0.0.0 allows connections from other machines.")
     var listen = "127.0.0.1"
 
-    @Option(help: "Port to listen on; 0 picks a free one.")
-    var port: UInt16 = 8420
+    @Option(help: "Port to listen on; 0 picks a free one (default: 8420, or the next one that is free).")
+    var port: UInt16?
 
     @Option(help: .value("seconds", "Stop after this time (default: run until Ctrl-C)."))
     var stopAfter: Double?
 
     var server: WebServer {
         var server = WebServer()
-        (server.address, server.port, server.lifetime) = (listen, port, stopAfter)
+        server.address = listen
+        server.port = port ?? server.port
+        server.triesNextPorts = port == nil
+        server.lifetime = stopAfter
         return server
     }
 }
