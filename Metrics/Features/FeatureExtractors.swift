@@ -273,22 +273,33 @@ public final class FeatureExtractors: Sendable {
         return large.reduce(0) { $0 + $1.registration.memory }
     }
 
-    /// Operations for a network's features of one video, two per multiply-add; whether they gain from AVX-512; how many times as
-    /// many a video may take.
-    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> (
-        count: Double, isWide: Bool, spread: ClosedRange<Double>
-    ) {
-        guard let key = keys.first, let network = try? network(of: key) else { return (0, true, 1...1) }
+    /// The work of a network for the features of one video.
+    package struct Operations {
+        /// Two per multiply-add.
+        package var count = 0.0
+        /// The part of them that stays on the CPU whatever the device.
+        package var onCPU = 0.0
+        /// Whether they gain from AVX-512.
+        package var isWide = true
+        /// How many times as many a video may take.
+        package var spread = 1.0...1.0
+    }
+
+    package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> Operations {
+        guard let key = keys.first, let network = try? network(of: key) else { return Operations() }
         let operations = network.registration.operations
         let demo = size(of: network) == .demo ? operations.demo : nil
-        let count = demo ?? operations.published
         var counted = clip
         counted.frames = Int(clip.length)
-        let total =
-            keys.contains { $0.subset != nil }
-            ? FramePass.all(for: keys, of: counted).reduce(0) { $0 + count($1.metadata, $1.keys) }
-            : count(clip, keys)
-        return (total, demo == nil && operations.isWide, operations.spread(keys.map(\.withoutSubset)))
+        func total(_ count: FeatureOperations.Count) -> Double {
+            guard keys.contains(where: { $0.subset != nil }) else { return count(clip, keys) }
+            return FramePass.all(for: keys, of: counted).reduce(0) { $0 + count($1.metadata, $1.keys) }
+        }
+        let published = total(operations.published)
+        let count = demo.map(total) ?? published
+        return Operations(
+            count: count, onCPU: published > 0 ? total(operations.onCPU) * count / published : 0,
+            isWide: demo == nil && operations.isWide, spread: operations.spread(keys.map(\.withoutSubset)))
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.

@@ -5,6 +5,8 @@ public struct FeatureOperations: Sendable {
 
     /// Of the published network.
     let published: Count
+    /// The part of those that stays on the CPU whatever the device.
+    let onCPU: Count
     /// Of the demo's, most of which see frames of at most 64×64; nil where the demo takes about as long.
     let demo: Count?
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
@@ -15,14 +17,17 @@ public struct FeatureOperations: Sendable {
     init(
         isWide: Bool = true,
         spread: @escaping @Sendable ([FeatureKey]) -> ClosedRange<Double> = { _ in 1...1 },
-        demo: Count? = { clip, _ in clip.length * 1e8 },
+        demo: Count? = { clip, _ in clip.length * 1e8 }, onCPU: @escaping Count = { _, _ in 0 },
         _ published: @escaping Count
     ) {
+        self.onCPU = onCPU
         (self.published, self.demo, self.isWide, self.spread) = (published, demo, isWide, spread)
     }
 
     /// For what takes no network, in the demo as elsewhere.
-    public static func pixels(_ count: @escaping Count) -> Self { Self(isWide: false, demo: nil, count) }
+    public static func pixels(_ count: @escaping Count) -> Self {
+        Self(isWide: false, demo: nil, onCPU: count, count)
+    }
 
     /// For networks that see all frames at one size, each once for every feature.
     static func frames(_ each: Double) -> Self {

@@ -45,6 +45,21 @@ enum GraphDevice {
         #expect(result.values == constant.values.map { $0 + 0.5 })
     }
 
+    @Test func correlationsInBandsOfRowsEqualThoseOfTheCPU() throws {
+        var random = TorchNormalSource(seed: 1)
+        let inputs = [8, 8, 2].map { Tensor([2, 9, 8, $0], random.normals(2 * 9 * 8 * $0)) }
+        func lookup(_ inputs: [Tensor]) -> [Tensor] {
+            // Four rows to a band, and one in the last.
+            let pyramid = CorrelationPyramid(
+                queries: inputs[0], targets: inputs[1], levels: 2, scale: 0.5, largestBand: 5000)
+            return [pyramid.lookup(inputs[2], radius: 2)]
+        }
+        let found = try GraphDevice.use { try DeviceGraph()(inputs, lookup) }[0]
+        let expected = lookup(inputs)[0]
+        #expect(found.shape == expected.shape)
+        #expect(zip(found.values, expected.values).allSatisfy { abs($0 - $1) < 1e-4 })
+    }
+
     @Test func aNewShapeOrVariantIsRecordedAnew() throws {
         nonisolated(unsafe) var recordings = 0
         let graph = DeviceGraph(capacity: 2)
@@ -90,5 +105,21 @@ enum GraphDevice {
         #expect(!endsRun("CUDA failure 2: out of memory"))
         #expect(!endsRun("Failed to allocate memory for requested buffer of size 4294967296"))
         #expect(AcceleratorError.noDriver.endsRun)
+    }
+}
+
+struct LargeTensorTests {
+    @Test func aTensorBeyond32BitsIsRefused() throws {
+        #expect(try Graph(inputs: [[1 << 15, 1 << 15]]) { [$0[0] * 2] }.largestTensor == 1 << 30)
+        #expect(throws: (any Error).self) {
+            try Graph(inputs: [[1 << 15, 1 << 15]]) { [Tensor.joined([$0[0], $0[0]])] }
+        }
+    }
+
+    @Test func correlationsOf1440pStayWithin32Bits() throws {
+        let graph = try Graph(inputs: [[1, 180, 320, 256], [1, 180, 320, 2]]) {
+            [CorrelationPyramid(queries: $0[0], targets: $0[0], levels: 4, scale: 1).lookup($0[1], radius: 4)]
+        }
+        #expect(graph.largestTensor <= 1 << 30)
     }
 }

@@ -113,6 +113,29 @@ import Testing
         #expect(try libraries.error("cuda:3").contains("cuda:3: this machine has 1 NVIDIA GPU"))
     }
 
+    @Test(arguments: [
+        (89, 13000, "'onnxruntime-gpu[cuda,cudnn]', or"), (89, 12040, "==1.26.0', or"),
+        (100, 13000, "==1.26.0', or"),
+        (70, 13000, "==1.26.0' 'nvidia-cudnn-cu12<9.11', or"),
+    ])
+    func theInstallationFitsTheGPU(capability: Int, driver: Int, advice: String) throws {
+        let libraries = Libraries()
+        try libraries.add(
+            "libcuda.so.1",
+            """
+            int cuInit(unsigned flags) { return 0; }
+            int cuDeviceGetCount(int *count) { return *count = 1, 0; }
+            int cuDeviceGet(int *device, int index) { return *device = index, 0; }
+            int cuDriverGetVersion(int *version) { return *version = \(driver), 0; }
+            int cuDeviceGetAttribute(int *value, int name) { return *value = name == 75 ? \(capability / 10) : \(capability % 10), 0; }
+            """)
+        let folder = libraries.workspace.folder
+        let result = try Tool.run(
+            ["run", "demo", "--device", "cuda", "--out", folder + "/out"],
+            environment: ["I2VBENCH_ONNXRUNTIME": "", "HOME": folder, "LD_LIBRARY_PATH": folder])
+        #expect(result.errors.contains(advice), "\(result.errors)")
+    }
+
     @Test(.enabled(if: dlopen("libonnxruntime.so.1", RTLD_LAZY) == nil, "ONNX Runtime is installed here"))
     func withoutALibraryTheDoctorSaysHowToGetIt() throws {
         let workspace = try Workspace()

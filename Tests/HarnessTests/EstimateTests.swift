@@ -103,6 +103,16 @@ struct EstimateTests {
         #expect(try #require(estimate.generationSeconds) > 0)
     }
 
+    @Test("GRiT describes regions on the CPU, whatever the device")
+    func workOnTheCPU() {
+        let clip = VideoMetadata(width: 256, height: 256, frames: 16, framesPerSecond: 8)
+        let extractors = FeatureExtractors(.published) { _ in SyntheticWeights() }
+        let detection = extractors.operations(of: [.gritObjects], in: clip)
+        #expect(detection.onCPU > detection.count / 2)
+        #expect(detection.onCPU < detection.count)
+        #expect(extractors.operations(of: [.dinoFloat], in: clip).onCPU == 0)
+    }
+
     @Test("LPIPS has no smaller network for the demo, and counts the same there")
     func sameNetwork() {
         let clip = VideoMetadata(width: 256, height: 256, frames: 16, framesPerSecond: 8)

@@ -56,15 +56,18 @@ extension ExtractorRegistration {
             demo: { clip, _ in
                 Double(FeatureText.frames) * ((3.2e9 + 0.25e9 * clip.area) * clip.area + 0.45e9)
             },
-            { clip, keys in
-                Double(FeatureText.frames)
-                    * (75e9 * clip.area + (keys.contains(.gritCaptions) ? 400e9 : 170e9))
-            }),
+            onCPU: { _, keys in regionOperations(keys) },
+            { clip, keys in Double(FeatureText.frames) * 75e9 * clip.area + regionOperations(keys) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing
     ) { config, weights, _, onForward in
         DetectionFeatures(
             detector: try ObjectDetector(network: GRiT.load(config, from: weights)),
             writesCaptions: config != .demo, onForward: onForward)
+    }
+
+    /// To select and describe the regions of a video's frames.
+    private static func regionOperations(_ keys: [FeatureKey]) -> Double {
+        Double(FeatureText.frames) * (keys.contains(.gritCaptions) ? 400e9 : 170e9)
     }
 }
 

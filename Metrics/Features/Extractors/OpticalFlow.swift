@@ -180,7 +180,9 @@ private final class FlowSequence {
         let pairs = waiting.count - (previous == nil ? 1 : 0)
         // Frames that are encoded together; a pyramid of correlations takes 4/3 of its finest level.
         let cells = ((frame.width + unit - 1) / unit) * ((frame.height + unit - 1) / unit)
-        let batch = max(1, min(8, Self.correlationBytes / (cells * cells * 16 / 3)))
+        let fitting = max(1, min(8, Self.correlationBytes / (cells * cells * 16 / 3)))
+        // A device prepares the network anew for every size of a batch, which takes longer than many pairs.
+        let batch = DeviceGraph.isActive ? 1 : fitting
         if waiting.count == batch || pairs == wanted { try flush() }
     }
 

@@ -21,24 +21,22 @@ public struct Accelerator: GraphRunner {
         try runtime.loadCUDA()
         let count = Int(ox_gpu_count())
         guard index < count else { throw AcceleratorError.noDevice(index: index, count: count) }
+        try GPUModel(index).check(runtime)
     }
 
     public var details: String? {
         if case .cuda(let index) = target, index >= Int(ox_gpu_count()) { return nil }
         let runtime = (try? ONNXRuntime.shared()).map { "ONNX Runtime \($0.version)" }
         guard case .cuda(let index) = target else { return runtime }
-        var gpu = ox_gpu_describe(Int32(index))
-        let name = withUnsafeBytes(of: &gpu.name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-        let cudnn = gpu.cudnn_version
+        let gpu = GPUModel(index)
         return [
-            name.isEmpty ? "NVIDIA GPU" : name, Self.driver.map { "driver \($0)" }, runtime,
-            cudnn == 0 ? nil : "cuDNN \(cudnn / 10000).\(cudnn / 100 % 100)",
+            gpu.name, Self.driver.map { "driver \($0)" }, runtime, gpu.cudnnText.map { "cuDNN \($0)" },
         ].compactMap(\.self).joined(separator: ", ")
     }
 
     public var freeMemory: Int? {
         guard case .cuda(let index) = target else { return nil }
-        let free = Int(ox_gpu_describe(Int32(index)).free_memory)
+        let free = Int(ox_gpu_free_memory(Int32(index)))
         return free > 0 ? free : nil
     }
 
@@ -57,8 +55,10 @@ public struct Accelerator: GraphRunner {
 
     /// The options of ONNX Runtime's provider.
     ///
-    /// - Parameter isHalf: whether networks compute in Float16.
-    func options(isHalf: Bool) -> [(name: String, value: String)] {
+    /// - Parameters:
+    ///   - isHalf: whether networks compute in Float16.
+    ///   - isLarge: whether the graph's memory is allocated exactly. Otherwise blocks are rounded up to powers of two.
+    func options(isHalf: Bool, isLarge: Bool) -> [(name: String, value: String)] {
         switch target {
         case .processor: []
         case .cuda(let index):
@@ -71,6 +71,9 @@ public struct Accelerator: GraphRunner {
                 ("use_tf32", isHalf ? "1" : "0"),
                 // Flash, memory-efficient and plain attention (1 + 2 + 16). TensorRT's overflows in Stable Diffusion 2.1.
                 ("sdpa_kernel", "19"),
+                // The fused normalisation would otherwise sum in Float16.
+                ("enable_skip_layer_norm_strict_mode", "1"),
+                ("arena_extend_strategy", isLarge ? "kSameAsRequested" : "kNextPowerOfTwo"),
             ]
         }
     }

@@ -121,11 +121,10 @@ public final class ONNXRuntime: @unchecked Sendable {
     /// Every build needs other libraries of CUDA; its provider names them, all but cuDNN: recent ones look for it only when
     /// they first need it.
     private func loadToolkit() throws {
-        let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
-        let provider = folder.appendingPathComponent("libonnxruntime_providers_cuda.so").path
-        let needed = SharedLibrary.needs(of: provider)
-        try checkDriver(for: needed)
-        var waiting = (needed + ["libcudnn.so.9"]).map { toolkitFile($0) ?? $0 }
+        if let needed = cudaVersion, let supported = CUDADriver.supportedVersion, supported < needed {
+            throw AcceleratorError.oldDriver(path: path, needed: needed, supported: supported)
+        }
+        var waiting = (providerLibraries + ["libcudnn.so.9"]).map { toolkitFile($0) ?? $0 }
         // Some need others of them.
         while !waiting.isEmpty {
             let failed = waiting.compactMap { file -> (file: String, reason: String)? in
@@ -140,14 +139,15 @@ public final class ONNXRuntime: @unchecked Sendable {
         }
     }
 
-    /// The name of CUDA's runtime, such as `libcudart.so.13`, tells which version the driver has to support.
-    private func checkDriver(for libraries: [String]) throws {
+    private var providerLibraries: [String] {
+        let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
+        return SharedLibrary.needs(of: folder.appendingPathComponent("libonnxruntime_providers_cuda.so").path)
+    }
+
+    /// The major version of CUDA that it was built for, from the name of CUDA's runtime, such as `libcudart.so.13`.
+    var cudaVersion: Int? {
         let prefix = "libcudart.so."
-        guard let runtime = libraries.first(where: { $0.hasPrefix(prefix) }),
-            let needed = Int(runtime.dropFirst(prefix.count)), let supported = CUDADriver.supportedVersion,
-            supported < needed
-        else { return }
-        throw AcceleratorError.oldDriver(path: path, needed: needed, supported: supported)
+        return providerLibraries.first { $0.hasPrefix(prefix) }.flatMap { Int($0.dropFirst(prefix.count)) }
     }
 
     /// A library of CUDA's packages, `nvidia/*/lib` beside the package of ONNX Runtime.
@@ -201,7 +201,7 @@ enum SharedLibrary {
 }
 
 /// Why a device cannot be used.
-public enum AcceleratorError: UserFacingError, Hashable {
+public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
     case unknownDevice(found: String)
     /// - Parameter named: the path that the variable names.
     case noLibrary(named: String?)
@@ -225,22 +225,22 @@ public enum AcceleratorError: UserFacingError, Hashable {
         case .noLibrary(let named?):
             "\(ONNXRuntime.variable): expected ONNX Runtime's library or a folder with it, found none at \(named)."
         case .noLibrary:
-            "GPUs need ONNX Runtime, which was not found. Install it: \(ONNXRuntime.installation), or set "
+            "GPUs need ONNX Runtime, which was not found. Install it: \(GPUModel.installation), or set "
                 + "\(ONNXRuntime.variable) to its folder."
         case .unusable(let path, let reason):
             "\(path): expected ONNX Runtime 1.\(OX_API_VERSION) or newer, found a library that does not open "
-                + "(\(reason)). Install another one: \(ONNXRuntime.installation)"
+                + "(\(reason)). Install another one: \(GPUModel.installation)"
         case .onlyProcessor(let path):
-            "\(path) was built for processors only. Install the one for GPUs: \(ONNXRuntime.installation)"
+            "\(path) was built for processors only. Install the one for GPUs: \(GPUModel.installation)"
         case .tooOldForCUDA(let path, let version):
             "\(path): GPUs need ONNX Runtime \(ONNXRuntime.oldestForCUDA) or newer, found \(version). Remove it, then "
-                + "install one that works with CUDA 12 and 13 drivers: \(ONNXRuntime.installationForCUDA12)"
+                + "install one that works with CUDA 12 and 13 drivers: \(GPUModel.installationForCUDA12)"
         case .oldDriver(let path, let needed, let supported):
             "\(path) needs a driver for CUDA \(needed), but this machine's supports CUDA \(supported). Update the driver"
                 + (supported < 12
                     ? "."
                     : ", or remove this ONNX Runtime and install the one for CUDA 12: "
-                        + ONNXRuntime.installationForCUDA12)
+                        + GPUModel.installationForCUDA12)
         case .noVisibleDevice:
             "The NVIDIA driver reports no GPU. Check `nvidia-smi` and CUDA_VISIBLE_DEVICES; in a job or container, "
                 + "request a GPU."
@@ -250,16 +250,24 @@ public enum AcceleratorError: UserFacingError, Hashable {
                 + (count > 0
                     ? "cuda:0 to cuda:\(count - 1)." : "another machine, or check CUDA_VISIBLE_DEVICES.")
         case .missing(let library, let reason):
-            "The GPU needs \(library), which does not open (\(reason)). Install it: \(ONNXRuntime.installation)"
+            "The GPU needs \(library), which does not open (\(reason)). Install it: \(GPUModel.installation)"
+        case .refused(let device, let reason) where isOutOfMemory:
+            "\(device) has too little free memory. Use smaller frames or a smaller batch, or end other programs on this GPU "
+                + "(\(reason))"
+        case .refused(let device, let reason) where reason.contains("no kernel image"):
+            "\(device): this ONNX Runtime has no kernels for the GPU (\(reason)). Delete its folder, then install: "
+                + GPUModel.installationForCUDA12
         case .refused(let device, let reason): "\(device): \(reason)"
         }
     }
 
     /// A lost device ends a run. A video that needs more memory than the device has fails alone.
-    public var endsRun: Bool {
-        guard case .refused(_, let reason) = self else { return true }
+    public var endsRun: Bool { !isOutOfMemory }
+
+    package var isOutOfMemory: Bool {
+        guard case .refused(_, let reason) = self else { return false }
         let text = reason.lowercased()
-        return !text.contains("out of memory") && !text.contains("allocate memory")
+        return text.contains("out of memory") || text.contains("allocate memory")
     }
 
     public var exitCode: Int32 {

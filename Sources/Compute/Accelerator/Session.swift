@@ -9,6 +9,12 @@ final class Session: PreparedGraph, @unchecked Sendable {
     private let (inputs, outputs): ([Graph.End], [Graph.End])
     /// Weights that the session reads where they are.
     private let held: [Tensor]
+    /// The pool that gives its memory back after every run; nil to keep it.
+    private let shrunkPool: String?
+
+    /// Every session has a pool of its own. With tensors of 1 GiB, such as the correlations of large frames, the pools of two
+    /// networks do not fit side by side, and allocating takes little time beside computing.
+    private static let largeTensor = 1 << 28
 
     /// - Parameter isHalf: whether the device computes in Float16. Inputs and outputs are Float32 either way.
     /// - Throws: `AcceleratorError.refused` with ONNX Runtime's reason.
@@ -18,6 +24,12 @@ final class Session: PreparedGraph, @unchecked Sendable {
             try check(message) { .refused(device: device, reason: part + $0) }
         }
         (self.device, inputs, outputs) = (device, graph.inputs, graph.outputs)
+        let isLarge = !isHalf && graph.largestTensor >= Self.largeTensor
+        if isLarge, case .cuda(let index) = accelerator.target {
+            shrunkPool = "gpu:\(index)"
+        } else {
+            shrunkPool = nil
+        }
         var target: OpaquePointer?
         try attempt(ox_graph_create(try ONNXRuntime.shared().library, &target))
         do {
@@ -40,7 +52,7 @@ final class Session: PreparedGraph, @unchecked Sendable {
             ox_graph_destroy(target)
             throw error
         }
-        let options = accelerator.options(isHalf: isHalf)
+        let options = accelerator.options(isHalf: isHalf, isLarge: isLarge)
         let (memory, isProcessor) = (CMemory(), accelerator.target == .processor)
         var settings = ox_settings(
             threads: Int32(Compute.current.threads), optimization: isProcessor ? 2 : 99,
@@ -63,7 +75,7 @@ final class Session: PreparedGraph, @unchecked Sendable {
                 ox_session_run(
                     session, memory.names(self.inputs), memory.tensors(self.inputs, over: inputs),
                     inputs.count, memory.names(outputs), memory.tensors(outputs, over: results),
-                    outputs.count)
+                    outputs.count, shrunkPool.map(memory.text))
             ) { .refused(device: device, reason: $0) }
         }
         return results

@@ -113,6 +113,7 @@ extension BatchGenerator {
             }
             videos = try generate(requests, progress: context.progress)
         } catch  where !error.endsRun {
+            context.batchFailed?(error)
             return try generateEach(requests, in: context, finished: finished)
         }
         let share = (.now - begin) / .seconds(requests.count)

@@ -85,6 +85,8 @@ public struct GenerationContext {
     public var check: () throws -> Void
     /// As in `generate(_:progress:)`, for all videos in hand.
     public var progress: (Int, Int) throws -> Void
+    /// Called when videos have failed together, before each is tried by itself.
+    package var batchFailed: ((any Error) -> Void)?
 
     package init(
         folder: String, log: String? = nil, check: @escaping () throws -> Void,
@@ -181,8 +183,8 @@ extension GeneratorError: UserFacingError {
                 + known.map { "--\($0)" }.joined(separator: ", ")
                 + ". `i2vbench list generators --verbose` describes them."
         case .notFinite(let step):
-            "the result of \(step) is not finite. The weights are probably damaged, or half precision "
-                + "overflowed; check them with `i2vbench weights verify`."
+            "the result of \(step) is not finite. If fp16 has overflowed, use --precision fp32 (in a plan: "
+                + "“precision: fp32”). Otherwise the weights are probably damaged; check them with `i2vbench weights verify`."
         case .contradiction(let option, let other):
             "\(option) cannot be combined with \(other)."
         }

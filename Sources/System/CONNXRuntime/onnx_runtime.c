@@ -16,6 +16,7 @@ enum {
     DisableMemPattern = 17,
     SetSessionGraphOptimizationLevel = 23,
     SetIntraOpNumThreads = 24,
+    CreateRunOptions = 39,
     CreateTensorAsOrtValue = 48,
     CreateTensorWithDataAsOrtValue = 49,
     GetTensorMutableData = 51,
@@ -27,12 +28,14 @@ enum {
     ReleaseStatus = 93,
     ReleaseSession = 95,
     ReleaseValue = 96,
+    ReleaseRunOptions = 97,
     ReleaseTypeInfo = 98,
     ReleaseTensorTypeAndShapeInfo = 99,
     ReleaseSessionOptions = 100,
     GetAvailableProviders = 125,
     ReleaseAvailableProviders = 126,
     AddSessionConfigEntry = 130,
+    AddRunConfigEntry = 165,
     SessionOptionsAppendExecutionProvider_CUDA_V2 = 204,
     CreateCUDAProviderOptions = 205,
     UpdateCUDAProviderOptions = 206,
@@ -178,13 +181,26 @@ ox_gpu ox_gpu_describe(int index) {
     int device = 0;
     int (*get)(int *, int) = (int (*)(int *, int))dlsym(RTLD_DEFAULT, "cuDeviceGet");
     int (*name)(char *, int, int) = (int (*)(char *, int, int))dlsym(RTLD_DEFAULT, "cuDeviceGetName");
-    if (get && name && get(&device, index) == 0) name(gpu.name, sizeof gpu.name, device);
-    int (*choose)(int) = (int (*)(int))dlsym(RTLD_DEFAULT, "cudaSetDevice");
-    int (*memory)(size_t *, size_t *) = (int (*)(size_t *, size_t *))dlsym(RTLD_DEFAULT, "cudaMemGetInfo");
-    if (choose && memory && choose(index) == 0) memory(&gpu.free_memory, &gpu.total_memory);
+    int (*attribute)(int *, int, int) = (int (*)(int *, int, int))dlsym(RTLD_DEFAULT, "cuDeviceGetAttribute");
+    if (get && get(&device, index) == 0) {
+        enum { capability_major = 75, capability_minor = 76 };
+        int major = 0, minor = 0;
+        if (name) name(gpu.name, sizeof gpu.name, device);
+        if (attribute && attribute(&major, capability_major, device) == 0
+            && attribute(&minor, capability_minor, device) == 0) {
+            gpu.capability = 10 * major + minor;
+        }
+    }
     size_t (*version)(void) = (size_t (*)(void))dlsym(RTLD_DEFAULT, "cudnnGetVersion");
     if (version) gpu.cudnn_version = version();
     return gpu;
+}
+
+size_t ox_gpu_free_memory(int index) {
+    int (*choose)(int) = (int (*)(int))dlsym(RTLD_DEFAULT, "cudaSetDevice");
+    int (*memory)(size_t *, size_t *) = (int (*)(size_t *, size_t *))dlsym(RTLD_DEFAULT, "cudaMemGetInfo");
+    size_t unused = 0, total = 0;
+    return choose && memory && choose(index) == 0 && memory(&unused, &total) == 0 ? unused : 0;
 }
 
 // MARK: - Graph
@@ -422,7 +438,7 @@ char *ox_session_create(ox_graph *graph, const ox_settings *settings, ox_session
 
 char *ox_session_run(
     ox_session *session, const char *const *input_names, const ox_tensor *inputs, size_t input_count,
-    const char *const *output_names, const ox_tensor *outputs, size_t output_count
+    const char *const *output_names, const ox_tensor *outputs, size_t output_count, const char *shrunk_pool
 ) {
     const ox_library *library = session->library;
     size_t count = input_count + output_count;
@@ -432,16 +448,25 @@ char *ox_session_run(
         const ox_tensor *tensor = index < input_count ? inputs + index : outputs + index - input_count;
         failure = value_over(library, tensor, values + index);
     }
+    void *options = NULL;
+    if (!failure && shrunk_pool) failure = message(library, CALL(library->api, CreateRunOptions, (void **), &options));
+    if (!failure && shrunk_pool) {
+        failure = message(
+            library, CALL(
+                library->api, AddRunConfigEntry, (void *, const char *, const char *), options,
+                "memory.enable_memory_arena_shrinkage", shrunk_pool));
+    }
     if (!failure) {
         failure = message(
             library, CALL(
                 library->api, Run,
                 (void *, const void *, const char *const *, void *const *, size_t, const char *const *, size_t,
                  void **),
-                session->session, NULL, input_names, values, input_count, output_names, output_count,
+                session->session, options, input_names, values, input_count, output_names, output_count,
                 values + input_count));
     }
     for (size_t index = 0; index < count; index++) if (values[index]) FREE(library, ReleaseValue, values[index]);
+    if (options) FREE(library, ReleaseRunOptions, options);
     free(values);
     return failure;
 }

@@ -7,7 +7,8 @@ import CKernels
 ///
 /// For small images all products are computed once and stored as `B · (H·W)² · 4/3` values. If there are more than
 /// `largestMaps`, they are computed only where `lookup` needs them, so that memory grows only with H·W. The results are
-/// bit-identical.
+/// bit-identical. A recorded graph has a product for each level and band of query rows, so that no map is copied and none
+/// outgrows the indices of a GPU.
 /// Shapes: queries and targets `[B, H, W, C]`.
 package struct CorrelationPyramid: Sendable {
     package let levels: Int
@@ -16,11 +17,24 @@ package struct CorrelationPyramid: Sendable {
     private let targets: [Tensor]
     /// For every pair, the maps of a query behind each other, `[H·W, Σ ⌊H/2^l⌋·⌊W/2^l⌋]`; nil where they are not kept.
     private let maps: [Tensor]?
+    /// Empty unless the queries are recorded.
+    private let bands: [Band]
+
+    private struct Band {
+        var rows: Range<Int>
+        /// For every level, `[B, rows, W, ⌊H/2^l⌋, ⌊W/2^l⌋]`.
+        var maps: [Tensor]
+    }
 
     package static let largestMaps = 1 << 27
 
-    /// - Parameter keepsMaps: whether to compute and store all products now; if nil, the image size decides.
-    package init(queries: Tensor, targets: Tensor, levels: Int, scale: Float, keepsMaps: Bool? = nil) {
+    /// - Parameters:
+    ///   - keepsMaps: whether to compute and store all products now; if nil, the image size decides.
+    ///   - largestBand: most elements of one product in a recorded graph.
+    package init(
+        queries: Tensor, targets: Tensor, levels: Int, scale: Float, keepsMaps: Bool? = nil,
+        largestBand: Int = 1 << 30
+    ) {
         precondition(
             queries.rank == 4 && queries.shape == targets.shape && levels > 0
                 && queries.shape[1] >> (levels - 1) > 0 && queries.shape[2] >> (levels - 1) > 0,
@@ -31,10 +45,19 @@ package struct CorrelationPyramid: Sendable {
         for _ in 1..<levels { pooled.append(pooled.last!.averagePooled()) }
         self.targets = pooled
         let places = queries.shape[1] * queries.shape[2]
-        let keepsMaps =
-            queries.graph != nil
-            || keepsMaps
-                ?? (Self.mapBytes(pairs: queries.shape[0], places: places) > 0)
+        if let graph = queries.graph {
+            let height = queries.shape[1]
+            let step = max(1, largestBand / (queries.shape[0] * queries.shape[2] * places))
+            maps = nil
+            bands = stride(from: 0, to: height, by: step).map { start in
+                let rows = start..<min(start + step, height)
+                let band = graph.sliced(queries, axis: 1, rows)
+                return Band(rows: rows, maps: pooled.map { graph.correlated(band, with: $0) })
+            }
+            return
+        }
+        bands = []
+        let keepsMaps = keepsMaps ?? (Self.mapBytes(pairs: queries.shape[0], places: places) > 0)
         maps = keepsMaps ? (0..<queries.shape[0]).map { Self.maps(queries, pooled, pair: $0) } : nil
     }
 
@@ -71,10 +94,17 @@ package struct CorrelationPyramid: Sendable {
             "lookup of radius \(radius) along \(flow.shape)")
         let (height, width, channels) = (queries.shape[1], queries.shape[2], queries.width)
         if let graph = queries.graph ?? flow.graph {
-            return .joined(
-                (0..<levels).map { level in
-                    graph.lookup(maps(level: level), level: level, flow: flow, radius: radius, factor: factor)
-                })
+            let all = bands.isEmpty ? [Band(rows: 0..<height, maps: (0..<levels).map(maps(level:)))] : bands
+            let windows = all.map { band in
+                let own = graph.sliced(flow, axis: 1, band.rows)
+                return Tensor.joined(
+                    band.maps.enumerated().map { level, maps in
+                        graph.lookup(
+                            maps, level: level, flow: own, firstRow: band.rows.lowerBound, radius: radius,
+                            factor: factor)
+                    })
+            }
+            return graph.joined(windows, axis: 1)
         }
         let side = 2 * radius + 1
         let columns = levels * side * side

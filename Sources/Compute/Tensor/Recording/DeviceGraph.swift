@@ -45,10 +45,20 @@ public protocol PreparedGraph: Sendable {
     func callAsFunction(_ inputs: [Tensor]) throws -> [Tensor]
 }
 
+/// An error of a device that may have run out of memory.
+package protocol DeviceFailure: Error {
+    var isOutOfMemory: Bool { get }
+}
+
+extension Error {
+    package var isOutOfDeviceMemory: Bool { (self as? any DeviceFailure)?.isOutOfMemory == true }
+}
+
 /// Runs a network's forward pass on the device of `Compute.current`.
 ///
 /// On the processor it calls the body. For another device it records the body as a graph in the first call, which takes
 /// seconds for large networks, and keeps the last few graphs: one for each device, precision, variant and input shape.
+/// If the device runs out of memory, all graphs are released and the pass is tried once more.
 public final class DeviceGraph: Sendable {
     private struct Key: Hashable {
         var device: Device
@@ -61,6 +71,13 @@ public final class DeviceGraph: Sendable {
     private let followsPrecision: Bool
     /// The latest one last.
     private let prepared = Mutex<[(key: Key, graph: any PreparedGraph)]>([])
+
+    private struct Holder {
+        weak var owner: DeviceGraph?
+    }
+
+    /// Those that may hold device memory, which all networks of a process share.
+    private static let holders = Mutex<[Holder]>([])
 
     /// - Parameters:
     ///   - capacity: number of graphs to keep. Each has its own copy of the weights on the device.
@@ -88,18 +105,50 @@ public final class DeviceGraph: Sendable {
         let key = Key(
             device: compute.device, precision: precision, shapes: inputs.map(\.shape),
             variant: variant.hashValue)
-        let graph = try prepared.withLock { prepared in
+        func run() throws -> [Tensor] {
+            let graph = try preparedGraph(for: key, runner, body)
+            return try graph(inputs)
+        }
+        do {
+            return try run()
+        } catch  where error.isOutOfDeviceMemory {
+            prepared.withLock { prepared in prepared.removeAll { $0.key == key } }
+            guard Self.releaseAll() > 0 else { throw error }
+            return try run()
+        }
+    }
+
+    /// Returns how many graphs there were.
+    private static func releaseAll() -> Int {
+        let owners = holders.withLock { $0.compactMap(\.owner) }
+        return owners.reduce(0) { count, owner in
+            let released = owner.prepared.withLockIfAvailable { prepared in
+                defer { prepared = [] }
+                return prepared.count
+            }
+            return count + (released ?? 0)
+        }
+    }
+
+    private func preparedGraph(for key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor])
+        throws
+        -> any PreparedGraph
+    {
+        Self.holders.withLock { holders in
+            holders.removeAll { $0.owner == nil || $0.owner === self }
+            holders.append(Holder(owner: self))
+        }
+        return try prepared.withLock { prepared in
             if let place = prepared.firstIndex(where: { $0.key == key }) {
                 prepared.append(prepared.remove(at: place))
             } else {
                 // The oldest goes first, so that the device never holds more copies of the weights.
                 if prepared.count == capacity { prepared.removeFirst() }
                 let graph = try Graph(inputs: key.shapes, isFused: runner.isFused, body)
-                prepared.append((key, try runner.prepare(graph, precision: precision)))
+                prepared.append((key, try runner.prepare(graph, precision: key.precision)))
             }
             return prepared[prepared.count - 1].graph
         }
-        return try graph(inputs)
     }
 
     /// Runs a body with one input and one output.

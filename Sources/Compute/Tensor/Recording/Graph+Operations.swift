@@ -238,23 +238,34 @@ extension Graph {
             .transposed([0, 2, 3, 1])
     }
 
+    /// The products of all queries `[B, H, W, C]` with all targets `[B, h, w, C]`, as `[B, H, W, h, w]`.
+    func correlated(_ queries: Tensor, with targets: Tensor) -> Tensor {
+        let rows = queries.reshaped([queries.shape[0], -1, queries.width])
+        let columns = targets.reshaped([targets.shape[0], -1, targets.width]).transposed([0, 2, 1])
+        return add("MatMul", [rows, columns], shape: [rows.shape[0], rows.shape[1], columns.shape[2]])
+            .reshaped(Array(queries.shape.dropLast()) + targets.shape[1...2])
+    }
+
     /// See `CorrelationPyramid.lookup`; `maps` holds one for every query, `[B, H, W, h, w]`.
-    func lookup(_ maps: Tensor, level: Int, flow: Tensor, radius: Int, factor: Float) -> Tensor {
+    ///
+    /// - Parameter firstRow: where in the whole map the queries and the flow begin.
+    func lookup(_ maps: Tensor, level: Int, flow: Tensor, firstRow: Int, radius: Int, factor: Float) -> Tensor
+    {
         let (place, side) = (Array(flow.shape.dropLast()), 2 * radius + 1)
         let queries = place.reduce(1, *)
         let places = Tensor(
             [queries, 1, 1, 2],
-            (0..<queries).flatMap { [Float($0 % place[2]), Float($0 / place[2] % place[1])] })
+            (0..<queries).flatMap { [Float($0 % place[2]), Float(firstRow + $0 / place[2] % place[1])] })
         let offsets = Tensor(
             [1, side * side, 1, 2],
             (0..<side * side).flatMap { [Float($0 / side - radius), Float($0 % side - radius)] })
         let center = scaled(
             combined("Add", scaled(flow.reshaped([queries, 1, 1, 2]), by: factor), places),
             by: 1 / Float(1 << level))
-        return sampled(
-            maps.reshaped([queries, 1] + maps.shape[3...]), at: combined("Add", center, offsets),
-            outside: "zeros"
-        ).reshaped(place + [side * side])
+        // A GPU samples channels-last. This transposition cancels the one that it would add, which would copy the maps.
+        let planes = maps.reshaped([queries] + maps.shape[3...] + [1]).transposed([0, 3, 1, 2])
+        return sampled(planes, at: combined("Add", center, offsets), outside: "zeros").reshaped(
+            place + [side * side])
     }
 
     /// See `Tensor.upsampledConvexly`.

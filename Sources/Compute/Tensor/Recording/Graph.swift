@@ -49,6 +49,10 @@ public final class Graph: @unchecked Sendable {
     public private(set) var inputs: [End] = []
     /// Each is the result of the node of the same name.
     public private(set) var outputs: [End] = []
+    /// Elements of the largest input or result.
+    package private(set) var largestTensor = 0
+    /// GPU kernels count elements in 32 bits, and some compute only a part of a larger tensor without any error.
+    package static let mostElements = Int(Int32.max)
     /// Whether operations may be used that only ONNX Runtime's GPU providers have.
     let isFused: Bool
     private var reals: [Place: String] = [:]
@@ -65,6 +69,8 @@ public final class Graph: @unchecked Sendable {
     @TaskLocal static var isRecording = false
 
     /// Records `body`, which gets a tensor for every shape and returns the results.
+    ///
+    /// - Throws: also an error for a tensor of 2³¹ elements or more.
     public init(
         inputs shapes: [[Int]], isFused: Bool = false, _ body: ([Tensor]) throws -> [Tensor]
     ) throws {
@@ -77,6 +83,8 @@ public final class Graph: @unchecked Sendable {
             nodes.append(Node(operation: "Identity", inputs: [name(of: result)], output: end.name))
             outputs.append(end)
         }
+        for shape in shapes { largestTensor = max(largestTensor, shape.reduce(1, *)) }
+        guard largestTensor <= Self.mostElements else { throw TooManyElements(count: largestTensor) }
     }
 
     /// Adds an operation whose result has the given shape.
@@ -89,6 +97,7 @@ public final class Graph: @unchecked Sendable {
             Node(
                 operation: operation, domain: domain, inputs: names, output: output,
                 attributes: attributes.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }))
+        largestTensor = max(largestTensor, shape.reduce(1, *))
         return Tensor(recorded: shape, as: output, in: self)
     }
 
@@ -115,6 +124,16 @@ public final class Graph: @unchecked Sendable {
         constants.append((name, .integers(list)))
         integers[list] = name
         return name
+    }
+}
+
+private struct TooManyElements: UserFacingError {
+    let count: Int
+    let exitCode: Int32 = 1
+
+    var description: String {
+        "a tensor of this network would have \(count) elements, but GPU kernels can index only \(Graph.mostElements). Use smaller "
+            + "frames, fewer frames or a smaller batch, or --device cpu."
     }
 }
 

@@ -49,10 +49,13 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         try self.init(resolved, store: store, others: others, jobs: jobs, shared: PlannedVideos.Shared())
     }
 
-    /// - Parameter shared: videos that earlier plans of the same command generate.
-    init(_ resolved: ResolvedPlan, store: Store?, others: [Store], jobs: Int?, shared: PlannedVideos.Shared)
-        throws
-    {
+    /// - Parameters:
+    ///   - shared: videos that earlier plans of the same command generate.
+    ///   - triesDevice: whether the device may be used to find its speed. There are no times without.
+    init(
+        _ resolved: ResolvedPlan, store: Store?, others: [Store], jobs: Int?, shared: PlannedVideos.Shared,
+        triesDevice: Bool = true
+    ) throws {
         let plan = resolved.plan
         samples = plan.selection.count
         videos = plan.videoCount
@@ -78,7 +81,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         let unmade = Self.unmade(plan, known)
         let features = missingVideos * Self.featureBytes(resolved, frames: scoring.frames)
         disk = Self.videoBytes(resolved, unmade) + features
-        guard Compute.current.hasDevice else { return }
+        guard triesDevice, Compute.current.hasDevice else { return }
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
         let seconds = try unmade.map { index, count in

@@ -95,12 +95,15 @@ struct ScoringEstimate {
                 if workload.form == scored.form, let mean = measured {
                     return seconds + videos * mean
                 }
-                let (operations, isWide, spread) = resolved.features.operations(of: keys, in: workload.form)
+                let operations = resolved.features.operations(of: keys, in: workload.form)
                 var compute = Compute.current.scoring
-                if !isWide { compute.tier = min(compute.tier, .avx2) }
-                let usual = try machine.seconds(for: videos * operations, compute)
-                fewer += (1 - spread.lowerBound) * usual
-                further += (spread.upperBound - 1) * usual
+                if !operations.isWide { compute.tier = min(compute.tier, .avx2) }
+                let onCPU = compute.device == .cpu ? 0 : min(operations.onCPU, operations.count)
+                let usual =
+                    try machine.seconds(for: videos * (operations.count - onCPU), compute)
+                    + machine.seconds(for: videos * onCPU, compute.onCPU)
+                fewer += (1 - operations.spread.lowerBound) * usual
+                further += (operations.spread.upperBound - 1) * usual
                 return seconds + usual
             }
             if seconds > 0 {
@@ -143,7 +146,7 @@ struct ScoringEstimate {
         var computing = networks.reduce(0) { $0 + $1.seconds }
         // Values of sets that no new video changes are there already.
         guard unscored > 0 || workloads.contains(where: { $0.decoded > 0 }) else { return computing }
-        computing += try machine.seconds(for: setOperations, Compute.current.scoring)
+        computing += try machine.seconds(for: setOperations, Compute.current.scoring.onCPU)
         return try workloads.reduce(computing + unscored * Self.storingSeconds + reportSeconds) {
             try $0 + $1.decodingSeconds(beside: computing, store)
         }
@@ -301,5 +304,13 @@ extension ResolvedPlan {
     var referenceContents: [String] {
         guard case .videos(let videos) = reference else { return [] }
         return videos.filter { $0.comparison == nil }.compactMap { try? FileHash.of($0.path) }
+    }
+}
+
+extension Compute {
+    fileprivate var onCPU: Compute {
+        var compute = self
+        compute.device = .cpu
+        return compute
     }
 }

@@ -234,7 +234,9 @@ extension ConsistI2VGenerator {
     /// The most copies that one forward may hold.
     private func copyLimit(lanes: Int) -> Int {
         let device = Compute.current.device
-        let most = device.runner == nil ? Int.max : max(Self.mostSequences / latentPixels, 1)
+        // The widest tensor, that of the gated feed-forward layers, has eight times the elements of a feature map.
+        let indexable = Graph.mostElements / (8 * mapBytes / MemoryLayout<Float>.size)
+        let most = device.runner == nil ? Int.max : max(min(Self.mostSequences / latentPixels, indexable), 1)
         switch batch {
         case .copies(let count): return min(count, most)
         case .automatic:

@@ -47,9 +47,8 @@ char *ox_providers(const ox_library *library);
 
 typedef struct {
     char name[256];
-    /// Bytes of device memory.
-    size_t free_memory;
-    size_t total_memory;
+    /// Compute capability, such as 86 for 8.6; 0 if unknown.
+    int capability;
     /// Such as 92900 for 9.29.0; 0 if unknown.
     size_t cudnn_version;
 } ox_gpu;
@@ -58,8 +57,10 @@ typedef struct {
 int ox_gpu_count(void);
 /// The newest CUDA version that the preloaded driver supports, such as 12040 for 12.4; 0 if it does not answer.
 int ox_gpu_driver_version(void);
-/// Describes a GPU; fields that cannot be found are empty.
+/// Describes a GPU without occupying it; fields that cannot be found are empty.
 ox_gpu ox_gpu_describe(int index);
+/// Bytes; 0 if unknown. This gives the process a context on the GPU, which an exclusive GPU grants to one process only.
+size_t ox_gpu_free_memory(int index);
 
 char *ox_graph_create(const ox_library *library, ox_graph **graph);
 char *ox_graph_node(
@@ -88,9 +89,10 @@ typedef struct {
 /// Makes a session of the graph, which is used up, also by a failure.
 char *ox_session_create(ox_graph *graph, const ox_settings *settings, ox_session **session);
 /// Runs the graph: `outputs` have shapes and memory that the results are written to.
+/// `shrunk_pool`, such as `gpu:0`, gives its working memory back afterwards; NULL keeps it for the next run.
 char *ox_session_run(
     ox_session *session, const char *const *input_names, const ox_tensor *inputs, size_t input_count,
-    const char *const *output_names, const ox_tensor *outputs, size_t output_count);
+    const char *const *output_names, const ox_tensor *outputs, size_t output_count, const char *shrunk_pool);
 void ox_session_destroy(ox_session *session);
 
 #endif

@@ -1,0 +1,79 @@
+import CONNXRuntime
+import Tensor
+
+/// One NVIDIA GPU, and which build of ONNX Runtime has kernels for it.
+///
+/// The wheel of 1.32.0, for CUDA 13, has code for the compute capabilities 7.5 to 9.0 and 12.0, and no PTX from which a driver
+/// could compile more. That of 1.26.0, for CUDA 12, has 6.0 to 9.0 and PTX.
+struct GPUModel {
+    let name: String
+    /// Such as 86 for 8.6; nil if the driver does not say.
+    private let capability: Int?
+    /// Such as 92900 for 9.29.0; nil before cuDNN is loaded.
+    private let cudnn: Int?
+
+    /// cuDNN 9.11 dropped the GPUs that CUDA 13 dropped.
+    private static let firstCuDNNWithoutOldGPUs = 91100
+    private static let oldestCapability = 60
+
+    init(_ index: Int) {
+        var gpu = ox_gpu_describe(Int32(index))
+        let name = withUnsafeBytes(of: &gpu.name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+        self.name = name.isEmpty ? "NVIDIA GPU" : name
+        capability = gpu.capability > 0 ? Int(gpu.capability) : nil
+        cudnn = gpu.cudnn_version > 0 ? Int(gpu.cudnn_version) : nil
+    }
+
+    var cudnnText: String? { cudnn.map { "\($0 / 10000).\($0 / 100 % 100)" } }
+
+    /// Pascal and Volta, such as P100 and V100.
+    private var isOld: Bool { capability.map { $0 < 75 } ?? false }
+
+    /// Such as B200 and B300.
+    private var needsPTX: Bool { capability.map { $0 >= 100 && $0 / 10 != 12 } ?? false }
+
+    /// The command that installs ONNX Runtime for the driver and the GPUs of this machine; the newest where there are none.
+    static var installation: String {
+        let gpus = (0..<((try? CUDADriver.deviceCount()) ?? 0)).map(GPUModel.init)
+        if gpus.contains(where: \.isOld) {
+            return ONNXRuntime.installationForCUDA12 + " 'nvidia-cudnn-cu12<9.11'"
+        }
+        let hasOldDriver = CUDADriver.supportedVersion.map { $0 < 13 } ?? false
+        return hasOldDriver || gpus.contains(where: \.needsPTX)
+            ? ONNXRuntime.installationForCUDA12 : ONNXRuntime.installation
+    }
+
+    /// The same for a runtime that may run on any driver.
+    static var installationForCUDA12: String {
+        installation == ONNXRuntime.installation ? ONNXRuntime.installationForCUDA12 : installation
+    }
+
+    /// - Throws: `UnsupportedGPU` if the libraries are known to lack kernels for it.
+    func check(_ runtime: ONNXRuntime) throws {
+        guard let capability else { return }
+        let gpu = "\(name) (compute capability \(capability / 10).\(capability % 10))"
+        guard capability >= Self.oldestCapability else {
+            throw UnsupportedGPU(
+                description: "\(gpu) is too old: ONNX Runtime needs 6.0 or newer. Use --device cpu.")
+        }
+        let advice = "Delete its folder, then install: \(Self.installation)"
+        // What a library was built for is known only of the published wheel.
+        let isWheelWithoutPTX =
+            runtime.version.hasPrefix("1.32.") && runtime.path.contains("/onnxruntime/capi/")
+        if runtime.cudaVersion ?? 0 >= 13, isOld || needsPTX && isWheelWithoutPTX {
+            throw UnsupportedGPU(
+                description:
+                    "\(runtime.path): ONNX Runtime \(runtime.version) has no kernels for \(gpu). \(advice)")
+        }
+        if isOld, let cudnn, let cudnnText, cudnn >= Self.firstCuDNNWithoutOldGPUs {
+            throw UnsupportedGPU(
+                description: "\(runtime.path): cuDNN \(cudnnText) has no kernels for \(gpu). \(advice)")
+        }
+    }
+}
+
+private struct UnsupportedGPU: UserFacingError {
+    let description: String
+    let exitCode: Int32 = 69
+    let endsRun = true
+}
