@@ -14,5 +14,5 @@ for version in 1.26.0 1.32.0; do
     driver="$(scripts/cuda-stand-in.sh "$folder")"
     # The tests of memory count what the whole process takes, so tests run one after another.
     I2VBENCH_PLACEMENT=1 I2VBENCH_ONNXRUNTIME="$folder" LD_LIBRARY_PATH="$driver" STAND_IN_GPUS=3 \
-        scripts/test.sh "${1:-release}" --no-parallel --filter AcceleratorTests.PlacementTests
+        scripts/test.sh "${1:-release}" --no-parallel --filter 'PlacementTests|MockGPUTests'
 done

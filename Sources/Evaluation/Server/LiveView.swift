@@ -19,6 +19,15 @@ public final class LiveView: Sendable {
     /// Stands before every path where others can reach the server.
     private let secret: String?
     private let pages = Mutex<[String: Kept]>([:])
+    /// By the path of the store that they will be merged into.
+    private let overviews = Mutex<[String: Results]>([:])
+
+    /// What a results folder has at this moment.
+    private struct Results {
+        var store: Store
+        /// Those that `store` includes before their merge.
+        var shards: UnmergedShards?
+    }
 
     /// At most this share of one processor is spent on pages.
     private static let share = 0.02
@@ -48,9 +57,34 @@ public final class LiveView: Sendable {
 
     private var stores: [String] {
         known.withLock { known in
-            let found = folder.hasSuffix(".sqlite") ? [folder] : Store.paths(in: folder)
-            known += found.filter { !known.contains($0) && FileManager.default.fileExists(atPath: $0) }
+            known += foundStores.filter { !known.contains($0) }
             return known
+        }
+    }
+
+    /// A sweep that runs in shards counts before its store exists.
+    private var foundStores: [String] {
+        func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
+        guard !folder.hasSuffix(".sqlite") else { return [folder].filter(exists) }
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder))?.sorted() ?? []
+        return ([folder] + names.map { "\(folder)/\($0)" })
+            .filter { place in
+                ["store.sqlite", "shards", "slurm/jobs.json"].contains { exists("\(place)/\($0)") }
+            }
+            .map { $0 + "/store.sqlite" }
+    }
+
+    /// nil before the first backup of a shard.
+    private func results(at path: String) throws -> Results? {
+        guard path.hasSuffix("/store.sqlite"), let shards = try UnmergedShards(in: path.parentFolder) else {
+            guard FileManager.default.fileExists(atPath: path) else { return nil }
+            return Results(store: try Store(path: path, access: .readOnly))
+        }
+        return try overviews.withLock { overviews in
+            if overviews[path]?.shards != shards {
+                overviews[path] = Results(store: try shards.open(), shards: shards)
+            }
+            return overviews[path]
         }
     }
 
@@ -102,6 +136,9 @@ public final class LiveView: Sendable {
         var store: Store
         var run: Int64
         var name: String
+        var folder: String
+        /// Says that the results are those of shards.
+        var note: String?
     }
 
     private func place(_ name: String?) throws -> Place? {
@@ -110,9 +147,14 @@ public final class LiveView: Sendable {
         guard let name, numbers.count == 2, name == "\(numbers[0]):\(numbers[1])",
             stores.indices.contains(Int(numbers[0]))
         else { return nil }
-        let store = try Store(path: stores[Int(numbers[0])], access: .readOnly)
-        return try store.runs().contains { $0.id == numbers[1] }
-            ? Place(store: store, run: numbers[1], name: name) : nil
+        let path = stores[Int(numbers[0])]
+        guard let results = try results(at: path),
+            try results.store.runs().contains(where: { $0.id == numbers[1] })
+        else { return nil }
+        return Place(
+            store: results.store, run: numbers[1], name: name,
+            folder: (path as NSString).deletingLastPathComponent,
+            note: results.shards?.note)
     }
 
     /// `video-0-3-17.mp4` is video 17 of run 3 of the first store.
@@ -144,23 +186,33 @@ extension LiveView {
         var options: [String] = []
         var sweeps: [String] = []
         for (number, path) in stores.enumerated() {
-            let store = try Store(path: path, access: .readOnly)
+            let folder = (path as NSString).deletingLastPathComponent
+            guard let results = try results(at: path) else {
+                sweeps.append("<li>\(HTMLText.escaped(folder)): no shard has saved results yet.</li>")
+                continue
+            }
+            let store = results.store
             let current = try store.currentRuns()
             if let latest = current.latest, !current.suites.isEmpty {
                 let title = HTMLText.escaped(SweepResults.title(of: current, in: store))
                 let suites = HTMLText.escaped(current.suites.map(\.name).joined(separator: ", "))
-                sweeps.append("<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(suites)</li>")
+                let note = results.shards.map { ". " + HTMLText.escaped($0.note) } ?? ""
+                sweeps.append(
+                    "<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(suites)\(note)</li>")
             }
             for run in try store.runs().reversed() {
                 let units = try store.units(run: run.id)
-                let done = units.count { $0.status != .planned }
-                let title = "\((path as NSString).deletingLastPathComponent):\(run.id)"
+                let bar = Self.bar(
+                    units.count { $0.status == .finished }, units.count,
+                    failed: units.count { $0.status == .failed })
+                let title = "\(folder):\(run.id)"
+                let state = Self.state(of: run, isUnmerged: results.shards != nil)
                 let name = "\(number):\(run.id)"
                 rows.append(
                     """
                     <tr><td><a href="run?run=\(name)">\(HTMLText.escaped(title))</a></td>\
-                    <td>\(HTMLText.escaped(Self.suiteTitle(of: run)))</td><td>\(run.state.rawValue)</td>\
-                    <td>\(Self.bar(done, units.count))</td><td>\(HTMLText.escaped(run.started))</td></tr>
+                    <td>\(HTMLText.escaped(Self.suiteTitle(of: run)))</td><td>\(state)</td>\
+                    <td>\(bar)</td><td>\(HTMLText.escaped(run.started))</td></tr>
                     """)
                 options.append("<option value=\"\(name)\">\(HTMLText.escaped(title))</option>")
             }
@@ -170,7 +222,7 @@ extension LiveView {
         return Self.page(
             "Runs",
             """
-            <h1>Runs</h1>\(sweeps.isEmpty ? "" : "<ul>\(sweeps.joined())</ul>")
+            <h1>Runs</h1>\(sweeps.isEmpty ? "" : "<ul data-live>\(sweeps.joined())</ul>")
             <div class="table" data-live><table><thead><tr><th>Run</th><th>Suite</th><th>State</th><th>Videos</th>\
             <th>Started</th></tr></thead><tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
             <h2>Compare two runs</h2>
@@ -182,9 +234,11 @@ extension LiveView {
     private func run(_ place: Place) throws -> String {
         let status = try Self.status(place)
         let stages = status.stages.map { stage in
-            let left = stage.secondsLeft.map { $0 > 0 ? "about \(Self.duration($0)) left" : "done" } ?? ""
-            return
-                "<tr><td>\(stage.name)</td><td>\(Self.bar(stage.done, stage.total))</td><td>\(left)</td></tr>"
+            let end = stage.failed > 0 ? "" : "done"
+            let left =
+                stage.secondsLeft.map { $0 > 0 ? "about \(AgeText.text(seconds: $0)) left" : end } ?? ""
+            let bar = Self.bar(stage.done - stage.failed, stage.total, failed: stage.failed)
+            return "<tr><td>\(stage.name)</td><td>\(bar)</td><td>\(left)</td></tr>"
         }
         let videos = status.newest.map { video in
             let address = Self.address(place, video.id, video.path)
@@ -211,13 +265,14 @@ extension LiveView {
         let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
         let summary = renderer.part(status.report.overview)
         let record = status.record
+        let ended = record.finished.map { ", ended " + HTMLText.escaped($0) } ?? ""
         return Self.page(
             Self.suiteTitle(of: record),
             """
             <p><a href="./">All runs</a></p><h1>\(HTMLText.escaped(Self.suiteTitle(of: record)))</h1>
             <p>\(HTMLText.escaped(Self.reference(place)))</p>
-            <div data-live><p>\(record.state.rawValue), started \(HTMLText.escaped(record.started))\
-            \(record.finished.map { ", ended " + HTMLText.escaped($0) } ?? "").</p>
+            <div data-live><p>\(Self.state(of: record, isUnmerged: place.note != nil)), started \(HTMLText.escaped(record.started))\
+            \(place.note.map { ". " + HTMLText.escaped($0) } ?? ended + ".")</p>
             <table><tbody>\(stages.joined())</tbody></table></div>
             <h2>Newest videos</h2><div class="row" data-live>\(videos.joined(separator: "\n"))</div>
             <h2>Scores so far</h2><div data-live>\(summary)</div>
@@ -239,7 +294,8 @@ extension LiveView {
         let document = results.document.details { name in
             "report?run=\(store):\(suites.first { $0.name == name }?.run ?? place.run)"
         }
-        let body = try HTMLRenderer(title: "").part(document.blocks)
+        let note = place.note.map { [Block.paragraph([.text($0)])] } ?? []
+        let body = try HTMLRenderer(title: "").part(note + document.blocks)
         return Self.page(results.title, "<p><a href=\"./\">All runs</a></p><div data-live>\(body)</div>")
     }
 
@@ -286,22 +342,20 @@ extension LiveView {
     private static let mostPairs = 12
 
     private static func reference(_ place: Place) -> String {
-        "\((place.store.path as NSString).deletingLastPathComponent):\(place.run)"
+        "\(place.folder):\(place.run)"
     }
 
     private static func page(_ title: String, _ body: String) -> String {
         HTMLRenderer.page(title: title, body: body, scripts: "<script src=\"live.js\"></script>\n")
     }
 
-    private static func bar(_ done: Int, _ total: Int) -> String {
-        "<progress max=\"\(max(1, total))\" value=\"\(done)\"></progress> \(done) of \(total)"
+    /// Backups do not tell whether their shards are still at work.
+    private static func state(of run: RunRecord, isUnmerged: Bool) -> String {
+        isUnmerged && run.state == .interrupted ? "not merged" : run.state.rawValue
     }
 
-    private static func duration(_ seconds: Double) -> String {
-        switch seconds {
-        case ..<90: "\(Int(seconds.rounded(.up))) s"
-        case ..<5400: "\(Int((seconds / 60).rounded())) min"
-        default: "\(Int((seconds / 3600).rounded())) h"
-        }
+    private static func bar(_ done: Int, _ total: Int, failed: Int) -> String {
+        "<progress max=\"\(max(1, total))\" value=\"\(done)\"></progress> \(done) of \(total)"
+            + (failed > 0 ? ", \(failed) failed" : "")
     }
 }

@@ -40,6 +40,11 @@ extension Store {
     package struct GeneratedFile: Sendable {
         package var video: Int64
         package var file: VideoFile
+
+        package init(video: Int64, file: VideoFile) {
+            self.video = video
+            self.file = file
+        }
     }
 
     /// The finished videos of a generator by their keys, the newest first. Their files may be gone.

@@ -21,6 +21,66 @@ extension Store {
         try inCurrentFormat(backup) { try join($0, called: backup, withEndedRuns: true) }
     }
 
+    /// Copies some finished videos of another store, with their costs and scores. No run lists them yet, and their files
+    /// are the caller's concern.
+    package func take(_ videos: [GeneratedFile], from other: String) throws {
+        let arguments: StatementArguments = [
+            "rows": try CanonicalJSON.text(videos.map(\.video)),
+            "contents": try CanonicalJSON.text(videos.map(\.file.sha256)),
+        ]
+        let taken = """
+            SELECT id FROM other.video WHERE is_current AND id IN (SELECT value FROM json_each(:rows))
+                AND sha256 IN (SELECT value FROM json_each(:contents))
+            """
+        try inCurrentFormat(other) { file in
+            try attached(file) { rows in
+                for table in ["engine", "sample", "generator"] { try rows.copy(table) }
+                try rows.copy(
+                    "video", where: "theirs.id IN (\(taken))", arguments,
+                    replacing: "(sample, generator, seed, encoding) WHERE is_current",
+                    if: "video.status <> 'finished'")
+                try rows.copy("timing", where: "theirs.video IN (\(taken))", arguments)
+                try rows.copy(
+                    "score", where: "theirs.status <> 'failed' AND theirs.video IN (\(taken))", arguments,
+                    replacing: "(score_key)", if: "score.status = 'failed'")
+            }
+        }
+    }
+
+    /// A temporary store for reading that shows a results folder as if its shards had been merged, finished or not. It has
+    /// no features of the shards, and its videos stay where they are.
+    ///
+    /// - Parameters:
+    ///   - base: the folder's own store, if it has one.
+    ///   - shards: their stores. The plan of the last one counts as the last requested.
+    package static func overview(of base: String?, shards: [String]) throws -> Store {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        do {
+            try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        } catch {
+            throw StoreError.notWritable(path: folder.path, found: error.systemReason)
+        }
+        // An open store outlives its file.
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let store = try Store(path: folder.appendingPathComponent("store.sqlite").path)
+        if let base {
+            try store.replaceContents(with: base)
+            try store.write { try AttachedRows(database: $0).anchorPaths(at: base) }
+        }
+        for shard in shards {
+            try store.inCurrentFormat(shard) { file in
+                try store.attached(file) { rows in
+                    try rows.matchVideos()
+                    try rows.copyResults(withFeatures: false)
+                    try rows.anchorPaths(at: shard)
+                    try rows.markRunsAsPending()
+                }
+            }
+        }
+        try store.close()
+        return try Store(path: store.path, access: .readOnly)
+    }
+
     /// Replaces the contents of this store with those of another, under the locks that other processes respect.
     package func replaceContents(with other: String) throws {
         let source = try StoreFile(other, busySeconds: busySeconds).openForReading()
@@ -42,28 +102,9 @@ extension Store {
     private func join(_ file: String, called other: String, withEndedRuns: Bool) throws -> Bool {
         var isComplete = false
         try attached(file) { rows in
-            for table in ["engine", "suite", "sample", "generator", "extractor"] { try rows.copy(table) }
-            try rows.match("video")
+            try rows.matchVideos()
             try rows.checkAgreement(self.path, other)
-            try rows.copyRuns()
-            for table in ["run_sample", "variant"] { try rows.copy(table) }
-            try rows.copy(
-                "video", where: "theirs.is_current",
-                replacing: "(sample, generator, seed, encoding) WHERE is_current",
-                if: "video.status <> 'finished' AND excluded.status <> 'planned'")
-            for table in ["run_video", "feature", "file_note", "timing", "run_frames"] {
-                try rows.copy(table)
-            }
-            try rows.copy(
-                "inspection", replacing: "(sha256, crop, rate)", if: "excluded.version > inspection.version")
-            try rows.copy(
-                "score", replacing: "(score_key)",
-                if: "score.status = 'failed' AND excluded.status <> 'failed'")
-            try rows.copy(
-                "run_score", where: "NOT theirs.is_carried", replacing: "(video, run, metric)",
-                if:
-                    "run_score.is_carried OR (SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
-            )
+            try rows.copyResults(withFeatures: true)
             if withEndedRuns { try rows.copyEndedRuns() }
             isComplete = try rows.hasEveryVideo()
         }
@@ -118,7 +159,9 @@ extension Store {
         try outsideTransaction { database in
             try database.execute(sql: "ATTACH DATABASE ? AS other", arguments: [other])
             defer { try? database.execute(sql: "DETACH DATABASE other") }
-            try database.inTransaction(.immediate) {
+            // An immediate transaction would lock the other store, too, which all tasks of a cluster may be reading.
+            try database.inTransaction(.deferred) {
+                try database.execute(sql: "DELETE FROM main.shard WHERE false")
                 try database.execute(sql: AttachedRows.numbers)
                 defer { try? database.execute(sql: "DROP TABLE temp.same") }
                 try body(AttachedRows(database: database))
@@ -210,6 +253,58 @@ private struct AttachedRows {
                 \(replacement ?? "")
                 """, arguments: arguments)
         if Self.keys[table]?.isEmpty == false { try match(table) }
+    }
+
+    /// Copies what videos are made of, and notes which videos both stores know.
+    func matchVideos() throws {
+        for table in ["engine", "suite", "sample", "generator", "extractor"] { try copy(table) }
+        try match("video")
+    }
+
+    /// Copies runs, videos and scores. What is finished here stays.
+    func copyResults(withFeatures: Bool) throws {
+        try copyRuns()
+        for table in ["run_sample", "variant"] { try copy(table) }
+        try copy(
+            "video", where: "theirs.is_current",
+            replacing: "(sample, generator, seed, encoding) WHERE is_current",
+            if: "video.status <> 'finished' AND excluded.status <> 'planned'")
+        for table in ["run_video", "file_note", "timing", "run_frames"] { try copy(table) }
+        if withFeatures { try copy("feature") }
+        try copy("inspection", replacing: "(sha256, crop, rate)", if: "excluded.version > inspection.version")
+        try copy(
+            "score", replacing: "(score_key)", if: "score.status = 'failed' AND excluded.status <> 'failed'")
+        try copy(
+            "run_score", where: "NOT theirs.is_carried", replacing: "(video, run, metric)",
+            if:
+                "run_score.is_carried OR (SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
+        )
+    }
+
+    /// Gives videos with relative paths their full ones, in the folder of the store that they came from.
+    func anchorPaths(at store: String) throws {
+        let folder = URL(fileURLWithPath: store).standardizedFileURL.deletingLastPathComponent().path
+        try database.execute(
+            sql: "UPDATE main.video SET path = ? || '/' || path WHERE path NOT GLOB '/*'", arguments: [folder]
+        )
+    }
+
+    /// Makes the runs of the other store the last requested ones. Those that are not finished here still have work to do.
+    func markRunsAsPending() throws {
+        let runs = try Int64.fetchAll(
+            database,
+            sql: """
+                SELECT own FROM temp.same JOIN other.run AS theirs ON theirs.id = number
+                WHERE kind = 'run' ORDER BY theirs.requested, theirs.id
+                """)
+        for run in runs {
+            try database.execute(
+                sql: """
+                    UPDATE main.run SET requested = (SELECT max(requested) + 1 FROM main.run),
+                        state = CASE state WHEN 'finished' THEN state ELSE 'interrupted' END
+                    WHERE id = ?
+                    """, arguments: [run])
+        }
     }
 
     /// Finds the run of the same plan for each run of the other store, or makes one. Of runs with other weights or settings for a

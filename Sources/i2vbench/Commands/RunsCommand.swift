@@ -124,7 +124,7 @@ struct ShowCommand: ExampleCommand {
     }
 
     func run() throws {
-        let results = try reference.openAll(store: store)
+        let results = try reference.openAll(store: store, withShards: true)
         if perFrame { return try printFrames(of: results) }
         if json || summary { return try printJSON(of: results) }
         var texts = try results.runs.map { found in
@@ -152,7 +152,7 @@ struct ShowCommand: ExampleCommand {
         let records = try zip(results.runs, reports).map { found, report in
             var result = JSONResult(report, folder: found.home, perVideo: perVideo || !summary)
             if !summary { result.summary = [:] }
-            result.summary["run"] = "\(found.store.path):\(found.run)"
+            result.summary["run"] = "\(found.path):\(found.run)"
             result.summary["state"] = try found.store.run(found.run).state.rawValue
             result.summary["suite_name"] = found.name
             return result

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Checkpoints
+import Files
 import Foundation
 import I2VBenchKit
 import Store
@@ -24,7 +25,8 @@ extension SlurmCommand {
                 on one machine.
 
                 The plan is checked before anything is submitted. Options such as --limit replace its values, as in \
-                `i2vbench sweep`.
+                `i2vbench sweep`. The jobs run the plan as it is now. Submitting it again, also after a change or \
+                with another --array, generates only the videos that the results folder lacks.
                 """)
 
         static let commonOptions = [
@@ -80,6 +82,9 @@ extension SlurmCommand {
 
         @OptionGroup var published: PublishedOption
 
+        @Flag(help: "Download nothing in the jobs; metrics without their weights are skipped.")
+        var offline = false
+
         @Flag(help: "Print both job scripts without submitting them.")
         var dryRun = false
 
@@ -97,25 +102,37 @@ extension SlurmCommand {
         }
 
         func run() throws {
-            let sweep = try options.evaluation()
-            try check(sweep)
+            var sweep = try options.evaluation()
+            sweep.isOffline = offline
+            let previews = try check(sweep)
             let scripts = try SlurmScripts(self, sweep)
             let device = sweep.plan.run.compute.device
             if device != .cpu, gres == nil, !sbatch.contains(where: { $0.contains("gpu") }) {
                 messages.note("note: the tasks use \(device.name) but reserve no GPU; add --gres gpu:1")
             }
+            try SlurmCluster.check(tasks: array)
             if dryRun {
-                try SlurmCluster.check(tasks: array)
                 return print(
                     "# array.sh\n\(scripts.array)\n# report.sh\n\(scripts.report)", terminator: "")
             }
-            let submission = try SlurmCluster.submit(
-                (scripts.array, scripts.report), tasks: array, of: scripts.plan, for: scripts.folder)
+            try sweep.makeFolder()
+            let words = ["i2vbench"] + CommandLine.arguments.dropFirst().map(ShellText.quoted)
+            let request = SlurmCluster.Request(
+                arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,
+                planText: scripts.planText, previews: previews, command: words.joined(separator: " "))
+            let submission = try SlurmCluster.submit(request, for: scripts.folder)
+            if let earlier = submission.waitsFor?.joined(separator: " "), !earlier.isEmpty {
+                messages.note(
+                    "note: the tasks start after the earlier jobs of this folder; `scancel \(earlier)` ends those, "
+                        + "and their finished videos are kept")
+            }
+            let missing = previews.map(\.estimate.missingVideos).reduce(0, +)
             try messages.show(
                 submission,
                 """
                 array \(submission.array): \(CountText.text(submission.shards, "task"))
                 report \(submission.report): starts after the array
+                videos: \(previews.map(\.estimate.videos).reduce(0, +)), \(missing) still to do
                 logs: \(scripts.folder.jobs)
                 `i2vbench slurm status \(ShellText.quoted(options.plan))\(options.out.map { " --out " + ShellText.quoted($0) } ?? "")` \
                 shows the progress
@@ -124,14 +141,15 @@ extension SlurmCommand {
 
         /// Reports what would be skipped or fail. Nodes of a cluster seldom have internet access, so missing weights have to be
         /// downloaded before.
-        private func check(_ sweep: SweepEvaluation) throws {
+        private func check(_ sweep: SweepEvaluation) throws -> [PlanPreview] {
             try sweep.plan.run.checkSharding()
             let previews = try sweep.driver().preview()
             for warning in previews.flatMap({ PlanText($0).problems }).uniqued() {
                 messages.note("warning: \(warning)")
             }
             let needed = NeededWeights(joining: previews.map(\.downloads))
-            guard !needed.isEmpty else { return }
+            let canRun = needed.isEmpty || offline && !previews.contains(where: \.hasStandInGenerator)
+            guard !canRun else { return previews }
             throw RunnerError.slurm(
                 command: "slurm submit", found: "some weights that the plan needs are not on this machine",
                 advice:
@@ -143,7 +161,12 @@ extension SlurmCommand {
     struct Status: ShortHelpCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show the progress of a submitted plan.",
-            discussion: "Exit codes: 0 the reports are complete, 2 not yet.")
+            discussion: """
+                Shows planned, finished and failed videos as of each task's last backup, the first reason of a \
+                failure, its log, and what to do next.
+
+                Exit codes: 0 the reports are complete, 2 not yet, or videos or scores have failed.
+                """)
 
         static let commonOptions = ["--out", "--json"]
 
@@ -156,14 +179,31 @@ extension SlurmCommand {
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         func run() throws {
-            let status = try SlurmStatus(of: options.evaluation(allowsMissingDatasets: true).folder)
-            var table = ConsoleTable(["job", "state"], numbers: ["videos", "scores"], ["note"])
-            table.rows =
-                status.tasks.map {
-                    ["\(status.array)_\($0.shard)", $0.state, "\($0.videos)", "\($0.scores)", $0.note]
-                } + [[status.report, status.reportState, "", "", status.reportNote]]
-            try messages.show(status, table.text)
-            if !status.isFinished { throw ExitStatus.partial.exit }
+            // The plan may have been edited since, and is only read to find its folder.
+            let named = options.out ?? (PathKind(at: options.plan + "/slurm") == .folder ? options.plan : nil)
+            let folder =
+                try named.map(SweepFolder.init) ?? options.evaluation(allowsMissingDatasets: true).folder
+            let status = try SlurmStatus(of: folder)
+            try messages.show(status, Self.text(of: status))
+            if !status.isComplete { throw ExitStatus.partial.exit }
+        }
+
+        private static func text(of status: SlurmStatus) -> String {
+            var table = ConsoleTable(
+                ["job", "state"], numbers: ["planned", "finished", "failed", "scores"], ["saved", "note"])
+            table.rows = status.tasks.map { task in
+                let counts = [task.plannedVideos, task.videos, task.failedVideos, task.scores].map(
+                    String.init)
+                let age = task.secondsSinceBackup.map { AgeText.text(seconds: Double($0)) + " ago" }
+                return ["\(status.array)_\(task.shard)", task.state] + counts + [age ?? "not yet", task.note]
+            }
+            table.rows.append([status.report, status.reportState, "", "", "", "", "", status.reportNote])
+            let lines = [
+                "videos: \(status.plannedVideos) planned, \(status.finishedVideos) finished, \(status.failedVideos) failed",
+                status.reason.map { "first reason: \($0)" }, "log: \(status.log)", "next: \(status.next)",
+            ]
+            return ([table.text, ""] + lines.compactMap { $0?.withoutControlCharacters }).joined(
+                separator: "\n")
         }
     }
 }

@@ -15,6 +15,8 @@ struct SlurmScripts {
     let program: String
     /// Full path of the plan, or the name of a bundled one.
     let plan: String
+    /// The plan as it is now. The jobs read a copy, because the file may be edited while they wait.
+    let planText: String
     let directory = FileManager.default.currentDirectoryPath
     /// Results folder, on a disk shared by all nodes.
     let folder: SweepFolder
@@ -30,6 +32,7 @@ struct SlurmScripts {
         let source = submit.options.source
         (self.submit, name, program) = (submit, sweep.name, try ProgramFile.path())
         plan = source.isBundled ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
+        planText = try source.originalText()
         folder = evaluation.folder
         datasets = sweep.suites.compactMap(\.data)
         image = submit.container.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
@@ -75,14 +78,15 @@ struct SlurmScripts {
         shard=$SLURM_ARRAY_TASK_ID
         work=\(submit.nodeFolder.map(ShellText.quoted) ?? "${SLURM_TMPDIR:-${TMPDIR:-/tmp}}")/i2vbench-$SLURM_ARRAY_JOB_ID-$shard
         record=\(ShellText.quoted(folder.jobs))/shard-$shard.exit
+        backup=\(ShellText.quoted(folder.path + "/shards"))/$shard-of-\(submit.array)
         rm -f "$record"
 
         \(command(binding: "\"${work%/*}\"")) sweep \(ShellText.quoted(plan)) --shard "$shard/\(submit.array)" --out "$work" \\
-            --save-to \(ShellText.quoted(folder.path + "/shards"))/"$shard-of-\(submit.array)" --save-every \(submit.saveEvery) \\
+            --save-to "$backup" --save-every \(submit.saveEvery)\(submit.offline ? " --offline" : "") \\
             --threads "${SLURM_CPUS_PER_TASK:-$(nproc)}"\(overrides) &
         program=$!
 
-        # i2vbench stops after the videos in progress. Shortly before the time limit, the task requeues \
+        # i2vbench saves its work and stops after the videos in progress. Shortly before the time limit, the task requeues \
         itself.
         again=no
         trap 'kill -TERM "$program" 2>/dev/null' TERM
@@ -96,8 +100,12 @@ struct SlurmScripts {
         ended=$?
         [ "$ended" -eq 127 ] || status=$ended
 
+        # What custom models and metrics have printed.
+        [ ! -d "$work/logs" ] || cp -r "$work/logs" "$backup/"
+
         if [ "$again" = yes ] && [ "$status" -eq 130 ]; then
-            exec scontrol requeue "$SLURM_JOB_ID"
+            # SLURM_JOB_ID of the last task is the number of the whole array.
+            exec scontrol requeue "${SLURM_ARRAY_JOB_ID}_$shard"
         fi
         echo "$status" >"$record"
         # Failed samples are listed in the report; the task still succeeds.
@@ -149,11 +157,11 @@ struct SlurmScripts {
             + [ShellText.quoted(image)]).joined(separator: " ")
     }
 
-    /// Both jobs have to change the plan in the same way.
+    /// Both jobs have to read the same plan and change it in the same way.
     private var overrides: String {
-        (submit.options.own.versionWords + submit.options.source.overrides.words).map {
-            " " + ShellText.quoted($0)
-        }.joined()
+        let copy = ["--plan-copy", SlurmCluster.copy(ofPlan: planText, in: folder)]
+        let words = copy + submit.options.own.versionWords + submit.options.source.overrides.words
+        return words.map { " " + ShellText.quoted($0) }.joined()
     }
 
     private var suites: String {

@@ -1,3 +1,4 @@
+import Accelerator
 import Foundation
 import Generators
 import I2VBenchKit
@@ -9,7 +10,7 @@ import Tensor
 struct DeviceProcesses: ShardProcesses {
     let devices: [Device]
 
-    /// Tells a process its work as `PLAN:i/n`. It is no option, so that all processes record the same command line.
+    /// Tells a process its work and its device, as `PLAN i/n cuda:1`. It is no option, so that all processes record the same command line.
     fileprivate static let variable = "I2VBENCH_DEVICE_SHARD"
     /// Seconds between two looks at the progress.
     private static let pollSeconds = 2.0
@@ -24,7 +25,9 @@ struct DeviceProcesses: ShardProcesses {
     func run(plan: Int, interruption: Interruption, poll: () throws -> Void) throws {
         var children: [Child] = []
         defer { for child in children { try? child.pipe.fileHandleForWriting.close() } }
-        for index in devices.indices { children.append(try start("\(plan):\(index + 1)/\(devices.count)")) }
+        for (index, device) in devices.enumerated() {
+            children.append(try start("\(plan) \(index + 1)/\(devices.count) \(device.name)", on: device))
+        }
         var hasAskedToStop = false
         var lastPoll = ContinuousClock.now
         // A process may end before it reads the request to stop.
@@ -53,11 +56,15 @@ struct DeviceProcesses: ShardProcesses {
         }
     }
 
-    private func start(_ work: String) throws -> Child {
+    private func start(_ work: String, on device: Device) throws -> Child {
         let child = Child()
         child.process.executableURL = URL(fileURLWithPath: try ProgramFile.path())
         child.process.arguments = Array(CommandLine.arguments.dropFirst())
-        child.process.environment = ProcessInfo.processInfo.environment.merging([Self.variable: work]) { $1 }
+        var environment = ProcessInfo.processInfo.environment
+        environment[Self.variable] = work
+        // A process that sees only its own GPU cannot occupy another, and may have a MIG instance.
+        if let entry = DeviceList.visibleEntry(of: device) { environment["CUDA_VISIBLE_DEVICES"] = entry }
+        child.process.environment = environment
         child.process.standardInput = child.pipe
         // Only this process may hold the pipe open.
         _ = fcntl(child.pipe.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
@@ -76,16 +83,20 @@ struct DeviceRole {
     let role: ProcessRole
     let device: Device
     let threads: Int
+    /// What the user calls the device.
+    private let name: String
 
     /// - Parameter generators: those of the command; a custom one chooses its GPU itself.
     init(_ list: DeviceList, threads: Int, generators: [ChosenGenerator]) throws {
-        let devices = try list.devices()
-        if let (plan, shard) = try Self.assignment(), shard.count == devices.count {
-            role = .worker(plan: plan, shard)
-            device = devices[shard.position - 1]
-            self.threads = max(1, threads / devices.count)
+        if let work = try Self.assignment() {
+            role = .worker(plan: work.plan, work.shard)
+            device =
+                DeviceList.visibleEntry(of: work.device) == nil ? work.device : try Device(named: "cuda:0")
+            name = work.device.name
+            self.threads = max(1, threads / work.shard.count)
             return
         }
+        let devices = try list.devices()
         if devices.count > 1, let custom = generators.first(where: { !GeneratorRegistry.ids.contains($0.id) })
         {
             throw RunnerError.option(
@@ -95,17 +106,27 @@ struct DeviceRole {
                     "To run it on several GPUs, use `i2vbench run --workers N`, or “workers: N” in a plan.")
         }
         role = devices.count > 1 ? .coordinator(DeviceProcesses(devices: devices)) : .alone
-        device = devices[0]
+        device =
+            devices.count > 1 && DeviceList.hasMIGInstances && devices[0] != .cpu
+            ? try Device(named: "cuda:0") : devices[0]
+        name = device.name
         self.threads = threads
     }
 
+    private struct Assignment {
+        var plan: Int
+        var shard: Shard
+        var device: Device
+    }
+
     /// What the coordinator asks of this process; nil for any other process.
-    private static func assignment() throws -> (plan: Int, shard: Shard)? {
-        let parts = ProcessInfo.processInfo.environment[DeviceProcesses.variable]?.split(separator: ":") ?? []
-        guard parts.count == 2, let plan = Int(parts[0]) else { return nil }
+    private static func assignment() throws -> Assignment? {
+        let parts = ProcessInfo.processInfo.environment[DeviceProcesses.variable]?.split(separator: " ") ?? []
+        guard parts.count == 3, let plan = Int(parts[0]) else { return nil }
         // Custom metrics may start this program themselves.
         unsetenv(DeviceProcesses.variable)
-        return (plan, try Shard(String(parts[1])))
+        return Assignment(
+            plan: plan, shard: try Shard(String(parts[1])), device: try Device(named: String(parts[2])))
     }
 
     var isWorker: Bool { if case .worker = role { true } else { false } }
@@ -126,7 +147,7 @@ struct DeviceRole {
                 if count == 0 || count < 0 && errno != EINTR { _exit(ExitStatus.interrupted.rawValue) }
             }
         }
-        let observer = WorkerObserver(messages: messages, device: device.name)
+        let observer = WorkerObserver(messages: messages, device: name)
         let results = try driver.run(observer: observer, interruption: interruption)
         if results.interrupted != nil { throw ExitStatus.interrupted.exit }
     }

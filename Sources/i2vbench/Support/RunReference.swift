@@ -30,6 +30,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
 
     struct Found {
         var store: Store
+        /// Path of the store, also where that is still to be merged.
+        var path: String
         var run: Int64
         var folder: URL
         /// Where the run wrote its report: a sweep has a folder for each of its suites.
@@ -66,7 +68,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return found
     }
 
-    func openAll(store option: String?) throws -> Results {
+    /// - Parameter withShards: whether the results of shards count before they are merged. They can only be read.
+    func openAll(store option: String?, withShards: Bool = false) throws -> Results {
         guard let named = path ?? option else {
             throw RunnerError.option(
                 "run", expected: "FOLDER:NUMBER, or a number together with --store", found: "\(number ?? 0)",
@@ -83,7 +86,17 @@ struct RunReference: ExpressibleByArgument, Hashable {
                 reportFolder = URL(fileURLWithPath: named, isDirectory: true)
             }
         }
-        let store = try Store(path: file, access: .readOnly)
+        let shards = try number == nil ? UnmergedShards(in: named) : nil
+        if let shards, withShards {
+            printToStandardError("note: \(shards.note)")
+        } else if shards != nil, !FileManager.default.fileExists(atPath: file) {
+            throw RunnerError.shards(
+                "the shards in \(named) are not merged yet",
+                advice:
+                    "`i2vbench show` and `i2vbench view` have their results so far; `i2vbench merge PLAN` merges them."
+            )
+        }
+        let store = try (withShards ? shards?.open() : nil) ?? Store(path: file, access: .readOnly)
         let current = try number == nil ? store.currentRuns() : nil
         guard let run = number ?? current?.latest else {
             throw RunnerError.option(
@@ -97,7 +110,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
             let plan = try? record.decodedPlan()
             let home = plan?.reportFolder.map { folder.appendingPathComponent($0, isDirectory: true) }
             return Found(
-                store: store, run: run, folder: folder, home: reportFolder ?? home ?? folder,
+                store: store, path: file, run: run, folder: folder, home: reportFolder ?? home ?? folder,
                 name: plan?.suiteName ?? record.suite.name)
         }
         guard let current, !current.suites.isEmpty else { return Results(runs: [try found(run)]) }

@@ -13,6 +13,10 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .value("folder", "Results folder (default: runs/ and the plan's name)."))
     var out: String?
 
+    /// Slurm jobs read the plan as it was when they were submitted.
+    @Option(help: .private)
+    var planCopy: String?
+
     @OptionGroup var factors: FactorOption
     @OptionGroup(title: "Computing") var workers: ThreadOption
 
@@ -28,7 +32,7 @@ struct SweepOptions: ParsableArguments {
         overrides.options = sampling.values
         overrides.vary = factors.vary
         overrides.device = device?.name
-        return PlanSource(plan, overrides: overrides)
+        return PlanSource(plan, overrides: overrides, copy: planCopy)
     }
 
     /// Reads the plan. Throws: `RunnerError.plan` with all its problems.

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Harness
+import Hashing
 import Store
 
 package enum SlurmCluster {
@@ -9,6 +10,53 @@ package enum SlurmCluster {
         package var report: String
         package var shards: Int
         var plan: String
+        /// This and the following are missing in the records of earlier versions.
+        var command: String?
+        var planHashes: [String]?
+        /// For each shard, its videos, and how many of them the results folder had already.
+        package var plannedVideos: [Int]?
+        package var finishedVideos: [Int]?
+        /// Jobs of earlier submissions that the array waits for.
+        package var waitsFor: [String]?
+
+        func folders(in folder: SweepFolder) -> [SweepFolder] {
+            (1...max(1, shards)).map { folder.shard($0, of: shards) }
+        }
+
+        var advice: String {
+            "Submit the plan again\(command.map { " with `\($0)`" } ?? ""); only missing videos are generated."
+        }
+    }
+
+    /// What is submitted.
+    package struct Request {
+        package var arrayScript: String
+        package var reportScript: String
+        package var tasks: Int
+        package var plan: String
+        package var planText: String
+        /// One for each suite.
+        package var previews: [PlanPreview]
+        /// The command line that submits it again.
+        package var command: String
+
+        package init(
+            arrayScript: String, reportScript: String, tasks: Int, plan: String, planText: String,
+            previews: [PlanPreview], command: String
+        ) {
+            self.arrayScript = arrayScript
+            self.reportScript = reportScript
+            self.tasks = tasks
+            self.plan = plan
+            self.planText = planText
+            self.previews = previews
+            self.command = command
+        }
+    }
+
+    /// Where the jobs find the plan. Its text decides the name, so a later submission does not replace the copy.
+    package static func copy(ofPlan text: String, in folder: SweepFolder) -> String {
+        "\(folder.jobs)/plan-\(SHA256.hex(of: text.utf8).prefix(12)).yaml"
     }
 
     /// - Throws: `RunnerError.option` for more tasks than an array of the cluster may have.
@@ -21,20 +69,24 @@ package enum SlurmCluster {
     }
 
     /// Writes the scripts of a plan's jobs and submits them; the second waits for the first.
-    package static func submit(
-        _ scripts: (array: String, report: String), tasks: Int, of plan: String, for folder: SweepFolder
-    ) throws -> Submission {
-        try check(tasks: tasks)
+    ///
+    /// Jobs of an earlier submission may still be running or saving their work. The new ones wait for them, so that they find
+    /// that work and do not repeat it.
+    package static func submit(_ request: Request, for folder: SweepFolder) throws -> Submission {
         try RunnerError.makeFolder(folder.jobs)
+        let earlier = try (try? submission(in: folder)).map(activeJobs) ?? []
+        let arrayScript = "\(folder.jobs)/array.sh"
+        let reportScript = "\(folder.jobs)/report.sh"
+        try write(request.planText, copy(ofPlan: request.planText, in: folder))
+        try write(request.arrayScript, arrayScript)
+        try write(request.reportScript, reportScript)
         // How the jobs of an earlier submission ended says nothing of these.
         for name in try FileManager.default.contentsOfDirectory(atPath: folder.jobs)
         where name.wholeMatch(of: #/(report|shard-\d+)\.exit/#) != nil {
             try FileManager.default.removeItem(atPath: "\(folder.jobs)/\(name)")
         }
-        let (arrayScript, reportScript) = ("\(folder.jobs)/array.sh", "\(folder.jobs)/report.sh")
-        try write(scripts.array, arrayScript)
-        try write(scripts.report, reportScript)
-        let array = try number(of: ["sbatch", "--parsable", arrayScript])
+        let wait = earlier.isEmpty ? [] : ["--dependency=afterany:" + earlier.joined(separator: ":")]
+        let array = try number(of: ["sbatch", "--parsable"] + wait + [arrayScript])
         let report: String
         do {
             report = try number(of: ["sbatch", "--parsable", "--dependency=afterany:\(array)", reportScript])
@@ -43,9 +95,67 @@ package enum SlurmCluster {
             _ = try? run(["scancel", array])
             throw error
         }
-        let submission = Submission(array: array, report: report, shards: tasks, plan: plan)
+        var submission = Submission(array: array, report: report, shards: request.tasks, plan: request.plan)
+        submission.command = request.command
+        submission.planHashes = try request.previews.map { try $0.plan.hash }
+        submission.waitsFor = earlier
+        try countVideos(of: request.previews, in: &submission)
         try write(try CanonicalJSON.text(submission) + "\n", record(of: folder))
         return submission
+    }
+
+    private static func countVideos(of previews: [PlanPreview], in submission: inout Submission) throws {
+        var division = ShardDivision()
+        var planned = Array(repeating: 0, count: submission.shards)
+        var finished = planned
+        for preview in previews {
+            let suite = division.add(preview.plan, samples: preview.samples)
+            for index in planned.indices {
+                let part = suite.applied(to: .shard(try Shard(position: index + 1, of: submission.shards)))
+                planned[index] += part.units(suite.videos).count
+                finished[index] += part.units(preview.finishedVideos).count
+            }
+        }
+        submission.plannedVideos = planned
+        submission.finishedVideos = finished
+    }
+
+    private static func activeJobs(of submission: Submission) throws -> [String] {
+        try ((submission.waitsFor ?? []) + [submission.array, submission.report]).filter { job in
+            try queue(of: job).values.contains(where: \.isActive)
+        }
+    }
+
+    /// Slurm's state of a job or task, and the reason for it.
+    struct JobState {
+        var state: String
+        var note: String
+
+        var isActive: Bool {
+            ![
+                "COMPLETED", "FAILED", "CANCELLED", "TIMEOUT", "NODE_FAIL", "OUT_OF_MEMORY", "PREEMPTED",
+                "BOOT_FAIL",
+                "DEADLINE", "UNKNOWN",
+            ].contains(state)
+        }
+    }
+
+    /// The states of a job by task number, or under 0 if it is no array. Slurm forgets a job some minutes after its end.
+    static func queue(of job: String) throws -> [Int: JobState] {
+        let answer = try run([
+            "squeue", "--noheader", "--array", "--states=all", "--jobs=\(job)", "--format=%F|%K|%T|%r",
+        ])
+        guard answer.status == 0 else { return [:] }
+        var found: [Int: JobState] = [:]
+        for line in answer.output.split(separator: "\n") {
+            let fields = line.split(separator: "|", omittingEmptySubsequences: false).map {
+                $0.trimmingCharacters(in: .whitespaces)
+            }
+            guard fields.count == 4, fields[0] == job else { continue }
+            found[Int(fields[1]) ?? 0] = JobState(
+                state: fields[2], note: fields[3] == "None" ? "" : fields[3])
+        }
+        return found
     }
 
     /// The most tasks that an array from 1 may have: indices stay below MaxArraySize. Nil where the cluster does not
@@ -74,6 +184,10 @@ package enum SlurmCluster {
         }
     }
 
+    static func submissionDate(in folder: SweepFolder) -> Date? {
+        SweepFolder.modificationDate(of: record(of: folder))
+    }
+
     private static func record(of folder: SweepFolder) -> String { folder.jobs + "/jobs.json" }
 
     private static func write(_ text: String, _ path: String) throws {
@@ -98,7 +212,7 @@ package enum SlurmCluster {
     }
 
     /// Runs a command that the PATH has, to its end.
-    fileprivate static func run(_ command: [String]) throws -> (
+    private static func run(_ command: [String]) throws -> (
         status: Int32, output: String, errors: String
     ) {
         let process = Process()
@@ -124,83 +238,5 @@ package enum SlurmCluster {
                 advice: "Run this on a machine with the Slurm commands, or use `--dry-run`.")
         }
         return (process.terminationStatus, texts[0], texts[1])
-    }
-}
-
-package struct SlurmStatus: Sendable, Hashable, Codable {
-    package struct Task: Sendable, Hashable, Codable {
-        /// Shard number, starting at 1.
-        package var shard: Int
-        /// Slurm's state of the job while known, then `COMPLETED`, `FAILED` or `UNKNOWN`.
-        package var state: String
-        /// Why the task is waiting, or its exit code.
-        package var note: String
-        /// Finished videos in the last backup.
-        package var videos: Int
-        package var scores: Int
-    }
-
-    package var array: String
-    package var tasks: [Task]
-    package var report: String
-    package var reportState: String
-    package var reportNote: String
-
-    /// Whether the reports are finished.
-    package var isFinished: Bool { reportState == Self.completed }
-
-    private static let completed = "COMPLETED"
-
-    package init(of folder: SweepFolder) throws {
-        let jobs = try SlurmCluster.submission(in: folder)
-        let queue = try Self.queue(jobs)
-        (array, report) = (jobs.array, jobs.report)
-        tasks = try (1...max(1, jobs.shards)).map { shard in
-            let (state, note) = Self.state(
-                queue["\(jobs.array) \(shard)"], exitFile: "\(folder.jobs)/shard-\(shard).exit")
-            let saved = folder.shard(shard, of: jobs.shards).store
-            var progress = (videos: 0, scores: 0)
-            if FileManager.default.fileExists(atPath: saved) {
-                let store = try Store(path: saved, access: .readOnly)
-                defer { try? store.close() }
-                progress = try store.progress()
-            }
-            return Task(
-                shard: shard, state: state, note: note, videos: progress.videos, scores: progress.scores)
-        }
-        (reportState, reportNote) = Self.state(
-            queue[jobs.report + " N/A"], exitFile: folder.jobs + "/report.exit")
-    }
-
-    /// Slurm's state of a job or task, and the reason for it.
-    private typealias State = (state: String, note: String)
-
-    /// By job and task.
-    private static func queue(_ jobs: SlurmCluster.Submission) throws -> [String: State] {
-        var found: [String: State] = [:]
-        // A job that ended some minutes ago is unknown, and then the command fails for all that it was asked for.
-        for job in [jobs.array, jobs.report] {
-            let answer = try SlurmCluster.run([
-                "squeue", "--noheader", "--array", "--states=all", "--jobs=\(job)", "--format=%F|%K|%T|%r",
-            ])
-            guard answer.status == 0 else { continue }
-            for line in answer.output.split(separator: "\n") {
-                let fields = line.split(separator: "|", omittingEmptySubsequences: false).map {
-                    $0.trimmingCharacters(in: .whitespaces)
-                }
-                guard fields.count == 4 else { continue }
-                found["\(fields[0]) \(fields[1])"] = (fields[2], fields[3] == "None" ? "" : fields[3])
-            }
-        }
-        return found
-    }
-
-    private static func state(_ queued: State?, exitFile: String) -> State {
-        let ended = ["COMPLETED", "FAILED", "CANCELLED", "TIMEOUT", "NODE_FAIL", "OUT_OF_MEMORY"]
-        if let queued, !ended.contains(queued.state) { return queued }
-        guard let text = try? String(contentsOfFile: exitFile, encoding: .utf8),
-            let code = Int(text.trimmingCharacters(in: .whitespacesAndNewlines))
-        else { return queued ?? ("UNKNOWN", "") }
-        return (code == 0 || code == 2 ? completed : "FAILED", "exit \(code)")
     }
 }

@@ -10,19 +10,26 @@ package struct PlanSource: Sendable {
     /// As the user gave it. A bundled plan behaves like a file of this name in the working directory.
     package let name: String
     package let overrides: PlanOverrides
+    package let isBundled: Bool
     private let file: String
 
     package static let bundled = ["paper"]
 
     /// A file of the user's takes precedence over a bundled plan of the same name.
-    package init(_ name: String, overrides: PlanOverrides = PlanOverrides()) {
+    ///
+    /// - Parameter copy: a file to read instead. Names and relative paths are still those of the original.
+    package init(_ name: String, overrides: PlanOverrides = PlanOverrides(), copy: String? = nil) {
         self.name = name
         self.overrides = overrides
         let bundled = PathKind(at: name) == .file ? nil : Self.bundled.first { $0 == name.lowercased() }
-        file = bundled.map { Bundle.module.bundleURL.appendingPathComponent("Plans/\($0).yaml").path } ?? name
+        isBundled = bundled != nil
+        file =
+            copy ?? bundled.map { Bundle.module.bundleURL.appendingPathComponent("Plans/\($0).yaml").path }
+            ?? name
     }
 
-    package var isBundled: Bool { file != name }
+    /// The plan without the values that replace its own.
+    package func originalText() throws -> String { try ManifestText.read(file) }
 
     /// - Parameter allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
@@ -39,7 +46,7 @@ package struct PlanSource: Sendable {
 
     /// The plan as YAML, to be saved and edited.
     package func text(suites: SuiteRegistry) throws -> String {
-        let original = try ManifestText.read(file)
+        let original = try originalText()
         guard !overrides.words.isEmpty else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }

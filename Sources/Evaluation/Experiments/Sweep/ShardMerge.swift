@@ -44,7 +44,12 @@ public struct ShardMerge {
     /// - Throws: `RunnerError.shards` for absent, repeated or unfinished ones, `RunnerError.unlike` naming both sides
     ///   of a disagreement, `StoreError`. Nothing is written before all checks have passed.
     public func join(into target: SweepFolder) throws -> Store {
-        try check()
+        if let jobs = try? SlurmCluster.submission(in: target), jobs.folders(in: target) == folders {
+            try check(submitted: jobs, in: target)
+        } else {
+            let merged = try Self.versions(in: target)
+            try check { !merged.contains($0) }
+        }
         let store = try target.open(.joined)
         for folder in folders {
             // The rows come first: a shard that contradicts the store is rejected before any file has moved.
@@ -55,8 +60,42 @@ public struct ShardMerge {
         return store
     }
 
-    private func check() throws {
-        let parts = try folders.map(part)
+    /// A task that has not finished is the reason for whatever else its shard differs in.
+    private func check(submitted jobs: SlurmCluster.Submission, in target: SweepFolder) throws {
+        func reject(where isUnfinished: (SweepFolder) throws -> Bool) throws {
+            let shards = try folders.indices.filter { try isUnfinished(folders[$0]) }.map { $0 + 1 }
+            guard !shards.isEmpty else { return }
+            throw RunnerError.shards(SlurmStatus.unfinished(shards), advice: jobs.advice)
+        }
+        try reject { folder in
+            guard folder.lastSaved != nil else { return true }
+            let store = try Store(path: folder.store, access: .readOnly)
+            defer { try? store.close() }
+            return try store.shard()?.finished == nil
+        }
+        do {
+            // Tasks reuse the work of earlier submissions, whatever version did it, as a single process would.
+            try check { _ in false }
+        } catch let error as RunnerError {
+            guard case .unlike = error, let submitted = SlurmCluster.submissionDate(in: target) else {
+                throw error
+            }
+            try reject { $0.lastSaved ?? submitted < submitted }
+            throw error
+        }
+    }
+
+    /// The versions of i2vbench that made the results of a folder.
+    private static func versions(in folder: SweepFolder) throws -> Set<String> {
+        guard folder.lastSaved != nil else { return [] }
+        let store = try Store(path: folder.store, access: .readOnly)
+        defer { try? store.close() }
+        return Set(try store.runs().flatMap { try store.engines(run: $0.id).map(\.code) })
+    }
+
+    /// - Parameter counts: whether work by another version than the shard's last one is held against the shard.
+    private func check(earlierVersion counts: (String) -> Bool) throws {
+        let parts = try folders.map { try part($0, earlierVersion: counts) }
         guard let first = parts.first else {
             throw RunnerError.shards("no shards", advice: "Name the folder of every shard.")
         }
@@ -85,7 +124,7 @@ public struct ShardMerge {
         try requireEveryShard(parts)
     }
 
-    private func part(_ folder: SweepFolder) throws -> Part {
+    private func part(_ folder: SweepFolder, earlierVersion counts: (String) -> Bool) throws -> Part {
         let store = try Store(path: folder.store, access: .readOnly)
         defer { try? store.close() }
         guard let shard = try store.shard() else {
@@ -106,6 +145,7 @@ public struct ShardMerge {
             }
             let (record, found) = known[place]
             let versions = Set(try store.engines(run: record.id).map(\.code))
+                .filter { $0 == record.codeVersion || counts($0) }
             return Run(
                 plan: found, versions: versions.isEmpty ? [record.codeVersion] : versions,
                 isInterrupted: record.state == .interrupted)

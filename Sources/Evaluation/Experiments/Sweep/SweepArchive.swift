@@ -11,7 +11,7 @@ import Synchronization
 package final class SweepArchive: Sendable {
     package struct Settings: Sendable {
         package var folder: SweepFolder
-        /// Seconds between two backups at least.
+        /// Seconds between two backups, after the first few.
         package var interval: Double
 
         package init(folder: SweepFolder, interval: Double) {
@@ -21,6 +21,7 @@ package final class SweepArchive: Sendable {
     }
 
     private struct State {
+        let start = ProcessInfo.processInfo.systemUptime
         var lastSave = ProcessInfo.processInfo.systemUptime
         /// The backup's store as this process last read or wrote it.
         var known: FileStamp?
@@ -168,10 +169,16 @@ package final class SweepArchive: Sendable {
         state.withLock { $0.known = FileStamp.current(saved.store) }
     }
 
+    /// The first backups come sooner, at doubling intervals, so that results and failures can be seen early.
     package func saveIfDue(_ store: Store) throws {
-        let age = ProcessInfo.processInfo.systemUptime - state.withLock(\.lastSave)
-        if age >= interval { try save(store) }
+        let isDue = state.withLock { state in
+            let pause = min(interval, max(Self.firstInterval, state.lastSave - state.start))
+            return ProcessInfo.processInfo.systemUptime - state.lastSave >= pause
+        }
+        if isDue { try save(store) }
     }
+
+    private static let firstInterval = 10.0
 }
 
 extension RunPlan {

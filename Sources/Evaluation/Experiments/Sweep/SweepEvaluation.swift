@@ -74,6 +74,9 @@ public struct SweepEvaluation: Sendable {
         return whole.shard(shard.position, of: shard.count)
     }
 
+    /// Creates the results folder and notes whose it is.
+    package func makeFolder() throws { _ = try root.make() }
+
     package func driver() throws -> EvaluationDriver {
         var plan = try filter.narrowed(plan)
         plan.run.compute = plan.compute(threads: threads)
@@ -83,6 +86,7 @@ public struct SweepEvaluation: Sendable {
         context.jobs = jobs
         context.retriesCrashed = retriesCrashed
         context.role = role
+        if part == .whole { context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() } }
         var driver = EvaluationDriver(plan.requests(filter), context: context)
         driver.part = part
         driver.withPublished = withPublished || plan.withPublished
@@ -105,7 +109,8 @@ public struct SweepEvaluation: Sendable {
     /// The same, with an interruption as part of the results.
     package func results(observer: any RunObserver, interruption: Interruption) throws -> SweepReport {
         var driver = try driver()
-        let storage = SweepStorage(root: root, folder: folder, part: part, backup: backup)
+        let storage = SweepStorage(
+            root: root, folder: folder, part: part, backup: backup, interruption: interruption)
         driver.storage = storage
         let results = try driver.run(observer: storage.saving(during: observer), interruption: interruption)
         return try report(results)
@@ -120,8 +125,20 @@ public struct SweepEvaluation: Sendable {
         var driver = try driver()
         driver.part = .joined
         driver.storage = MergedStorage(
-            planFile: plan.file, shards: shards.isEmpty ? folder.shardFolders : shards, target: folder)
+            planFile: plan.file, shards: shards.isEmpty ? defaultShards : shards, target: folder)
         return try report(driver.run(observer: observer, interruption: interruption))
+    }
+
+    /// After submissions with several array sizes, the last one has all results.
+    private var defaultShards: [String] {
+        let all = folder.shardFolders
+        guard let submitted = (try? SlurmCluster.submission(in: folder))?.folders(in: folder) else {
+            return all
+        }
+        let newest = all.map(SweepFolder.init).max {
+            $0.lastSaved ?? .distantPast < $1.lastSaved ?? .distantPast
+        }
+        return newest.map(submitted.contains) == false ? all : submitted.map(\.path)
     }
 
     private func report(_ results: EvaluationDriver.Results) throws -> SweepReport {
@@ -173,5 +190,6 @@ private struct MergedStorage: ResultStorage {
         try ShardMerge(plans, planFile: planFile, folders: shards).join(into: target)
     }
 
+    func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {}
     func finish(_ store: Store) throws {}
 }

@@ -28,6 +28,20 @@ public struct SweepFolder: Sendable, Hashable {
             .map { "\(path)/shards/\($0)" }
     }
 
+    /// The results of the whole plan that this is a shard of; itself if it lies in no folder `shards`.
+    var whole: SweepFolder {
+        let shards = URL(fileURLWithPath: path).deletingLastPathComponent()
+        return shards.lastPathComponent == "shards"
+            ? SweepFolder(shards.deletingLastPathComponent().path) : self
+    }
+
+    /// When its store was last written; nil if it has none.
+    var lastSaved: Date? { Self.modificationDate(of: store) }
+
+    static func modificationDate(of file: String) -> Date? {
+        try? FileManager.default.attributesOfItem(atPath: file)[.modificationDate] as? Date
+    }
+
     /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
     public static func reportName(of run: RunRecord) -> String? {
         (try? RunPlan(stored: run.plan))?.reportFolder
@@ -61,6 +75,17 @@ extension SweepFolder {
         return names.filter { name in
             !name.split(separator: "/").contains { $0.hasPrefix(".") }
                 && PathKind(at: "\(videos)/\(name)") == .file
+        }
+    }
+
+    /// The files of videos that its store records. A video may be a folder of frames, or lie elsewhere.
+    func videoFiles(of paths: [String]) -> [String] {
+        let prefix = "videos/"
+        return paths.filter { $0.hasPrefix(prefix) }.flatMap { recorded -> [String] in
+            let name = String(recorded.dropFirst(prefix.count))
+            guard PathKind(at: "\(videos)/\(name)") == .folder else { return [name] }
+            let frames = (try? FileManager.default.contentsOfDirectory(atPath: "\(videos)/\(name)")) ?? []
+            return frames.map { "\(name)/\($0)" }
         }
     }
 

@@ -16,9 +16,15 @@ final class SweepStorage: ResultStorage {
     private let folder: SweepFolder
     private let part: RunPart
     private let backup: SweepArchive.Settings?
+    private let interruption: Interruption
+    /// Held during a backup. Empty after the last one.
     private let opened = Mutex<Opened?>(nil)
 
-    init(root: ResultFolder, folder: SweepFolder, part: RunPart, backup: SweepArchive.Settings?) {
+    init(
+        root: ResultFolder, folder: SweepFolder, part: RunPart, backup: SweepArchive.Settings?,
+        interruption: Interruption
+    ) {
+        self.interruption = interruption
         self.root = root
         self.folder = folder
         self.part = part
@@ -37,10 +43,61 @@ final class SweepStorage: ResultStorage {
         // A restored store may say that its shard had finished.
         if let shard = part.shard { try store.begin(shard: shard.position, of: shard.count) }
         opened.withLock { $0 = Opened(store: store, archive: archive) }
+        saveWhenInterrupted(observer)
         return store
     }
 
-    func finish(_ store: Store) throws { try opened.withLock(\.self)?.archive.save(store) }
+    /// Slurm kills a job some seconds after its signal, often before the videos in progress are finished. So what is finished is
+    /// saved right away, and once more at the end.
+    private func saveWhenInterrupted(_ observer: any RunObserver) {
+        Thread.detachNewThread { [self] in
+            while !interruption.isRequested {
+                guard opened.withLock({ $0 != nil }) else { return }
+                Thread.sleep(forTimeInterval: 0.1)
+            }
+            save(observer) { try $0.archive.save($0.store) }
+        }
+    }
+
+    private func save(_ observer: any RunObserver, _ body: (Opened) throws -> Void) {
+        do {
+            try opened.withLock { if let current = $0 { try body(current) } }
+        } catch {
+            // The work itself is not in danger; the last backup tells whether it could be kept.
+            observer.note("backup failed, will be tried again: \(error)")
+        }
+    }
+
+    /// Videos move to other shards when the plan or the number of shards changes, so every store of the results is asked.
+    func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {
+        let own = [folder, backup?.folder].compactMap(\.self)
+        let sources = own.map(\.whole).uniqued().flatMap { [$0] + $0.shardFolders.map(SweepFolder.init) }
+        var count = 0
+        for source in sources where !own.contains(source) && source.lastSaved != nil {
+            if interruption.isRequested { break }
+            func take() throws {
+                for suite in work {
+                    count += try suite.take(from: source.store, into: store) {
+                        try source.placeVideos(source.videoFiles(of: $0), in: folder, linking: true)
+                    }
+                }
+            }
+            do {
+                // Another task may replace its backup while it is read, which network disks report as an error.
+                do { try take() } catch is StoreError { try take() }
+            } catch let error as StoreError {
+                observer.note("warning: the videos of \(source.path) cannot be reused: \(error)")
+            }
+        }
+        if count > 0 { observer.note("reusing \(CountText.text(count, "video")) of earlier shards and runs") }
+    }
+
+    func finish(_ store: Store) throws {
+        try opened.withLock { current in
+            defer { current = nil }
+            try current?.archive.save(store)
+        }
+    }
 
     /// An observer that also backs up when that is due.
     func saving(during observer: any RunObserver) -> any RunObserver {
@@ -53,13 +110,7 @@ final class SweepStorage: ResultStorage {
 
         func advance(_ stage: RunStage, done: Int) {
             observer.advance(stage, done: done)
-            guard let opened = storage.opened.withLock(\.self) else { return }
-            do {
-                try opened.archive.saveIfDue(opened.store)
-            } catch {
-                // The work itself is not in danger; the last backup tells whether it could be kept.
-                observer.note("backup failed, will be tried again: \(error)")
-            }
+            storage.save(observer) { try $0.archive.saveIfDue($0.store) }
         }
 
         func plan(_ plan: RunPlan, _ estimate: PlanEstimate) { observer.plan(plan, estimate) }

@@ -1,4 +1,5 @@
 import Accelerator
+import Foundation
 import Tensor
 
 /// The devices of one command: `cpu`, `cuda:1`, `cuda:0,1` or `cuda:all`. With several, each gets a process and a shard of the plan.
@@ -43,12 +44,30 @@ package struct DeviceList: Sendable, Hashable {
     /// The device of plans and estimates, and of the process that coordinates the others.
     package var first: Device { listed[0] }
 
+    /// The entries of `CUDA_VISIBLE_DEVICES`; empty where it is not set.
+    private static var visible: [String] {
+        let text = ProcessInfo.processInfo.environment["CUDA_VISIBLE_DEVICES"] ?? ""
+        return text.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
+    }
+
+    /// The driver shows a process only the first of several MIG instances, so it cannot count them.
+    package static var hasMIGInstances: Bool { visible.contains { $0.hasPrefix("MIG-") } }
+
+    /// The value of `CUDA_VISIBLE_DEVICES` that shows a process this GPU alone, as `cuda:0`; nil for other devices.
+    package static func visibleEntry(of device: Device) -> String? {
+        guard device.name.hasPrefix("cuda:"), let index = Int(device.name.dropFirst("cuda:".count)) else {
+            return nil
+        }
+        return visible.indices.contains(index) ? visible[index] : "\(index)"
+    }
+
     /// The devices on this machine.
     ///
     /// - Throws: `AcceleratorError` without a driver or a GPU, `RunnerError.option` for a number that no GPU has.
     package func devices() throws -> [Device] {
         guard name == Self.allGPUs || listed.count > 1 && first.name.hasPrefix("cuda") else { return listed }
-        let present = try (0..<CUDADriver.deviceCount()).map { try Device(named: "cuda:\($0)") }
+        let count = try Self.hasMIGInstances ? Self.visible.count : CUDADriver.deviceCount()
+        let present = try (0..<count).map { try Device(named: "cuda:\($0)") }
         guard name != Self.allGPUs else { return present }
         if let absent = listed.first(where: { !present.contains($0) }) {
             throw RunnerError.option(

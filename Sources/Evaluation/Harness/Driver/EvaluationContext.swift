@@ -24,6 +24,8 @@ package struct EvaluationContext: Sendable {
     /// Whether to compute features again that neighbouring results have.
     package var recomputes = false
     package var role = ProcessRole.alone
+    /// What a dry run reads instead of the store, where shards have results that the store lacks.
+    package var overview: (@Sendable () throws -> Store?)?
     /// Networks of an earlier evaluation with the same weights, which may be loaded already.
     var networks: FeatureExtractors?
     private let programs = ExternalPrograms()
@@ -82,6 +84,8 @@ package protocol ShardProcesses: Sendable {
 /// Opens a store that needs more than its path, such as one that has a backup or is merged from shards.
 package protocol ResultStorage: Sendable {
     func open(for plans: [RunPlan], observer: any RunObserver) throws -> Store
+    /// Adds to the store what other stores of the same results have finished. Called before any work.
+    func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws
     /// Called last, also after an interruption or an error.
     func finish(_ store: Store) throws
 }

@@ -17,6 +17,9 @@ package struct PlanPreview: Sendable {
     package var hasStandInGenerator: Bool
     /// Everything that would be skipped or fail.
     package var warnings: [String]
+    package var samples: [SampleRecord]
+    /// The videos of the plan that the results folder has.
+    package var finishedVideos: [RunUnit]
 }
 
 extension EvaluationDriver {
@@ -112,10 +115,12 @@ extension EvaluationDriver {
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)
         try earlier.add(complete)
+        let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
         return PlanPreview(
             plan: draft.resolved.plan, estimate: try estimate(complete, request, store, shared: shared),
             sharedVideos: shared.units.count, downloads: draft.downloads,
-            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings)
+            hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings, samples: complete.members,
+            finishedVideos: stored.filter { $0.status == .finished })
     }
 
     /// The plan of the first request as it is today, without stand-ins, and its remaining work.
@@ -139,6 +144,7 @@ extension EvaluationDriver {
     private func withStoreForReading<Result>(_ body: (Store?) throws -> Result) throws -> Result {
         try compute.checkPrecision()
         return try context.withSettings(compute, isScoring: false) {
+            if let overview = try context.overview?() { return try body(overview) }
             let exists = FileManager.default.fileExists(atPath: context.storePath)
             return try body(exists ? Store(path: context.storePath, access: .readOnly) : nil)
         }

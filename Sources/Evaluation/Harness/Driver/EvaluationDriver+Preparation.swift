@@ -8,11 +8,13 @@ import Tensor
 
 extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
-    func prepare(_ plans: [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws {
+    func prepare(_ plans: [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws
+        -> [PlanEstimate]
+    {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
         noteSettings(of: plans, observer)
         var earlier = PlannedVideos()
-        var bytes = 0
+        var estimates: [PlanEstimate] = []
         for (plan, request) in zip(plans, requests) {
             try takeFeatures(for: plan, of: request, into: store)
             if plan.plan.reference != nil, !plan.metrics.contains(where: \.descriptor.comparesWithReal),
@@ -22,7 +24,8 @@ extension EvaluationDriver {
             }
             if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
             let estimate = try PlanEstimate(
-                plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan))
+                plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
+                triesDevice: !leavesDeviceToWorkers)
             if requests.count > 1 { try earlier.add(plan) }
             let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
             let overwritten = try OverwrittenVideos(of: plan, in: store)
@@ -34,9 +37,11 @@ extension EvaluationDriver {
                 }
             }
             observer.plan(plan.plan, estimate)
-            bytes += estimate.disk
+            estimates.append(estimate)
         }
+        let bytes = estimates.reduce(0) { $0 + $1.disk }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
+        return estimates
     }
 
     /// Names the settings that do not take effect, once for all suites that they concern.

@@ -58,13 +58,18 @@ package struct EvaluationDriver: Sendable {
 
     var compute: Compute { requests[0].configuration.compute }
 
+    /// A GPU in exclusive mode admits one process, and that has to be the worker.
+    var leavesDeviceToWorkers: Bool {
+        if case .coordinator = context.role { compute.device != .cpu } else { false }
+    }
+
     /// Downloads missing weights, generates and scores what the store lacks, and writes the reports.
     ///
     /// - Throws: `CancellationError` for an interrupted download, and the errors of the modules when the work cannot go on. An
     ///   interruption of the work itself is part of the results, and a failed video is part of its report.
     package func run(observer: any RunObserver, interruption: Interruption) throws -> Results {
         if case .worker(let plan, let shard) = context.role {
-            return try work(on: shard, of: requests[plan], observer, interruption)
+            return try work(on: shard, ofPlan: plan, observer, interruption)
         }
         if part != .whole { try requests[0].configuration.checkSharding() }
         if context.retriesCrashed { try Store.forgetCrashes(at: context.storePath) }
@@ -81,7 +86,10 @@ package struct EvaluationDriver: Sendable {
             defer { try? store.close() }
             let results: Results
             do {
-                if part != .joined { try prepare(plans, in: store, observer) }
+                if part != .joined {
+                    try takeEarlierWork(for: plans, into: store, observer)
+                    _ = try prepare(plans, in: store, observer)
+                }
                 results = try evaluate(&plans, in: store, observer, interruption)
             } catch {
                 // What was finished still reaches a backup; the first error is the one to report.
@@ -107,6 +115,18 @@ package struct EvaluationDriver: Sendable {
         return try Store(path: context.storePath)
     }
 
+    private func takeEarlierWork(for plans: [ResolvedPlan], into store: Store, _ observer: any RunObserver)
+        throws
+    {
+        guard let storage, !context.recomputes else { return }
+        var division = ShardDivision()
+        let work = plans.map { EarlierWork($0, division.add($0.plan, samples: $0.members), part: part) }
+        try storage.take(work, into: store, observer: observer)
+        guard part.isShard, plans.count > 1 else { return }
+        // So the backup of a shard tells of all its suites, also if it is stopped during the first.
+        for plan in plans { _ = try store.register(plan.request(RunEnvironment())) }
+    }
+
     /// - Parameter plans: each is removed when its turn comes, because it keeps its generator and networks in memory.
     private func evaluate(
         _ plans: inout [ResolvedPlan], in store: Store, _ observer: any RunObserver,
@@ -116,8 +136,10 @@ package struct EvaluationDriver: Sendable {
         // Repeating a finished sweep changes nothing in the store, so its reports stay as they are.
         let isRepeated =
             try plans.count > 1 && store.areLastRequested(plans.map { try $0.request(RunEnvironment()) })
+        var division = ShardDivision()
         for index in requests.indices {
             var plan = plans.removeFirst()
+            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
             plan.movesToEnd = !isRepeated
             if requests.count > 1, let name = plan.plan.reportFolder { observer.note("\(name):") }
             let runner = try runner(for: plan, in: store, part: part, observer, interruption)
@@ -158,9 +180,10 @@ package struct EvaluationDriver: Sendable {
         for plan: ResolvedPlan, in store: Store, part: RunPart = .whole,
         _ observer: any RunObserver = SilentObserver(), _ interruption: Interruption = Interruption()
     ) throws -> Runner {
-        try Runner(
+        let environment = RunEnvironment()
+        return try Runner(
             plan, store: store, videoRoot: home.appendingPathComponent("videos").path, part: part,
-            jobs: context.jobs, interruption: interruption, observer: observer)
+            jobs: context.jobs, interruption: interruption, observer: observer, environment: environment)
     }
 
     var home: URL { URL(fileURLWithPath: context.folder.path, isDirectory: true) }
@@ -195,10 +218,18 @@ package struct EvaluationDriver: Sendable {
 
     /// The coordinator has downloaded the weights, opened the store and reported the plan's problems.
     private func work(
-        on shard: Shard, of request: Request, _ observer: any RunObserver, _ interruption: Interruption
+        on shard: Shard, ofPlan index: Int, _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {
         try context.withSettings(compute.checked()) {
-            let plan = try request.resolve(request.configuration, context.resolver(mayWrite: true))
+            let resolver = context.resolver(mayWrite: true)
+            var division = ShardDivision()
+            // Earlier suites decide which videos belong to a shard.
+            for request in requests[..<index] where part.isShard {
+                let earlier = try request.resolve(request.configuration, resolver)
+                _ = division.add(earlier.plan, samples: earlier.members)
+            }
+            let plan = try requests[index].resolve(requests[index].configuration, resolver)
+            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.

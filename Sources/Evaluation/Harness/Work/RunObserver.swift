@@ -137,8 +137,8 @@ public final class Interruption: Sendable {
     }
 }
 
-/// Turns SIGINT, SIGTERM and SIGHUP (a closed terminal) into an ``Interruption``. The second signal ends the process at
-/// once.
+/// Turns SIGINT, SIGTERM and SIGHUP (a closed terminal) into an ``Interruption``. A second Ctrl-C ends the process
+/// immediately. Further signals of the other kinds do not: Slurm and job scripts each send their own, and the backup is still to come.
 package final class SignalWatch {
     private let sources: [any DispatchSourceSignal]
     private let numbers: [Int32]
@@ -154,8 +154,9 @@ package final class SignalWatch {
                 signal: number, queue: .global(qos: .userInteractive))
             source.setEventHandler {
                 // Every finished unit is committed, so leaving without clean-up loses only the one in hand.
-                if interruption.request() > 0 { _exit(130) }
-                announce()
+                let isFirst = interruption.request() == 0
+                if !isFirst, number == SIGINT { _exit(130) }
+                if isFirst { announce() }
             }
             source.resume()
             return source

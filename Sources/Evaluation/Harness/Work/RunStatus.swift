@@ -9,6 +9,8 @@ package struct RunStatus: Sendable {
     package struct Stage: Sendable, Equatable {
         package var name: String
         package var done: Int
+        /// Those of `done` that have no video.
+        package var failed: Int
         package var total: Int
         /// From the mean time of a video and one worker; nil where none has been timed yet.
         package var secondsLeft: Double?
@@ -55,7 +57,7 @@ package struct RunStatus: Sendable {
             let mean = Summary(all.compactMap { times[$0.video] })?.mean
             let left = all.count - done
             return Stage(
-                name: name, done: done, total: all.count,
+                name: name, done: done, failed: all.count { $0.status == .failed }, total: all.count,
                 secondsLeft: left == 0 ? 0 : mean.map { $0 * Double(left) })
         }
         let made = units.filter { generated.contains($0.system) }

@@ -49,7 +49,7 @@ public final class Runner {
             FeatureCache(store, resolved.plan, engine: recorded.origin.engine), resolved.features,
             environment,
             framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
-        maker = VideoMaker(
+        maker = try VideoMaker(
             run: recorded, share: share, decoder: reader.decoder, videoRoot: videoRoot, logs: logs.path)
         scorer = VideoScorer(
             run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),

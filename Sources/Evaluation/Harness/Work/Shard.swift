@@ -8,6 +8,8 @@ public struct Shard: Sendable, Hashable {
     /// Position, starting at 1.
     public var position: Int
     public var count: Int
+    /// Where a sweep has dealt the videos of the suite at hand; empty to deal them in the order of the suite alone.
+    fileprivate var ranks: [ShardDivision.Place: Int] = [:]
 
     /// - Throws: `RunnerError.badShard` for a position outside of 1...count.
     public init(position: Int, of count: Int) throws {
@@ -60,13 +62,9 @@ public enum RunPart: Sendable, Hashable {
     /// The units that belong to the part, in the order of `units`.
     package func units(_ units: [RunUnit]) -> [RunUnit] {
         guard case .shard(let shard) = self else { return units }
-        struct Place: Hashable {
-            var sample: String
-            var seed: Int
-        }
-        var ranks: [Place: Int] = [:]
+        var ranks = shard.ranks
         return units.filter { unit in
-            let place = Place(sample: unit.sample, seed: unit.seed)
+            let place = ShardDivision.Place(sample: unit.sample, seed: unit.seed)
             let rank = ranks[place] ?? ranks.count
             ranks[place] = rank
             return shard.contains(rank)
@@ -77,5 +75,57 @@ public enum RunPart: Sendable, Hashable {
     func references(_ videos: [ReferenceVideo]) -> [ReferenceVideo] {
         guard case .shard(let shard) = self else { return videos }
         return videos.indices.filter(shard.contains).map { videos[$0] }
+    }
+}
+
+/// Deals the videos of a sweep out to shards, suite after suite.
+///
+/// A sample that an earlier suite has with the same image and prompt stays in that suite's shard, so that its videos are
+/// generated once.
+package struct ShardDivision {
+    struct Place: Hashable {
+        var sample: String
+        var seed: Int
+    }
+
+    /// The videos of one suite.
+    package struct Suite: Sendable {
+        /// All of them, as planned, in the order of a run.
+        package let videos: [RunUnit]
+        fileprivate let ranks: [Place: Int]
+
+        /// The part, for the videos of this suite.
+        package func applied(to part: RunPart) -> RunPart {
+            guard var shard = part.shard else { return part }
+            shard.ranks = ranks
+            return .shard(shard)
+        }
+    }
+
+    private var earlier: [GenerationKey: Int] = [:]
+
+    package init() {}
+
+    package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> Suite {
+        var videos: [RunUnit] = []
+        var ranks: [Place: Int] = [:]
+        for (position, system) in plan.systems.enumerated() {
+            let seeds = (system.seeds.isEmpty ? [0] : system.seeds).map { Int(truncatingIfNeeded: $0) }
+                .sorted()
+            for sample in samples {
+                for seed in seeds {
+                    var video = RunUnit(expected: sample.id, system: position, seed: seed, video: -1)
+                    video.status = .planned
+                    videos.append(video)
+                    let place = Place(sample: sample.id, seed: seed)
+                    guard ranks[place] == nil else { continue }
+                    let key = GenerationKey(generator: "", sample: sample, seed: seed, encoding: "")
+                    let rank = earlier[key] ?? ranks.count
+                    earlier[key] = rank
+                    ranks[place] = rank
+                }
+            }
+        }
+        return Suite(videos: videos, ranks: ranks)
     }
 }

@@ -17,17 +17,20 @@ struct VideoMaker {
     let videoRoot: String
     let logs: String
     private let loaded: LoadedGenerator
+    private let streaks: FailureStreaks
 
     private var resolved: ResolvedPlan { run.resolved }
     private var store: Store { run.store }
 
-    init(run: RecordedRun, share: SharedWork, decoder: GuardedDecoder, videoRoot: String, logs: String) {
+    init(run: RecordedRun, share: SharedWork, decoder: GuardedDecoder, videoRoot: String, logs: String) throws
+    {
         self.run = run
         self.share = share
         self.decoder = decoder
         self.videoRoot = videoRoot
         self.logs = logs
         loaded = LoadedGenerator(run.resolved)
+        streaks = FailureStreaks(run.resolved.plan, units: try run.resolved.makesVideos ? run.units() : [])
     }
 
     /// Removes the half-written files of killed processes.
@@ -39,7 +42,9 @@ struct VideoMaker {
     }
 
     /// How many videos the generator of a system makes together.
-    func batchSize(of system: Int) throws -> Int { try loaded.generator(of: system)?.videosAtOnce ?? 1 }
+    func batchSize(of system: Int) throws -> Int {
+        min(try loaded.generator(of: system)?.videosAtOnce ?? 1, loaded.largestBatches[system] ?? .max)
+    }
 
     /// Makes those of `wanted` that are still missing. Returns the ones that other processes hold, unless it waits for them.
     func make(_ wanted: [RunUnit], waits: Bool) throws -> [RunUnit] {
@@ -51,10 +56,10 @@ struct VideoMaker {
             .generate, units.filter { addresses.contains(VideoAddress($0)) }, done: done, total: units.count,
             waits: waits,
             together: { left in
-                guard let system = left.first?.system else { return 1 }
+                guard let system = left.first?.system, !streaks.hasStopped(system) else { return 1 }
                 return min(try batchSize(of: system), left.prefix { $0.system == system }.count)
             },
-            remaining: { try lacksFile($0) ? () : nil },
+            remaining: { try !streaks.hasStopped($0.system) && lacksFile($0) ? () : nil },
             attempt: { open in
                 try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.system))
             })
@@ -88,31 +93,54 @@ struct VideoMaker {
                 guard let generator else { return try keep(realClip(of: unit), of: unit, at: path) }
                 let request = try request(unit)
                 if units.count == 1, let stream = generator.abilities.stream, stream.streams {
-                    return try self.stream(unit, request, with: stream, to: path)
+                    return try generating(unit) { try self.stream(unit, request, with: stream, to: path) }
                 }
                 wanted.append((unit, path, request))
             }
         }
         guard let generator, !wanted.isEmpty else { return }
         let label = units.count == 1 ? run.describe(units[0]) : "\(units.count) videos"
-        let context = GenerationContext(
+        var context = GenerationContext(
             folder: videoRoot, log: "\(logs)/\(VideoFolder.safe(generator.abilities.title ?? "")).log",
             check: share.interruption.check,
             progress: { [observer = share.observer] in observer.step(.generate, unit: label, step: $0, of: $1)
             })
+        context.batchFailed = { [loaded, system = units[0].system, count = wanted.count] error in
+            // The next batch of this size would not fit either, and each attempt prepares the network twice.
+            if error.isOutOfDeviceMemory {
+                loaded.largestBatches[system] = max(1, count / 2)
+            }
+        }
         try generator.generate(wanted.map(\.request), in: context) { place, result in
             let (unit, path, _) = wanted[place]
-            try keepingFailure(of: unit) { try keep(result.get(), of: unit, at: path) }
+            try generating(unit) { try keep(result.get(), of: unit, at: path) }
         }
     }
 
-    /// Records the failure of a sample and goes on; other errors end the run.
-    private func keepingFailure(of unit: RunUnit, _ body: () throws -> Void) throws {
+    /// As `keepingFailure`, for the work of a generator: one that fails again and again is not given further videos.
+    private func generating(_ unit: RunUnit, _ body: () throws -> Void) throws {
+        guard let error = try keepingFailure(of: unit, body) else { return streaks.recordSuccess(of: unit) }
+        guard let count = streaks.recordFailure(of: unit) else { return }
+        let left = try missing().count { $0.status == .planned && streaks.hasStopped($0.system) }
+        guard left > 0 else { return }
+        share.observer.note(
+            "stopped: \(count) videos of \(resolved.plan.systems[unit.system].title) failed in a row, so its other "
+                + "videos are not tried. The last reason: \(error)\nFix the cause, then run the same command again."
+        )
+    }
+
+    /// Records and returns the failure of a sample; other errors end the run.
+    @discardableResult
+    private func keepingFailure(of unit: RunUnit, _ body: () throws -> Void) throws -> (any Error)? {
         do {
             try body()
+            return nil
         } catch  where !error.endsRun {
+            // Slurm sends its signal to a custom model's process as well. That is no failure of the video.
+            try share.interruption.check()
             try store.fail(video: unit.video, cause: Reason(error), origin: run.origin)
             share.observer.note("failed: \(run.describe(unit)): \(error)")
+            return error
         }
     }
 
@@ -271,6 +299,8 @@ struct VideoMaker {
 private final class LoadedGenerator {
     private let resolved: ResolvedPlan
     private var current: (system: Int, generator: any VideoGenerator)?
+    /// By system, where a larger batch has not fitted into the device's memory.
+    var largestBatches: [Int: Int] = [:]
 
     init(_ resolved: ResolvedPlan) { self.resolved = resolved }
 

@@ -1,0 +1,94 @@
+import Hashing
+import Media
+import Store
+import Tensor
+
+/// Finds what other stores of a results folder have finished of one plan, or of one shard of it.
+package struct EarlierWork {
+    private let resolved: ResolvedPlan
+    private let part: RunPart
+    private let wanted: [RunUnit]
+
+    init(_ resolved: ResolvedPlan, _ suite: ShardDivision.Suite, part: RunPart) {
+        self.resolved = resolved
+        self.part = suite.applied(to: part)
+        wanted = self.part.units(suite.videos)
+    }
+
+    /// Copies videos with their scores and features from the store at `path`.
+    ///
+    /// - Parameter place: brings the files of the videos into the folder of `store`. Returns those that got other names.
+    /// - Returns: how many of the videos `store` did not have.
+    package func take(
+        from path: String, into store: Store, place: (_ paths: [String]) throws -> [Store.RenamedFile]
+    ) throws -> Int {
+        let other = try Store(path: path, access: .readOnly)
+        defer { try? other.close() }
+        let own = try finished(in: store)
+        // Two GPUs may have given one video different bytes. The scores here belong to the version that is here.
+        let found = try finished(in: other).filter { address, video in
+            own[address].map { $0.row.file.sha256 == video.row.file.sha256 } ?? true
+        }
+        let fresh = found.filter { own[$0.key] == nil }.values
+        if !found.isEmpty {
+            // The files come first, because a store stands for the videos that it names.
+            let renamed = try place(fresh.map(\.row.file.path).sorted())
+            try store.take(found.values.map(\.row), from: path)
+            try store.record(renamed)
+        }
+        let contents = contents(of: Array(found.values))
+        if !contents.isEmpty {
+            try store.takeFeatures(of: contents, madeBy: Compute.current.kernels, from: path)
+        }
+        return fresh.count
+    }
+
+    private struct Video {
+        var unit: RunUnit
+        var row: Store.GeneratedFile
+    }
+
+    /// The wanted videos that a store has, with their files intact.
+    private func finished(in store: Store) throws -> [VideoAddress: Video] {
+        var found: [VideoAddress: Video] = [:]
+        let addresses = Set(wanted.map(VideoAddress.init))
+        for unit in try store.units(of: resolved.request(RunEnvironment()))
+        where addresses.contains(VideoAddress(unit)) {
+            guard let file = unit.file, (try? FileHash.of(store.absolute(file.path))) == file.sha256 else {
+                continue
+            }
+            found[VideoAddress(unit)] = Video(unit: unit, row: .init(video: unit.video, file: file))
+        }
+        // Samples that differ only in what generators do not read have other rows, but the same videos.
+        let inputs = PlannedInputs(resolved)
+        for units in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.system)
+        where resolved.plan.systems[units[0].system].kind == .generated {
+            let stored = try StoredVideos(store, resolved, system: units[0].system)
+            for unit in units {
+                guard let row = stored.video(of: inputs.member(unit.sample), seed: unit.seed) else {
+                    continue
+                }
+                found[VideoAddress(unit)] = Video(unit: unit, row: row)
+            }
+        }
+        return found
+    }
+
+    /// What the features and findings of the videos, and of this part's reference videos, are stored under.
+    private func contents(of videos: [Video]) -> Set<String> {
+        let inputs = PlannedInputs(resolved)
+        var contents = videos.flatMap { video -> [String] in
+            let hash = video.row.file.sha256
+            let sample = inputs.member(video.unit.sample)
+            let prompt = sample.prompt.map { SHA256.hex(of: $0.utf8) }
+            return [hash, resolved.plan.view(of: video.unit).content(hash), sample.imageHash, prompt]
+                .compactMap(\.self)
+        }
+        if case .videos(let references) = resolved.reference {
+            contents += part.references(references).compactMap { video in
+                (try? FileHash.of(video.path)).map { FeatureReader.content($0, under: video.comparison) }
+            }
+        }
+        return Set(contents + contents.map { StoredFindings.key(ofPicture: $0) })
+    }
+}

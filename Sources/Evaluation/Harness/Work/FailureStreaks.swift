@@ -1,0 +1,69 @@
+import Store
+
+/// Tells when a generator fails so regularly that its other videos are not worth trying.
+///
+/// One bad sample fails in every seed and variant, so a streak has to cover several samples. Videos that had failed before do
+/// not count; that way a repeated command always gets past bad samples.
+final class FailureStreaks {
+    private struct Streak {
+        var videos = 0
+        var samples: Set<String> = []
+        var systems: Set<Int> = []
+        var hasSucceeded = false
+    }
+
+    /// Failures in a row after which a variant is given up: if it has no video yet, and if it has.
+    private static let firstVideos = 5
+    private static let laterVideos = 20
+    private static let leastSamples = 3
+
+    /// The model of each system of the plan.
+    private let models: [String]
+    private let neededSamples: Int
+    private var ofSystems: [Int: Streak] = [:]
+    private var ofModels: [String: Streak] = [:]
+    private var stopped: Set<Int> = []
+
+    /// - Parameter units: the videos of this process, as the store has them.
+    init(_ plan: RunPlan, units: [RunUnit]) {
+        models = plan.systems.map { $0.model ?? $0.id }
+        neededSamples = min(Self.leastSamples, Set(units.map(\.sample)).count)
+        for unit in units where unit.status == .finished { recordSuccess(of: unit) }
+    }
+
+    func hasStopped(_ system: Int) -> Bool { stopped.contains(system) }
+
+    func recordSuccess(of unit: RunUnit) {
+        ofSystems[unit.system] = Streak(hasSucceeded: true)
+        ofModels[models[unit.system]] = Streak(hasSucceeded: true)
+        // The rest of a batch may succeed after its first videos have failed.
+        stopped.remove(unit.system)
+    }
+
+    /// Returns the length of the streak if this failure stops the variant, or all variants of its model.
+    func recordFailure(of unit: RunUnit) -> Int? {
+        guard unit.status != .failed, !hasStopped(unit.system) else { return nil }
+        let model = models[unit.system]
+        let own = extend(&ofSystems[unit.system, default: Streak()], by: unit)
+        let shared = extend(&ofModels[model, default: Streak()], by: unit)
+        if !shared.hasSucceeded, shared.systems.count > 1, isLong(shared) {
+            stopped.formUnion(models.indices.filter { models[$0] == model })
+            return shared.videos
+        }
+        guard isLong(own) else { return nil }
+        stopped.insert(unit.system)
+        return own.videos
+    }
+
+    private func extend(_ streak: inout Streak, by unit: RunUnit) -> Streak {
+        streak.videos += 1
+        streak.samples.insert(unit.sample)
+        streak.systems.insert(unit.system)
+        return streak
+    }
+
+    private func isLong(_ streak: Streak) -> Bool {
+        streak.videos >= (streak.hasSucceeded ? Self.laterVideos : Self.firstVideos)
+            && streak.samples.count >= neededSamples
+    }
+}
