@@ -194,7 +194,8 @@ let package = Package(
             [
                 "Records", "Accelerator", "Benchmarks", "DemoClips", "Generators", "Metrics", "Networks",
                 "Checkpoints", "Downloads", "Media", "Tensor", "Hashing", "Store", "SourceCommit", "Files",
-                "Workers", "Reports", "Statistics", "Studies", .product(name: "Yams", package: "Yams"),
+                "Workers", "Reports", "Statistics", "Studies", "CZlib",
+                .product(name: "Yams", package: "Yams"),
             ]),
         module(
             "Experiments",

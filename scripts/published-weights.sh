@@ -15,6 +15,8 @@ if "$program" weights fetch clip_vit_b32 dino_vitb16 vgg16 consisti2v_vae >&2; t
         printf 'skipped: the long protocol with published weights, because DINOv2 cannot be had\n' >&2
     Tests/trained-i3d.sh "$folder/trained" >&2 ||
         printf 'skipped: FVD with the trained I3D, because its weights cannot be had\n' >&2
+    # The inputs of the checks come with them. The tests judge the results.
+    "$program" weights check --quick >&2 || true
     echo "$folder"
 else
     printf 'skipped: published weights, because neither their publishers nor the Hugging Face Hub can be reached\n' >&2

@@ -236,6 +236,8 @@ extension ReportContent {
         public var run: String?
         /// The run as commands name it, seen from where the command was given: `runs/demo:1`.
         public var reference: String?
+        /// Known answers of the networks with official weights; nil if there are none.
+        package var weightChecks: [WeightCheck]?
 
         public init(
             weights: [Weights], deviations: [String] = [], codeVersion: String, machine: String,

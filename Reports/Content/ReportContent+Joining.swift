@@ -135,6 +135,8 @@ extension ReportContent {
             contents.flatMap { $0.published?.tables.map(\.id) ?? [] })
         if stopping != nil { published = nil }
         provenance.weights = contents.flatMap(\.provenance.weights).uniqued()
+        let checks = contents.flatMap { $0.provenance.weightChecks ?? [] }.uniqued()
+        provenance.weightChecks = checks.isEmpty ? nil : checks
         provenance.deviations = contents.flatMap(\.provenance.deviations).uniqued()
         provenance.codeVersion = contents.map(\.provenance.codeVersion).uniqued().joined(separator: "; ")
         provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")

@@ -21,6 +21,7 @@ struct SetUp {
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
             "Videos": videos, "Faulty videos": events, "Tests": tests,
+            "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
             "Notes": notes,
         ]
         let items = facts.filter { !$1.isEmpty }.map { [Span.strong($0 + ":"), .text(" \($1).")] }

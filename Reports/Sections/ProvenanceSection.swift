@@ -11,7 +11,7 @@ extension ReportSections {
             [.strong("Machine: "), .text(provenance.machine)], [.strong("Date: "), .text(provenance.date)],
         ]
         if let run = provenance.run { facts.append([.strong("Run: "), .code(run)]) }
-        let tables = [weights, metricSources].filter { !$0.rows.isEmpty }
+        let tables = [weights, weightChecks, metricSources].filter { !$0.rows.isEmpty }
         return [
             .heading(2, "Provenance"), .list(facts), .paragraph(["Reproduce with:"]),
             .literal(((provenance.earlierCommands ?? []) + [provenance.command]).joined(separator: "\n")),
@@ -34,6 +34,23 @@ extension ReportSections {
                     Table.Cell([.code($0.name)]), Table.Cell([.code($0.sha256)]),
                 ]
             })
+    }
+
+    private var weightChecks: Table {
+        let rows = (content.provenance.weightChecks ?? []).map { check -> [Table.Cell] in
+            let values = check.values.map { "\($0.name) \($0.foundText) (expected \($0.expected))" }
+            let history =
+                check.hasPassedBefore ? "" : " This check has never passed on the developers' machines."
+            return [
+                Table.Cell([.code(check.id)]), Table.Cell(check.verdict.rawValue),
+                Table.Cell(check.reason ?? values.joined(separator: "; ")),
+                Table.Cell("\(check.device), \(check.precision)"), Table.Cell("\(check.source).\(history)"),
+            ]
+        }
+        return Table(
+            .init("weight-checks", latex: "provenance", csv: "weight-checks"),
+            "Checks against known answers.", "",
+            Table.texts("Check", "Result", "Found", "Device", "Source"), rows)
     }
 
     private var metricSources: Table {

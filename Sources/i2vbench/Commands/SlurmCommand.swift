@@ -116,6 +116,8 @@ extension SlurmCommand {
                     "# array.sh\n\(scripts.array)\n# report.sh\n\(scripts.report)", terminator: "")
             }
             try sweep.makeFolder()
+            try sweep.driver().downloadCheckInputs(
+                of: previews.map(\.plan), observer: ConsoleObserver(messages))
             let words = ["i2vbench"] + CommandLine.arguments.dropFirst().map(ShellText.quoted)
             let request = SlurmCluster.Request(
                 arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,

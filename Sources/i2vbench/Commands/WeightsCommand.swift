@@ -21,6 +21,7 @@ struct WeightsCommand: ExampleCommand {
             WeightsFetchCommand.self,
             WeightsAddCommand.self,
             WeightsVerifyCommand.self,
+            WeightsCheckCommand.self,
             WeightsExportCommand.self,
             WeightsImportCommand.self,
         ])

@@ -88,7 +88,8 @@ package struct EvaluationDriver: Sendable {
             do {
                 if part != .joined {
                     try takeEarlierWork(for: plans, into: store, observer)
-                    _ = try prepare(plans, in: store, observer)
+                    let estimates = try prepare(plans, in: store, observer)
+                    try checkWeights(of: plans.map(\.plan), estimates, observer, interruption)
                 }
                 results = try evaluate(&plans, in: store, observer, interruption)
             } catch {
@@ -180,7 +181,8 @@ package struct EvaluationDriver: Sendable {
         for plan: ResolvedPlan, in store: Store, part: RunPart = .whole,
         _ observer: any RunObserver = SilentObserver(), _ interruption: Interruption = Interruption()
     ) throws -> Runner {
-        let environment = RunEnvironment()
+        var environment = RunEnvironment()
+        environment.machine.weightChecks = try weightChecks(of: plan.plan, in: store)
         return try Runner(
             plan, store: store, videoRoot: home.appendingPathComponent("videos").path, part: part,
             jobs: context.jobs, interruption: interruption, observer: observer, environment: environment)
@@ -222,6 +224,13 @@ package struct EvaluationDriver: Sendable {
     ) throws -> Results {
         try context.withSettings(compute.checked()) {
             let resolver = context.resolver(mayWrite: true)
+            guard index != Self.planOfChecks else {
+                // The first GPU stands for all.
+                guard shard.position == 1 else { return Results() }
+                let plans = try requests.map { try $0.resolve($0.configuration, resolver).plan }
+                try runChecks(of: plans, observer, interruption)
+                return Results()
+            }
             var division = ShardDivision()
             // Earlier suites decide which videos belong to a shard.
             for request in requests[..<index] where part.isShard {

@@ -139,6 +139,7 @@ extension RunReport {
             machine: machine.description + kernels, seeds: isGenerating ? plan.seeds : [],
             date: record.finished ?? record.started, command: plan.command, run: String(record.id),
             reference: reference)
+        provenance.weightChecks = machine.weightChecks
         if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.command) }
         return provenance
     }

@@ -1,5 +1,6 @@
 import Foundation
 import Media
+import Reports
 import SourceCommit
 import Store
 
@@ -41,7 +42,12 @@ public struct MachineDescription: Sendable, Hashable, Codable {
     /// The GPU that networks ran on, with its driver and libraries; nil for the processor.
     package var accelerator: String?
 
-    private enum CodingKeys: String, CodingKey { case processor, cores, memory, system, accelerator }
+    /// What is known of the run's networks on this machine; nil without official weights.
+    package var weightChecks: [WeightCheck]?
+
+    private enum CodingKeys: String, CodingKey {
+        case processor, cores, memory, system, accelerator, weightChecks
+    }
 
     package init(
         processor: String, cores: Int, memory: UInt64, system: String, accelerator: String? = nil

@@ -1,0 +1,178 @@
+import Checkpoints
+import Foundation
+import Reports
+import Store
+import Tensor
+
+/// A known answer that concerns the weights of a plan.
+private struct PlannedCheck {
+    var answer: KnownAnswer
+    var weights: [WeightIdentity]
+    /// Where they may have come from.
+    var choices: [WeightChoice]
+
+    var hashes: [String] { weights.map(\.sha256) }
+
+    /// Other weights, such as a user's checkpoint, have no known answers.
+    var isOfOfficialWeights: Bool { weights.allSatisfy { [.official, .unverified].contains($0.provenance) } }
+
+    static func all(in plan: RunPlan, _ configuration: RunConfiguration) -> [PlannedCheck] {
+        let networks = plan.metrics.flatMap { $0.components ?? [] }
+        let generators = plan.systems.compactMap(\.generator).filter { $0.id == "consisti2v" }
+        let choice = WeightChoice(plan.weights)
+        let choices = [.official, configuration.generatorWeights.map { WeightChoice($0) } ?? choice]
+        return KnownAnswer.all.flatMap { answer -> [PlannedCheck] in
+            // A generator lists its U-Net, VAE and text encoder, then those of the model that makes its first frames.
+            let places: Range<Int>
+            switch answer.subject {
+            case .metric(let key):
+                return networks.filter { $0.extractor == key.extractor }.prefix(1).map {
+                    PlannedCheck(answer: answer, weights: [$0.weights], choices: [choice])
+                }
+            case .consistI2V: places = 0..<3
+            case .autoencoder: places = 1..<2
+            case .textEncoder: places = 2..<3
+            case .stableDiffusion: places = 3..<6
+            }
+            return generators.filter { $0.weights.count >= places.upperBound }.map {
+                Array($0.weights[places])
+            }.uniqued().map {
+                PlannedCheck(answer: answer, weights: $0, choices: choices)
+            }
+        }
+    }
+}
+
+/// A run is not begun with a network that computes something else than it should.
+private struct FailedChecks: UserFacingError {
+    let checks: [WeightCheck]
+    let exitCode: Int32 = 65
+    let endsRun = true
+
+    var description: String {
+        checks.map { "the check \($0.id) failed on \($0.device): \($0.problem)\n" }.joined()
+            + "Nothing was computed. `i2vbench weights verify` finds damaged files, and `i2vbench doctor` faults of the device. "
+            + "To run anyway, set \(EvaluationDriver.checksVariable)=never."
+    }
+}
+
+extension EvaluationDriver {
+    /// `always` or `never`; otherwise only long runs are checked.
+    static let checksVariable = "I2VBENCH_CHECKS"
+    /// The number of the plan that has a worker run the checks instead.
+    static let planOfChecks = -1
+
+    private static let longSeconds = 600.0
+    /// For runs whose time is unknown.
+    private static let manyVideos = 100
+
+    /// Runs the quick checks of the plans' networks before a long run.
+    ///
+    /// - Throws: an error if one fails that has passed on our machines.
+    func checkWeights(
+        of plans: [RunPlan], _ estimates: [PlanEstimate], _ observer: any RunObserver,
+        _ interruption: Interruption
+    ) throws {
+        let seconds = estimates.reduce(0) { $0 + ($1.generationSeconds ?? 0) + ($1.scoringSeconds ?? 0) }
+        let untimed = estimates.filter { $0.scoringSeconds == nil || !$0.untimed.isEmpty }
+        let isLong =
+            seconds >= Self.longSeconds
+            || untimed.reduce(0) { $0 + max($1.missingVideos, $1.missingScores) } >= Self.manyVideos
+        switch ProcessInfo.processInfo.environment[Self.checksVariable] ?? "" {
+        case "": guard isLong else { return }
+        case "never": return
+        case "always": break
+        case let other:
+            throw RunnerError.option(
+                Self.checksVariable, expected: "always or never", found: other,
+                advice: "Unset it to check long runs only.")
+        }
+        guard leavesDeviceToWorkers, case .coordinator(let processes) = context.role else {
+            return try runChecks(of: plans, observer, interruption)
+        }
+        let hasTrainedWeights = quickChecks(of: plans).contains {
+            $0.isOfOfficialWeights || $0.weights[0].provenance == .custom
+        }
+        if hasTrainedWeights { try processes.run(plan: Self.planOfChecks, interruption: interruption) {} }
+    }
+
+    func runChecks(of plans: [RunPlan], _ observer: any RunObserver, _ interruption: Interruption) throws {
+        let checker = checker(observer, interruption)
+        var results: [WeightCheck] = []
+        for planned in quickChecks(of: plans) {
+            // A damaged file in the cache is labelled custom, but was asked for as the official one.
+            let choices = planned.choices.filter { planned.isOfOfficialWeights || $0 == .official }
+            guard
+                planned.isOfOfficialWeights || planned.weights.contains(where: { $0.provenance == .custom }),
+                let choice = choices.first(where: {
+                    (try? KnownAnswer.Bench($0, locator: context.locator).identities(of: planned.answer))?
+                        .map(\.sha256) == planned.hashes
+                })
+            else { continue }
+            results.append(try checker.check(planned.answer, weights: choice))
+        }
+        let failed = results.filter { $0.verdict == .failed }
+        guard failed.isEmpty else { throw FailedChecks(checks: failed) }
+        for result in results where result.verdict == .warning {
+            observer.note(
+                "warning: the check \(result.id) differs (\(result.problem)); it has never passed in this form on our machines, "
+                    + "so the run goes on")
+        }
+        let skipped = results.filter { $0.verdict == .notChecked }
+        if let first = skipped.first {
+            observer.note(
+                "warning: could not check \(skipped.map(\.network).joined(separator: ", ")). For \(first.network), \(first.problem). "
+                    + "`i2vbench weights check --quick` downloads the inputs on a machine with internet access."
+            )
+        }
+        let passed = results.filter { $0.verdict == .passed }
+        if !passed.isEmpty {
+            observer.note("checks passed: \(passed.map(\.network).joined(separator: ", "))")
+        }
+    }
+
+    /// For jobs on nodes without internet access. What cannot be had is reported by those jobs.
+    package func downloadCheckInputs(of plans: [RunPlan], observer: any RunObserver) throws {
+        let checker = checker(observer, Interruption())
+        for planned in quickChecks(of: plans) where planned.isOfOfficialWeights {
+            _ = try checker.missingInput(of: planned.answer)
+        }
+    }
+
+    /// What a run records: the results in the cache for its weights, device and precision, and the networks that have none.
+    func weightChecks(of plan: RunPlan, in store: Store) throws -> [WeightCheck]? {
+        let checker = checker(SilentObserver(), Interruption())
+        let planned = PlannedCheck.all(in: plan, requests[0].configuration).filter { check in
+            !check.weights.contains { [.demo, .synthetic].contains($0.provenance) }
+        }
+        guard !planned.isEmpty else { return nil }
+        // A merge has no device of its own, but its store has what the shards recorded.
+        let hash = try plan.hash
+        let recorded = try store.runs().filter { $0.planHash == hash && part == .joined }.flatMap {
+            (try? CanonicalJSON.value(MachineDescription.self, $0.machine))?.weightChecks ?? []
+        }
+        let results = planned.compactMap { check -> WeightCheck? in
+            let ofShards = recorded.first {
+                $0.id == check.answer.id && $0.weights == check.hashes && $0.verdict != .notChecked
+            }
+            if let known = ofShards ?? checker.cached(check.answer, weights: check.hashes) { return known }
+            guard check.isOfOfficialWeights, check.answer.isQuick else { return nil }
+            var result = checker.blank(check.answer, weights: check.hashes)
+            result.reason = "i2vbench weights check had not run it on this device"
+            return result
+        }
+        return results.isEmpty ? nil : results
+    }
+
+    private func quickChecks(of plans: [RunPlan]) -> [PlannedCheck] {
+        plans.flatMap { PlannedCheck.all(in: $0, requests[0].configuration) }.filter(\.answer.isQuick)
+            .uniqued { [$0.answer.id] + $0.hashes }
+    }
+
+    private func checker(_ observer: any RunObserver, _ interruption: Interruption) -> WeightChecker {
+        var checker = WeightChecker(locator: context.locator, observer: observer, interruption: interruption)
+        checker.isOffline = context.isOffline
+        checker.downloads = context.downloads
+        return checker
+    }
+}
