@@ -20,6 +20,9 @@ package struct PlanPreview: Sendable {
     package var warnings: [String]
     /// Empty if nothing is generated, or the dataset is missing.
     package var firstRequests: [RequestPreview]
+    package var samples: [SampleRecord]
+    /// The videos of the plan that the results folder has.
+    package var finishedVideos: [RunUnit]
 }
 
 extension EvaluationDriver {
@@ -116,11 +119,13 @@ extension EvaluationDriver {
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)
         try earlier.add(complete)
+        let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
         return PlanPreview(
             plan: draft.resolved.plan, estimate: try estimate(complete, request, store, shared: shared),
             sharedVideos: shared.units.count, downloads: draft.downloads,
             hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings,
-            firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [])
+            firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [],
+            samples: complete.members, finishedVideos: stored.filter { $0.status == .finished })
     }
 
     /// Finds what generating would find when it loads the networks, on the CPU.
@@ -152,6 +157,7 @@ extension EvaluationDriver {
     private func withStoreForReading<Result>(_ body: (Store?) throws -> Result) throws -> Result {
         try compute.checkPrecision()
         return try context.withSettings(compute, isScoring: false) {
+            if let overview = try context.overview?() { return try body(overview) }
             let exists = FileManager.default.fileExists(atPath: context.storePath)
             return try body(exists ? Store(path: context.storePath, access: .readOnly) : nil)
         }
