@@ -42,6 +42,7 @@ COMMANDS = {
     "merge": "plan.yaml",
     "slurm submit": "plan.yaml --array 2 --dry-run",
     "slurm status": "plan.yaml",
+    "weights check": "--quick --offline --weights demo",
     "cache prune": "--store both/store.sqlite --max-size 1G",
     "extract": "--network dino_vitb16 --weights demo --input none.safetensors --output runs/out.safetensors",
 }

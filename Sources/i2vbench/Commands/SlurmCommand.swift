@@ -91,11 +91,6 @@ extension SlurmCommand {
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
         func validate() throws {
-            try require("--array", array)
-            try require("--cpus-per-task", cpusPerTask)
-            try require(
-                saveEvery >= 0 && saveEvery.isFinite,
-                "--save-every must be at least 0 minutes, found \(saveEvery).")
             if let odd = sbatch.first(where: { !$0.hasPrefix("-") }) {
                 throw ValidationError("--sbatch expects an option such as --qos=low, found “\(odd)”.")
             }

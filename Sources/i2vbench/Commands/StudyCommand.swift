@@ -119,10 +119,6 @@ extension StudyCommand {
         var store: String?
 
         func validate() throws {
-            for (name, value) in [("--samples", samples), ("--raters", raters), ("--ratings", ratings ?? 1)] {
-                try require(name, value)
-            }
-            try require("--checks", checks, atLeast: 0)
             if let ratings, ratings > raters {
                 throw ValidationError(
                     "--ratings \(ratings): there are only \(CountText.text(raters, "rater")).")

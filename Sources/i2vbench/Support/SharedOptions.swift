@@ -53,12 +53,6 @@ func require(_ holds: Bool, _ problem: @autoclosure () -> String) throws {
     if !holds { throw ValidationError(problem()) }
 }
 
-/// Throws: `ValidationError` for a number below the least that an option takes.
-func require(_ option: String, _ number: Int?, atLeast least: Int = 1) throws {
-    guard let number, number < least else { return }
-    throw ValidationError("\(option) must be at least \(least), found \(number).")
-}
-
 extension ArgumentHelp {
     /// For an option whose value is not called after it: `--out <folder>`.
     static func value(_ name: String, _ text: String) -> ArgumentHelp { ArgumentHelp(text, valueName: name) }
