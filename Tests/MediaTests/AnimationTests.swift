@@ -110,10 +110,11 @@ import Testing
         #expect(image.width == (orientation < 5 ? 32 : 16))
     }
 
-    /// libav would deliver a black image.
-    @Test func aTIFFWithJPEGCompressionIsRejected() {
-        let error = #expect(throws: MediaError.self) { try MediaDecoder().image(at: fixture("jpeg.tiff")) }
-        #expect(error?.description.contains("JPEG compression") == true)
+    /// libav would deliver a black image, and one with too much contrast.
+    @Test(arguments: zip(["jpeg.tiff", "ycbcr.tiff"], ["JPEG compression", "YCbCr"]))
+    func tiffsThatWouldBeMisreadAreRejected(file: String, cause: String) {
+        let error = #expect(throws: MediaError.self) { try MediaDecoder().image(at: fixture(file)) }
+        #expect(error?.description.contains(cause) == true)
     }
 
     @Test func framesAreReadAsStored() throws {

@@ -172,6 +172,10 @@ struct ImageStructure {
         case .gif: isAnimated = file.gifFrames(upTo: 2).count == 2
         case .tiff:
             orientation = file.orientation(at: 0) ?? .upright
+            // libav reads YCbCr with black at 16, as it writes it, whatever the file's reference black is.
+            if file.tag(262, at: 0) == 6, file.tag(532, at: 0, isFraction: true) ?? 0 == 0 {
+                unsupported = "a TIFF image in full-range YCbCr"
+            }
             // Schemes 6 and 7 are JPEG, which libav decodes only in raw photographs.
             if [6, 7].contains(file.tag(259, at: 0)) { unsupported = "a TIFF image with JPEG compression" }
         case .avif:
@@ -278,7 +282,9 @@ final class ImageBytes {
     func orientation(at start: Int) -> Orientation? { tag(274, at: start).flatMap(Orientation.init(exif:)) }
 
     /// The 16-bit value of a tag in the first directory of a TIFF structure.
-    func tag(_ wanted: Int, at start: Int) -> Int? {
+    ///
+    /// - Parameter isFraction: whether the tag points to fractions. The result is then the first numerator.
+    func tag(_ wanted: Int, at start: Int, isFraction: Bool = false) -> Int? {
         let isLittle = has("II*\0", at: start)
         guard isLittle || has("MM\0*", at: start) else { return nil }
         func number(_ offset: Int, _ width: Int) -> Int? {
@@ -288,7 +294,8 @@ final class ImageBytes {
         for entry in 0..<count {
             let offset = directory + 2 + 12 * entry
             guard let tag = number(offset, 2) else { return nil }
-            if tag == wanted { return number(offset + 8, 2) }
+            guard tag == wanted else { continue }
+            return isFraction ? number(offset + 8, 4).flatMap { number($0, 4) } : number(offset + 8, 2)
         }
         return nil
     }
