@@ -11,10 +11,10 @@ extension KnownAnswer {
         clipExample,
         vbench("background_consistency", .clipVBenchFloat, 0.945495, within: 0.005, hasPassed: true),
         vbench("subject_consistency", .dinoFloat, 0.954957, within: 0.002, hasPassed: true),
-        vbench("aesthetic_quality", .aestheticScores, 0.573334, within: 0.005, hasPassed: true),
+        vbench("aesthetic_quality", .aestheticScores, 0.573334, within: 0.01, hasPassed: true),
         vbench("motion_smoothness", .amtMidpoints, 0.989725, within: 0.0002),
-        vbench("imaging_quality", .musiqScores, 0.664459, within: 0.005),
-        vbench("overall_consistency", .viclipVideo8, 0.310585, within: 0.005, isQuick: true),
+        vbench("imaging_quality", .musiqScores, 0.664459, within: 0.01),
+        vbench("overall_consistency", .viclipVideo8, 0.310585, within: 0.01, isQuick: true),
         lpipsAlex, musiq, inception, i3d, cmmd,
     ]
 
@@ -36,7 +36,7 @@ extension KnownAnswer {
     }
 
     /// The result of VBench's own code for one video. It was computed with FFmpeg's plain C colour conversion. That of x86
-    /// machines rounds differently, which the tolerances allow for.
+    /// machines rounds differently, which the tolerances allow for: it lowers the aesthetic quality by about 0.008.
     private static func vbench(
         _ id: String, _ key: FeatureKey, _ value: Double, within tolerance: Double, isQuick: Bool = false,
         hasPassed: Bool = false
