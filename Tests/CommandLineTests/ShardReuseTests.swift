@@ -58,6 +58,17 @@ import Testing
         #expect(try project.run(["show", "runs/plan"]).errors.isEmpty)
     }
 
+    @Test func oldShardsDoNotHideNewerResultsInACopiedFolder() throws {
+        try project.run(["sweep", "plan.yaml", "--shard", "1/2"])
+        // Runs record their ends in whole seconds.
+        Thread.sleep(forTimeInterval: 1.1)
+        try plan(seeds: "0..1")
+        try project.run(["sweep", "plan.yaml"])
+        let store = project.path("runs/plan/shards/1-of-2/store.sqlite")
+        try FileManager.default.setAttributes([.modificationDate: Date() + 60], ofItemAtPath: store)
+        #expect(try project.run(["show", "runs/plan"]).errors.isEmpty)
+    }
+
     @Test func aSecondTerminationSignalDoesNotSkipTheBackup() throws {
         try project.write("", to: "hold")
         let script = #"cd "$1" && shift && exec "$@""#

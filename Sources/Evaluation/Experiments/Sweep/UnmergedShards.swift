@@ -24,24 +24,24 @@ package struct UnmergedShards: Sendable, Equatable {
         if let merged {
             newer.removeAll { $0.date <= merged }
             guard !newer.isEmpty else { return nil }
-            // Merging a finished plan again writes nothing, so dates alone do not tell.
-            let finished = try Self.planHashes(in: folder) { $0.state == .finished }
-            newer = try newer.filter {
-                try !Self.planHashes(in: $0.folder) { _ in true }.isSubset(of: finished)
+            // Dates alone do not tell: merging a finished plan again writes nothing, and copying a folder changes them.
+            let own = try Self.currentRuns(of: folder)
+            let finished = Set(own.filter { $0.state == .finished }.map(\.planHash))
+            let lastEnd = own.compactMap(\.finished).max() ?? ""
+            newer = try newer.filter { shard in
+                let runs = try Self.currentRuns(of: shard.folder)
+                let isOlder = runs.compactMap(\.finished).max().map { $0 < lastEnd } ?? false
+                return !isOlder && !finished.isSuperset(of: runs.map(\.planHash))
             }
         }
         guard !newer.isEmpty else { return nil }
         shards = newer.sorted { $0.date < $1.date }
     }
 
-    /// Of the runs that a folder stands for.
-    private static func planHashes(in folder: SweepFolder, where isWanted: (RunRecord) -> Bool) throws -> Set<
-        String
-    > {
+    private static func currentRuns(of folder: SweepFolder) throws -> [RunRecord] {
         let store = try Store(path: folder.store, access: .readOnly)
         defer { try? store.close() }
-        let runs = try store.currentRuns().suites.compactMap(\.run).map(store.run)
-        return Set(runs.filter(isWanted).map(\.planHash))
+        return try store.currentRuns().suites.compactMap(\.run).map(store.run)
     }
 
     /// The results of the folder with those of the shards, for reading.
