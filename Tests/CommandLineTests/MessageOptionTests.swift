@@ -52,6 +52,8 @@ struct MessageOptionTests {
         "add images with": ["score"],
         "the suite “…” needs its dataset": generating,
         "--generator-option …=": ["run", "ablate", "grid"],
+        // It names the key of plans as well.
+        "the result of … is not finite": ["run", "ablate", "grid"],
         "a program under --generator": ["run", "ablate", "grid"],
         "Options of bundled generators": generating,
     ]
