@@ -62,7 +62,8 @@ struct ManifestErrorTests {
         try expect("[]", as: "j.json", says: ["at least one sample"])
         try expect("{\"image\": 1, \"image\": 2}", as: "k.json", says: ["“image”", "twice"])
         try expect(
-            "[{\"image\": \"dog.png\", \"prompt\": [1, 2]}]", as: "l.json", says: ["“prompt”", "a list of 2"])
+            "[{\"image\": \"dog.png\", \"prompt\": {\"a\": 1}}]", as: "l.json",
+            says: ["“prompt”", "a record"])
         try expect("{\"a\": 1}\n{\"b\": }", as: "m.json", says: [":2:", ".jsonl"])
         try expect(String(repeating: "[", count: 5000), as: "n.json", says: ["deeper than 64"])
         try expect(
