@@ -8,6 +8,7 @@ import argparse
 import json
 import os
 import random
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -49,13 +50,13 @@ COMMANDS = {
 
 #: Options whose values are names, paths or texts.
 NOT_NUMERIC = set(
-    """
+    shlex.split("""
     allow align annotations baseline bold camera categories category config contact-sheet data depth device exclude first-frame
     first-frame-weights for form format formats frameinit-filter generator generator-weights image image-fit images include
     initialization input layout-video listen lower match metrics mirror negative-prompt network noise out output precision preset
     prompt prompts protocol questions real reference reference-fit row rows sampler save-first-frame save-layout save-to size split
     store suite suite-version suites system systems until-decided videos weights
-    """.split()
+    """)
 )
 
 
@@ -70,7 +71,8 @@ class Program:
         self.tried += 1
         environment = os.environ | {"HF_HUB_OFFLINE": "1", "SWIFT_BACKTRACE": "enable=no"}
         try:
-            status = subprocess.run([self.path, *words], capture_output=True, env=environment, timeout=120).returncode
+            result = subprocess.run([self.path, *words], check=False, capture_output=True, env=environment, timeout=120)
+            status = result.returncode
         except subprocess.TimeoutExpired:
             status = -9
         self.succeeded += status == 0
@@ -129,8 +131,8 @@ def read_results(program, kinds):
 
 def try_options(program, draws, count):
     Path("plan.yaml").write_text("{suites: [images], systems: [consisti2v], metrics: [flicker], weights: demo}")
-    assert program.run("score npy gif --metrics flicker --out both".split()) == 0
-    assert program.run("study create both --samples 2 --raters 2 --ratings 2 --checks 0 --out study".split()) == 0
+    assert program.run(shlex.split("score npy gif --metrics flicker --out both")) == 0
+    assert program.run(shlex.split("study create both --samples 2 --raters 2 --ratings 2 --checks 0 --out study")) == 0
     for command, options in program.numeric_options().items():
         assert command in COMMANDS, f"{command} has the options {options}; add a command line for it"
         for option in options:
