@@ -75,9 +75,10 @@ public struct FrechetDistance: Sendable, Codable, Equatable {
             let squares = try Dense.eigenvalues(
                 of: covariance, between: other.factor, order: order, name: moments.name)
             let rootTrace = squares.reduce(0) { $0 + $1.squareRoot() }
-            // Each eigenvalue is off by about ε times the largest. A negative one makes this undefined.
+            // Each eigenvalue is off by at most about ε times the largest, and usually by a hundredth of that. A negative one
+            // makes this undefined.
             let error = 0x1p-53 * squares[order - 1] * squares.reduce(0) { $0 + 0.25 / $1 }.squareRoot()
-            if error <= 1e-11 * rootTrace {
+            if error <= 1e-10 * rootTrace {
                 let meanTerm = zip(moments.mean, other.mean).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }
                 return max(0, meanTerm + (trace + other.trace - 2 * rootTrace))
             }
