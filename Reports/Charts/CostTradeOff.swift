@@ -30,7 +30,9 @@ struct CostTradeOff {
     private(set) var cheapest: Entry?
 
     private static let mostCharts = 4
-    private static let mostNames = 12
+    private static let mostDescribed = 12
+    /// With more points, names would stand beside the wrong ones. Only the baseline and the cheapest are named then.
+    private static let mostNames = 5
 
     /// nil unless some variant costs clearly less than the baseline.
     init?(_ report: Report, metrics: [MetricInfo]) {
@@ -98,7 +100,7 @@ struct CostTradeOff {
             + points.map {
                 "\($0.name): \(NumberFormat.significant($0.x)), \(NumberFormat.cell($0.y / metric.scale, of: metric))."
             }
-            .prefix(Self.mostNames).joined(separator: " ")
+            .prefix(Self.mostDescribed).joined(separator: " ")
         var chart = ScatterChart(
             title: "\(metric.title) against cost",
             subtitle: "line: the best value at each cost" + (weights.map { " · \($0.words)" } ?? ""),

@@ -54,7 +54,8 @@ struct ScatterChart {
             let isLate = x + 10 + width > LinePlot.right
             let left = isLate ? x - 10 - width : x + 10
             // A front falls to the right: the free side is above it, and below where names stand to the left.
-            let heights = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
+            let around = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
+            let heights = named == nil ? around : [y + 4] + around
             let free = heights.first { candidate in
                 !taken.contains { $0.left < left + width && left < $0.right && abs($0.y - candidate) < 13 }
             }
