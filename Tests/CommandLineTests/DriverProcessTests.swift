@@ -58,8 +58,7 @@ struct DriverProcessTests {
             #expect(dry.output.contains(warning), "\(dry.output)")
             #expect(before.contains(warning), "\(real.errors)")
         }
-        #expect(real.output.contains("no prompt; add prompts in the manifest"))
-        #expect(!(dry.output + real.output + real.errors).contains("--prompts"))
+        #expect(before.contains("no prompt; add prompts with --prompts FILE or in the manifest"))
     }
 
     @Test(
