@@ -4,18 +4,23 @@ import Harness
 
 // Names the systems that a plan gives settings but no name.
 extension SweepPlanReader {
-    /// A custom model keeps its own name unless the plan lists it several times.
+    /// A custom model keeps its own name unless the plan lists it several times. Adapters name themselves after
+    /// their option `model` or `name`, so entries that differ in these are different models.
     func nameByDifferences(_ generators: inout [NamedGenerator]) {
         let weights = generators.compactMap { Self.fixedValue(VariantSetting.weights, of: $0) }.uniqued()
         for index in generators.indices where generators[index].choice.name == nil {
             let generator = generators[index]
-            let isRepeated = generators.count { $0.choice.id == generator.choice.id } > 1
+            let isRepeated = generators.count { Self.identity(of: $0) == Self.identity(of: generator) } > 1
             guard !generator.isProgram || isRepeated else { continue }
             let parts = Self.differences(of: generator, amongWeights: weights)
             if !parts.isEmpty {
                 generators[index].choice.name = "\(generator.title) (\(parts.joined(separator: ", ")))"
             }
         }
+    }
+
+    private static func identity(of generator: NamedGenerator) -> [String?] {
+        [generator.choice.id, fixedValue("model", of: generator), fixedValue("name", of: generator)]
     }
 
     private static func fixedValue(_ name: String, of generator: NamedGenerator) -> String? {
