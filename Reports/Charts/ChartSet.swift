@@ -88,7 +88,7 @@ struct ChartSet {
     }
 
     /// Marks what was made with weights that say nothing about a published model.
-    private static func label(_ weights: [Provenance?]) -> String {
+    static func label(_ weights: [Provenance?]) -> String {
         Provenance.warning(weights).map { " · \($0.words)" } ?? ""
     }
 

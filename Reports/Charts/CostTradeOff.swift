@@ -75,7 +75,10 @@ struct CostTradeOff {
             "\(name(entry.system)) (\(NumberFormat.significant(entry.cost)) \(unit)"
         }
         let reference = text(baseline) + " per video)"
-        guard let cheapest else { return "no cheaper variant is shown to be as good as \(reference)" }
+        guard let cheapest else {
+            let role = baseline.system.isCalledBaseline ? "" : "the most expensive, "
+            return "no cheaper variant is shown to be as good in every metric as \(role)\(reference)"
+        }
         return "\(text(cheapest))) is the cheapest variant shown to be no worse than \(reference)"
     }
 
@@ -94,7 +97,7 @@ struct CostTradeOff {
                 y: (mean ?? .nan) * metric.scale)
         }
         let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
-        let weights = Provenance.warning([metric.weights] + entries.map(\.system.weights))
+        let label = ChartSet.label([metric.weights] + entries.map(\.system.weights))
         let description =
             "Points: \(unit) per video, \(metric.title). "
             + points.map {
@@ -103,7 +106,7 @@ struct CostTradeOff {
             .prefix(Self.mostDescribed).joined(separator: " ")
         var chart = ScatterChart(
             title: "\(metric.title) against cost",
-            subtitle: "line: the best value at each cost" + (weights.map { " · \($0.words)" } ?? ""),
+            subtitle: "line: the best value at each cost" + label,
             horizontalTitle: "\(unit.withCapital) per video",
             verticalTitle: ReportSections.titleWithUnit(metric),
             description: description, points: points, front: front, colours: roles, shapes: [])

@@ -18,7 +18,16 @@ struct EffectFindings {
         var undecided: [MetricInfo]
         /// Those of the undecided metrics in which some comparison is equivalent.
         var partlyEquivalent: [MetricInfo] = []
+        /// Undecided removals of a component that were made with others off.
+        var hints: [Hint] = []
         var hasEffect: Bool
+    }
+
+    /// A difference that may be large, although it is not significant.
+    private struct Hint {
+        var size: Double
+        /// `CLIPSIM with S.Cond off (67.4 → 60.9)`
+        var text: String
     }
 
     private(set) var findings: [Finding] = []
@@ -78,12 +87,28 @@ struct EffectFindings {
                 absence.equivalent.append(metric)
             } else if !tested.isEmpty {
                 absence.undecided.append(metric)
+                absence.hints += [hint(in: changes, of: factor, metric)].compactMap(\.self)
                 if tested.contains(where: { $0.verdict == .equivalent }) {
                     absence.partlyEquivalent.append(metric)
                 }
             }
         }
         absences.append(absence)
+    }
+
+    /// The marks of a factorial table are against the full model, so they do not show what a component does without another.
+    private func hint(in changes: [Change], of factor: Factor, _ metric: MetricInfo) -> Hint? {
+        guard factor.kind == .component else { return nil }
+        func size(_ change: Change) -> Double { suite.test(change, metric).map(metric.size) ?? 0 }
+        let large = changes.filter { suite.shows($0) && size($0) > 4 * max(1, size(changes[0])) }
+        let simplest = large.min {
+            levels(of: $0.baseline, besides: factor).count < levels(of: $1.baseline, besides: factor).count
+        }
+        guard let change = simplest else { return nil }
+        let others = levels(of: change.baseline, besides: factor).joined(separator: ", ")
+        let values = [change.baseline, change.variant].map { suite.value($0, metric) }
+        return Hint(
+            size: size(change), text: "\(suite.name(metric)) with \(others) (\(values[0]) → \(values[1]))")
     }
 
     /// A factor whose larger effect is merely uncertain may still matter more. Then none is said to matter most.
@@ -181,17 +206,21 @@ extension EffectFindings {
         return Finding(kind: .effect, title: "\(name) \(verb).", text: "Without it\(context), \(result).")
     }
 
-    /// ` (with S.Cond off)`: the other factors of a variant. Components that are on go without saying.
-    private func context(of variant: String, besides factor: Factor) -> String {
-        guard factor != Self.models else { return "" }
-        let levels = suite.design.factors.filter { $0 != factor && $0.levels.count > 1 }.compactMap { other in
+    /// The other factors of a variant. Components that are on go without saying.
+    private func levels(of variant: String, besides factor: Factor) -> [String] {
+        suite.design.factors.filter { $0 != factor && $0.levels.count > 1 }.compactMap { other in
             suite.design.level(of: variant, in: other).flatMap {
                 $0 == Ablation.level(isOn: true) && other.kind == .component
                     ? nil : suite.labels.level($0, of: other)
             }
         }
-        return levels.isEmpty || !suite.variants.contains(variant)
-            ? "" : " (with \(levels.joined(separator: ", ")))"
+    }
+
+    /// ` (with S.Cond off)`
+    private func context(of variant: String, besides factor: Factor) -> String {
+        guard factor != Self.models, suite.variants.contains(variant) else { return "" }
+        let others = levels(of: variant, besides: factor)
+        return others.isEmpty ? "" : " (with \(others.joined(separator: ", ")))"
     }
 
     /// An average over four comparisons can be significant when none of them is. The main table does not have its value.
@@ -275,10 +304,7 @@ extension EffectFindings {
             var finding =
                 first.isOutright ? outrightLead(alike, along: factor) : sharedLead(alike, along: factor)
             if !rest.isEmpty { finding.remark = "It also leads in \(suite.names(rest))." }
-            if factor.kind == .checkpoint, let last = suite.variants.last, first.worse.contains(last) {
-                finding.remark =
-                    "The last checkpoint is significantly worse (\(suite.value(last, first.metric)))."
-            }
+            if factor.kind == .checkpoint, let decline = decline(in: won, along: factor) { finding = decline }
             finding.size = first.size
             finding.metric = first.metric
             finding.factor = factor
@@ -291,6 +317,24 @@ extension EffectFindings {
                     size: $0.size)
             }
         }
+    }
+
+    /// That training got worse again matters more than that its start was bad.
+    private func decline(in standings: [Standing], along factor: Factor) -> Finding? {
+        guard let last = suite.variants.last else { return nil }
+        let lost = standings.filter { $0.worse.contains(last) && suite.variants.contains($0.winner) }
+        guard let first = lost.first else { return nil }
+        let texts = lost.map { standing in
+            let values = [standing.winner, last].map { suite.value($0, standing.metric) }
+            return "\(suite.name(standing.metric)) (\(values[0]) → \(values[1]))"
+        }
+        let best = name(of: first.winner, along: factor)
+        return Finding(
+            kind: .effect, title: "The best checkpoint is \(best), not the last.",
+            text: "By \(name(of: last, along: factor)), \(Phrase.list(texts, atMost: 2, of: "metric")) "
+                + "\(lost.count == 1 ? "is" : "are") significantly worse.",
+            remark: first.isOutright ? "" : "Some other checkpoints are not significantly worse than \(best)."
+        )
     }
 
     /// `steps 10`, or the name of a model.
@@ -378,12 +422,14 @@ extension EffectFindings {
             let undecided = suite.metrics.filter { metric in
                 alike.contains { $0.undecided.contains(metric) && !$0.partlyEquivalent.contains(metric) }
             }
+            let hint = alike.count == 1 ? alike[0].hints.max { $0.size < $1.size } : nil
+            let unknown = hint?.text ?? (undecided.isEmpty ? nil : suite.names(undecided))
             findings.append(
                 Finding(
                     kind: .equivalent,
                     title: "\(subject(alike)) \(alike.count == 1 ? "makes" : "make") no practical difference",
                     text: "to \(suite.names(metrics)) (within \(suite.margin(of: metrics))).",
-                    remark: undecided.isEmpty ? "" : "Undecided: \(suite.names(undecided))."))
+                    remark: unknown.map { "Undecided: \($0)." } ?? ""))
         }
         if !open.isEmpty {
             findings.append(

@@ -180,9 +180,8 @@ extension MainTable {
     /// The mean, in bold if it is the best, and its mark.
     package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
         let suite = suites[measure.source]
-        guard let own = suite.systems.first(where: { $0.id == system.id }) else {
-            return Table.Cell(NumberFormat.missing)
-        }
+        // Nothing is missing where a suite does not run a variant.
+        guard let own = suite.systems.first(where: { $0.id == system.id }) else { return Table.Cell("") }
         var cell = suite.sections.cell(measure.metric, own)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }

@@ -12,8 +12,8 @@ extension PageSuite {
     /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
         let featured = (findings.compactMap(\.metric) + metrics).uniqued()
-        let weights = Provenance.warning(metrics.map(\.weights) + systems.map(\.weights))
-        let label = (name.map { " · " + $0 } ?? "") + (weights.map { " · \($0.words)" } ?? "")
+        let weights = ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
+        let label = (name.map { " · " + $0 } ?? "") + weights
         let ordered = design.variedSettings.filter(\.isOrdered)
         if let tradeOff = sections.costTradeOff,
             findings.first?.kind == .saving || ordered.isEmpty && !labels.isAblation,

@@ -42,7 +42,9 @@ import Testing
 
     @Test func noneIsNamedIfAllAreWorse() throws {
         let page = try page { $0 < 50 ? 0.1 : 0 }
-        #expect(page.text.contains("no cheaper variant is shown to be as good as steps 50"))
+        #expect(
+            page.text.contains(
+                "no cheaper variant is shown to be as good in every metric as the most expensive, steps 50"))
         #expect(!page.text.contains("is enough"))
     }
 

@@ -73,6 +73,20 @@ import Testing
         #expect(!page.text.contains("**T.Cond helps.**"))
     }
 
+    @Test func aLargeUncertainEffectWithoutAnotherComponentIsNamed() throws {
+        let metrics = ["quality", "steady"].map { VerdictContent.metric($0) }
+        let variants = VerdictContent.variants(Ablation.factorialRows)
+        let content = VerdictContent.make(variants, metrics: metrics, samples: 12) { system, metric, sample in
+            let lacksBoth = !system.toggles!.spatialConditioning && !system.toggles!.temporalConditioning
+            let loss = metric == metrics[0] && lacksBoth && sample < 3 ? 0.4 : 0
+            return 0.9 - loss + noise(system, sample)
+        }
+        let findings = try WrittenPage(content).findings.map(rounded)
+        #expect(
+            findings.contains { $0.hasSuffix("Undecided: QUALITY with S.Cond off (90 → 80).") }, "\(findings)"
+        )
+    }
+
     @Test func settingsInteractToo() throws {
         let content = VerdictContent.make(Self.grid(guidance: [1, 4], steps: [10, 50]), samples: 12) {
             system, _, sample in
@@ -136,7 +150,10 @@ import Testing
         let steps = page.tables[0].dropFirst().map(\.[0])
         #expect(steps.count == 8)
         #expect(Set(steps).isSuperset(of: ["100", "3100", "5000"]))
-        #expect(page.findings[0].hasPrefix("step 3100 "))
+        #expect(
+            rounded(page.findings[0])
+                == "The best checkpoint is step 3100, not the last. By step 5000, QUALITY (90 → 71) is significantly worse."
+        )
         #expect(page.text.contains("42 more checkpoints are in the [details](details.md)"))
     }
 
