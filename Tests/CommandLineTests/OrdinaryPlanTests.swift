@@ -45,9 +45,18 @@ struct OrdinaryPlanTests {
     @Test func oneCustomModelWithTwoSettingsGivesTwoRows() throws {
         let shown = try dryRun(
             "systems: [{system: echo.py, options: {steps: 2}}, {system: echo.py, options: {steps: 4}}]")
-        #expect(shown.contains("echo (steps 2)") && shown.contains("echo (steps 4)"))
+        #expect(shown.contains("Echo (steps 2)") && shown.contains("Echo (steps 4)"))
         try project.run(line: "sweep plan.yaml")
         #expect(try project.takeRequests().map(\.steps).sorted() == [2, 4])
+    }
+
+    @Test func aCustomModelThatNamesItselfAfterAnOptionKeepsThatName() throws {
+        let program = try project.text("echo.py").replacing(
+            #"name="Echo""#, with: #"name=f"Echo-{given.get('steps')}""#)
+        try project.write("from i2vbench_worker import given\n" + program, to: "echo.py")
+        let shown = try dryRun(
+            "systems: [{system: echo.py, options: {steps: 2}}, {system: echo.py, options: {steps: 4}}]")
+        #expect(shown.contains("Echo-2") && shown.contains("Echo-4") && !shown.contains("(steps"), "\(shown)")
     }
 
     @Test func aliasesCannotExpandWithoutLimit() throws {

@@ -4,23 +4,16 @@ import Harness
 
 // Names the systems that a plan gives settings but no name.
 extension SweepPlanReader {
-    /// A custom model keeps its own name unless the plan lists it several times. Adapters name themselves after
-    /// their option `model` or `name`, so entries that differ in these are different models.
+    /// Only bundled generators: a program tells its own name when the plan is resolved.
     func nameByDifferences(_ generators: inout [NamedGenerator]) {
         let weights = generators.compactMap { Self.fixedValue(VariantSetting.weights, of: $0) }.uniqued()
         for index in generators.indices where generators[index].choice.name == nil {
             let generator = generators[index]
-            let isRepeated = generators.count { Self.identity(of: $0) == Self.identity(of: generator) } > 1
-            guard !generator.isProgram || isRepeated else { continue }
             let parts = Self.differences(of: generator, amongWeights: weights)
             if !parts.isEmpty {
                 generators[index].choice.name = "\(generator.title) (\(parts.joined(separator: ", ")))"
             }
         }
-    }
-
-    private static func identity(of generator: NamedGenerator) -> [String?] {
-        [generator.choice.id, fixedValue("model", of: generator), fixedValue("name", of: generator)]
     }
 
     private static func fixedValue(_ name: String, of generator: NamedGenerator) -> String? {
@@ -30,18 +23,13 @@ extension SweepPlanReader {
     /// What tells a generator from its usual form.
     private static func differences(of generator: NamedGenerator, amongWeights weights: [String]) -> [String]
     {
-        let options =
-            generator.choice.bundled?.settings
-            ?? generator.choice.settings.map { GeneratorOption($0.name, .text, help: "") }
+        let options = generator.choice.bundled?.settings ?? []
         return options.compactMap { option -> String? in
             guard let text = fixedValue(option.name, of: generator) else { return nil }
             if option.name == VariantSetting.weights {
                 return "weights \(label(ofWeights: text, among: weights))"
             }
             if option.name == VariantSetting.negativePrompt { return "avoiding “\(text)”" }
-            if generator.isProgram, text.hasPrefix("/") {
-                return "\(option.name) \(text.split(separator: "/").suffix(2).joined(separator: "/"))"
-            }
             return switch option.value(of: text) {
             case .flag(true): option.name
             case .flag(false): "\(option.name) off"

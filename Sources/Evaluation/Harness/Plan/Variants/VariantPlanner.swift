@@ -66,6 +66,7 @@ struct VariantPlanner {
         for index in models.indices where !models[index].isControl {
             try plan(variants[index], of: &models[index])
         }
+        try nameRepeatedPrograms(&models)
         let sized = models.flatMap(\.planned.systems).filter { $0.size != nil }
         for index in models.indices where models[index].isControl {
             try planControl(&models[index], beside: sized)
@@ -124,6 +125,24 @@ struct VariantPlanner {
         let isBundled = model.choice.bundled != nil
         model.planned = try model.choice.placing {
             try variants.plan(with: &factory) { isBundled ? origin(ofDefault: $0) : .standard }
+        }
+    }
+
+    /// A program keeps the name that it gives itself. Entries of a plan that would share one are told apart by their settings.
+    private func nameRepeatedPrograms(_ models: inout [Model]) throws {
+        let owners = Dictionary(grouping: models.flatMap(\.planned.systems), by: \.system.id)
+        for index in models.indices {
+            let model = models[index]
+            let settings = model.choice.settings.filter { !$0.isFactor }.map { setting in
+                let text = setting.values[0].text
+                let end = text.split(separator: "/").suffix(2).joined(separator: "/")
+                return "\(setting.name) \(text.hasPrefix("/") ? end : text)"
+            }
+            guard model.choice.bundled == nil, model.choice.name == nil, !settings.isEmpty,
+                model.planned.systems.contains(where: { owners[$0.system.id, default: []].count > 1 })
+            else { continue }
+            models[index].choice.name = "\(model.title) (\(settings.joined(separator: ", ")))"
+            try plan(variants(of: models[index]), of: &models[index])
         }
     }
 
