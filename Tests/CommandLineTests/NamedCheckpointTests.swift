@@ -58,6 +58,22 @@ struct NamedCheckpointTests {
         return try MediaDecoder().frames(at: project.path("out.mkv"))
     }
 
+    @Test func aRunOfOverflowingVideosStopsAndNamesTheRemedy() throws {
+        let unet = try Checkpoint.open(project.path("base/unet"))
+        let entries = try unet.weights.map { weight in
+            let tensor = try unet.tensor(weight.name)
+            return SafetensorsEntry(
+                weight.name, weight.name == "conv_in.weight" ? tensor.mapped { $0 * 3e38 } : tensor)
+        }
+        try FileManager.default.removeItem(atPath: project.path("tuned/unet/\(Self.file)"))
+        try SafetensorsWriter.write(entries, to: project.path("tuned/unet/\(Self.file)"))
+        let result = try project.run(
+            line: "run demo --limit 12 --steps 1 --metrics flicker --generator-weights tuned", status: 2)
+        let shown = result.output + result.errors
+        #expect(shown.contains("use --precision fp32"), "\(shown)")
+        #expect(shown.contains("not tried"), "\(shown)")
+    }
+
     @Test func everyWayToNameACheckpointGivesItsVideo() throws {
         let tuned = try video("tuned")
         #expect(try video("base") != tuned)

@@ -187,6 +187,26 @@ class SlurmTests(unittest.TestCase):
         self.assertEqual(list(Path("node").iterdir()), [])
         self.assert_equal_to_single_process()
 
+    def test_a_task_that_runs_out_of_time_in_a_video_keeps_the_finished_ones(self) -> None:
+        self.plan("0")
+        # SIGWINCH, which is ignored, replaces the warning that would make it requeue itself in time.
+        self.submit_and_hold(1, "--time", "1", "--sbatch=--signal=B:28@1")
+
+        def has_ended() -> bool:
+            return not output("squeue", "--noheader", "--states=RUNNING,COMPLETING")
+
+        CLUSTER.wait("the time limit ends the task", has_ended, seconds=240)
+        self.assertEqual(self.status(exit_code=2)["tasks"][0]["state"], "TIMEOUT", self.logs())
+        self.assertEqual(self.status(exit_code=2)["tasks"][0]["videos"], 2)
+
+        CLUSTER.cancel_all()
+        shutil.rmtree("node")
+        (self.control / "hold").unlink()
+        self.submit(2)
+        CLUSTER.wait_until_idle()
+        self.assertEqual(self.status(exit_code=0)["finished_videos"], 9)
+        self.assertEqual(len(self.generated()), 8)
+
     def test_failed_videos_are_counted_and_explained(self) -> None:
         self.plan("0")
         (self.control / "fail").touch()
