@@ -11,7 +11,7 @@
 #define TILE_ROWS 6
 #define TILE_VECTORS 2
 #define TILE_LANES 8
-#define TILE_DEPTH 256
+#define TILE_DEPTH 128
 #define TILE_ELEMENT float
 #define TILE_SPREAD(x) ((tile_weights){(x), (x), (x), (x), (x), (x), (x), (x)})
 #define TILE_MULTIPLY_ADD(x, w, sum) __builtin_elementwise_fma(x, w, sum)

@@ -9,10 +9,11 @@
  * TILE_DEPTH: all rows then use that much of a panel, which stays in the nearest cache, before the next is fetched.
  */
 #ifdef TILE_DEPTH
-enum { TILE_UNROLL = 4 };
+/* An x86 address reaches three rows from one pointer. With a second one, the loop computes no addresses. */
+enum { TILE_UNROLL = 4, ROWS_PER_POINTER = 3, PREFETCHED_LINES = 16 };
 #else
 #define TILE_DEPTH SIZE_MAX
-enum { TILE_UNROLL = 1 };
+enum { TILE_UNROLL = 1, ROWS_PER_POINTER = TILE_ROWS, PREFETCHED_LINES = 0 };
 #endif
 
 typedef float tile_vector __attribute__((vector_size(TILE_LANES * 4)));
@@ -32,6 +33,12 @@ CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_
                                       : (tile_vector){0};
         }
     }
+    const TILE_ELEMENT *lower = a;
+    if (rows > ROWS_PER_POINTER) {
+        lower += ROWS_PER_POINTER * a_stride;
+        /* Keeps the compiler from deriving it from `a` again in every step. */
+        __asm__("" : "+r"(lower));
+    }
 #pragma clang loop unroll_count(TILE_UNROLL)
     for (size_t k = 0; k < depth; k++) {
         tile_weights w[TILE_VECTORS];
@@ -40,10 +47,13 @@ CK_INLINE void tile(const int rows, const int vectors, size_t depth, const TILE_
         panel += CK_PANEL;
 #pragma clang loop unroll(full)
         for (int row = 0; row < rows; row++) {
-            const tile_weights x = TILE_SPREAD(a[row * a_stride + k]);
+            const TILE_ELEMENT *first = row < ROWS_PER_POINTER ? a : lower;
+            const tile_weights x = TILE_SPREAD(first[row % ROWS_PER_POINTER * a_stride]);
 #pragma clang loop unroll(full)
             for (int v = 0; v < vectors; v++) sums[row][v] = TILE_MULTIPLY_ADD(x, w[v], sums[row][v]);
         }
+        a++;
+        lower++;
     }
 #pragma clang loop unroll(full)
     for (int row = 0; row < rows; row++) {
@@ -101,17 +111,22 @@ CK_INLINE size_t panel_columns(size_t columns, size_t panel) {
 /* Any number of rows against the first `columns` columns of one panel, in whole vectors. */
 static void multiply_block(size_t rows, size_t depth, const TILE_ELEMENT *a, size_t a_stride,
                            const TILE_ELEMENT *panel, size_t columns, float *c, size_t c_stride, int accumulate) {
-    for (size_t column = 0; column < columns; column += TILE_VECTORS * TILE_LANES) {
-        const tile_function *functions = columns - column <= TILE_LANES ? narrow_tile_functions : tile_functions;
-        size_t start = 0;
-        do {
-            const size_t some = depth - start < TILE_DEPTH ? depth - start : TILE_DEPTH;
-            for (size_t row = 0; row < rows; row += TILE_ROWS) {
-                const size_t height = rows - row < TILE_ROWS ? rows - row : TILE_ROWS;
+    size_t start = 0;
+    do {
+        const size_t some = depth - start < TILE_DEPTH ? depth - start : TILE_DEPTH;
+        /* What follows in memory is the rest of this panel or the next one. It is fetched while this part is used. */
+        uintptr_t ahead = (uintptr_t)(panel + (start + some) * CK_PANEL);
+        for (size_t row = 0; row < rows; row += TILE_ROWS) {
+            const size_t height = rows - row < TILE_ROWS ? rows - row : TILE_ROWS;
+            for (int line = 0; row > 0 && line < PREFETCHED_LINES; line++, ahead += 64) {
+                __builtin_prefetch((const void *)ahead, 0, 2);
+            }
+            for (size_t column = 0; column < columns; column += TILE_VECTORS * TILE_LANES) {
+                const tile_function *functions = columns - column <= TILE_LANES ? narrow_tile_functions : tile_functions;
                 functions[height - 1](some, a + row * a_stride + start, a_stride, panel + start * CK_PANEL + column,
                                       c + row * c_stride + column, c_stride, accumulate || start > 0);
             }
-            start += some;
-        } while (start < depth);
-    }
+        }
+        start += some;
+    } while (start < depth);
 }
