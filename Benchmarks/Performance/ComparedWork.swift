@@ -45,7 +45,7 @@ struct ComparedWork: Sendable {
         }
     }
 
-    static let all: [ComparedWork] = networks + lookBack + sets + frames
+    static let all: [ComparedWork] = networks + unetBlocks + lookBack + sets + frames
 
     private static let networks: [ComparedWork] = [
         network("clip_image", "CLIP ViT-B/32", CLIP.self, CLIPConfig(), [8, 3, 224, 224], 70.54e9) {
@@ -246,7 +246,7 @@ struct ComparedWork: Sendable {
 
     /// Input of variance one.
     /// - Parameter order: of the axes; nil puts channels last in images and videos.
-    private static func draw(_ name: String, _ shape: [Int], order: [Int]? = nil) -> Tensor {
+    static func draw(_ name: String, _ shape: [Int], order: [Int]? = nil) -> Tensor {
         unit(name, shape, order).mapped { $0 * 1.7320508 }
     }
 

@@ -6,13 +6,15 @@
     python3 Benchmarks/Performance/compare_engines.py [--cases clip_image,dino] [--rounds 3]
 
 Every engine computes in float32 on one thread and is timed by CPU time, so the machine need not be idle. After one call
-to warm up, the engines take turns. Each ratio is the median of the rounds' ratios, and above 1 if i2vbench is faster.
+to warm up, the engines take turns; for networks that fill the memory, one engine after the other takes turns with
+i2vbench. Each ratio is the median of the rounds' ratios, and above 1 if i2vbench is faster.
 ONNX Runtime and OpenVINO run an ONNX export of the PyTorch network. Work that is no single graph, such as beam search
 or statistics, is compared with PyTorch and the other libraries of torch_reference only.
 """
 
 import argparse
 import ctypes
+import gc
 import math
 import os
 import statistics
@@ -20,9 +22,8 @@ import sys
 import tempfile
 import time
 import warnings
-from collections.abc import Callable
-from dataclasses import dataclass
-from functools import partial
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -59,10 +60,15 @@ class DifferentOutputError(Exception):
 class Timings:
     """CPU seconds of one call in every round, by engine."""
 
-    seconds: dict[str, list[float]]
+    seconds: dict[str, list[float]] = field(default_factory=dict)
+    # An engine's time over that of i2vbench in the same round.
+    ratios: dict[str, list[float]] = field(default_factory=dict)
 
-    def ratios(self, engine: str) -> list[float]:
-        return [theirs / ours for theirs, ours in zip(self.seconds[engine], self.seconds[OURS], strict=True)]
+    def add_round(self, seconds: dict[str, float]) -> None:
+        for engine, value in seconds.items():
+            self.seconds.setdefault(engine, []).append(value)
+            if engine != OURS:
+                self.ratios.setdefault(engine, []).append(value / seconds[OURS])
 
     def milliseconds(self, engine: str) -> str:
         if engine not in self.seconds:
@@ -71,9 +77,8 @@ class Timings:
         return f"{value:.0f}" if value >= 10 else f"{value:.1f}"
 
     def cells(self) -> list[str]:
-        baselines = [engine for engine in self.seconds if engine != OURS]
-        fastest = min(baselines, key=lambda engine: statistics.median(self.ratios(engine)))
-        ratios = self.ratios(fastest)
+        fastest = min(self.ratios, key=lambda engine: statistics.median(self.ratios[engine]))
+        ratios = self.ratios[fastest]
         spread = f"{min(ratios):.2f}–{max(ratios):.2f}" if len(ratios) > 1 else "one round"
         times = [self.milliseconds(engine) for engine in [OURS, *ENGINES]]
         return [*times, fastest, f"{statistics.median(ratios):.2f}", spread]
@@ -106,25 +111,25 @@ def load_openvino(model: Path, inputs: list[Any]) -> Call:
 LOADERS = {ONNX_RUNTIME: load_onnx_runtime, OPENVINO: load_openvino}
 
 
-def baselines(case: Case, engines: list[str], folder: Path) -> dict[str, Call]:
-    """The calls of the chosen engines. Other libraries count as part of PyTorch."""
-    calls: dict[str, Call] = {}
-    forward = None
-    for way, call in case.prepare().items():
-        if way in PYTORCH_WAYS and isinstance(call, Forward):
-            forward = call
-        if way != SLOW_WAY and PYTORCH in engines:
-            calls[PYTORCH if way in PYTORCH_WAYS else LIBRARY_NAMES.get(way, way)] = call
+def baselines(case: Case, engines: list[str], folder: Path) -> Iterator[dict[str, Call]]:
+    """The calls of each chosen engine, which is loaded when its turn comes. Other libraries count as part of PyTorch."""
+    ways = {way: call for way, call in case.prepare().items() if way != SLOW_WAY}
+    if PYTORCH in engines:
+        yield {PYTORCH if way in PYTORCH_WAYS else LIBRARY_NAMES.get(way, way): call for way, call in ways.items()}
+    forwards = [call for way, call in ways.items() if way in PYTORCH_WAYS and isinstance(call, Forward)]
     loaders = {engine: load for engine, load in LOADERS.items() if engine in engines}
-    if forward and loaders:
-        model = folder / "model.onnx"
-        with warnings.catch_warnings():
-            # The tracer warns that shapes become constants, which is what the comparison wants.
-            warnings.simplefilter("ignore")
-            forward.export(model)
-        inputs = [tensor.numpy() for tensor in forward.inputs]
-        calls |= {engine: load(model, inputs) for engine, load in loaders.items()}
-    return calls
+    if not forwards or not loaders:
+        return
+    model = folder / "model.onnx"
+    with warnings.catch_warnings():
+        # The tracer warns that shapes become constants, which is what the comparison wants.
+        warnings.simplefilter("ignore")
+        forwards[-1].export(model)
+    inputs = [tensor.numpy() for tensor in forwards[-1].inputs]
+    del ways, forwards
+    for engine, load in loaders.items():
+        gc.collect()
+        yield {engine: load(model, inputs)}
 
 
 def require_same_output(engine: str, output: Any, ours: Worker) -> None:
@@ -148,27 +153,32 @@ def cpu_seconds(call: Call) -> float:
     return (time.process_time() - cpu_start) / calls
 
 
+def take_turns(case: Case, calls: dict[str, Call], ours: Worker, rounds: int, timings: Timings) -> None:
+    for engine, call in calls.items():
+        require_same_output(engine, call(), ours)
+    for number in range(1, rounds + 1):
+        seconds = {OURS: ours.run("")[1]} | {engine: cpu_seconds(call) for engine, call in calls.items()}
+        timings.add_round(seconds)
+        times = ", ".join(f"{engine} {1000 * value:.1f} ms" for engine, value in seconds.items())
+        print(f"{case.name} round {number}/{rounds}: {times}", file=sys.stderr)
+
+
 def measure(case: Case, engines: list[str], program: Path, rounds: int) -> Timings | None:
     """Returns None if none of the engines can run the case."""
-    with tempfile.TemporaryDirectory() as folder:
-        calls = baselines(case, engines, Path(folder))
-        if not calls:
-            return None
-        ours = Worker(Candidate(OURS, [str(program), "--threads", "1"], is_ours=True), case.name)
-        try:
-            timers: dict[str, Callable[[], float]] = {OURS: lambda: ours.run("")[1]}
-            for engine, call in calls.items():
-                require_same_output(engine, call(), ours)
-                timers[engine] = partial(cpu_seconds, call)
-            timings = Timings({engine: [] for engine in timers})
-            for number in range(1, rounds + 1):
-                for engine, timer in timers.items():
-                    seconds = timer()
-                    timings.seconds[engine].append(seconds)
-                    print(f"{case.name} round {number}/{rounds} {engine}: {1000 * seconds:.1f} ms", file=sys.stderr)
-            return timings
-        finally:
-            ours.close()  # type: ignore[no-untyped-call]
+    timings = Timings()
+    ours = Worker(Candidate(OURS, [str(program), "--threads", "1"], is_ours=True), case.name)
+    try:
+        with tempfile.TemporaryDirectory() as folder:
+            groups = baselines(case, engines, Path(folder))
+            if not case.large:
+                groups = iter([{engine: call for calls in groups for engine, call in calls.items()}])
+            for calls in filter(None, groups):
+                take_turns(case, calls, ours, rounds, timings)
+                # Frees the engine's memory before the next one is loaded.
+                calls.clear()
+    finally:
+        ours.close()  # type: ignore[no-untyped-call]
+    return timings if timings.ratios else None
 
 
 def parse_options() -> argparse.Namespace:

@@ -6,7 +6,7 @@ from typing import Callable
 import torch
 
 from . import amt, c3d, clip, cotracker, dino, dreamsim, frames, grit, i3d, inception, libraries, lookback, raft, synthetic, tag2text
-from . import lpips, musiq, sets, text_encoder, unet, vae, viclip
+from . import lpips, musiq, sets, text_encoder, unet, unet_blocks, vae, viclip
 from .forward import Forward
 from .libraries import library
 
@@ -252,6 +252,7 @@ CASES = [
     Case("dreamsim", "DreamSim, 1 image", dreamsim_image),
     Case("cotracker", "CoTracker2, 8 frames, 100 points", cotracker_window),
     Case("unet", "ConsistI2V U-Net, 16×32×32", video_unet, True),
+    *(Case(block.name, block.title, block.prepare) for block in unet_blocks.blocks()),
     *(
         Case(f"lookback_{n}", f"look-back U-Net, ¼ width, {n}×32×32", look_back(n))
         for n in (16, 32, 48, 96)
