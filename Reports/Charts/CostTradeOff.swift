@@ -50,14 +50,15 @@ struct CostTradeOff {
                 ?? found.max(by: { $0.cost < $1.cost })
         else { return nil }
         entries = found.sorted { $0.cost < $1.cost }
-        let candidates = entries.filter { measure.isCheaper($0.cost, than: baseline.cost) }
         self.measure = measure
         self.report = report
         self.baseline = baseline
         self.metrics = metrics.filter { $0.direction != .neither }
-        guard !candidates.isEmpty, !self.metrics.isEmpty else { return nil }
-        cheapest = candidates.first { canReplaceBaseline($0.system) }
+        guard entries.contains(where: isClearlyCheaper), !self.metrics.isEmpty else { return nil }
+        cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.system) }
     }
+
+    func isClearlyCheaper(_ entry: Entry) -> Bool { measure.isCheaper(entry.cost, than: baseline.cost) }
 
     /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
     private func canReplaceBaseline(_ system: System) -> Bool {

@@ -135,7 +135,9 @@ extension PageSuite {
     }
 
     private var saving: [Finding] {
-        guard let tradeOff = sections.costTradeOff, let cheapest = tradeOff.cheapest else { return [] }
+        guard let tradeOff = sections.costTradeOff, let cheapest = tradeOff.cheapest,
+            tradeOff.isClearlyCheaper(cheapest)
+        else { return [] }
         let costs = [cheapest, tradeOff.baseline].map { NumberFormat.significant($0.cost) }
         return [
             Finding(

@@ -112,7 +112,7 @@ extension PageSuite {
         let available = systems.filter { videos[$0.id] != nil }
         let wanted =
             [sections.baseline, leading?.change?.baseline, leading?.system].compactMap(\.self)
-            + available.filter { $0.isReal == true }.map(\.id)
+            + available.filter { $0.isReal == true }.map(\.id) + [sections.lastCheckpoint].compactMap(\.self)
             + (leading.map { changes(in: $0.metric) } ?? []).map(\.variant)
             + available.map(\.id)
         let columns = available.map(\.id).filter(

@@ -141,6 +141,11 @@ extension ReportSections {
         return content.stopping?.pairs.first?.baseline ?? (named ?? full ?? systems.first)?.id
     }
 
+    /// nil unless the variants are checkpoints of a training run.
+    var lastCheckpoint: String? {
+        design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
+    }
+
     /// The ranked system with the best mean, whether or not its lead is significant.
     func best(in metric: MetricInfo, among isIncluded: (String) -> Bool = { _ in true }) -> String? {
         guard metric.direction != .neither, !content.isSequential(metric.id) else { return nil }
@@ -170,8 +175,7 @@ extension ReportSections {
 
     /// Ids of the systems that a page cannot do without: the baseline, the best in each metric, real videos and controls.
     func essentialSystems(for metrics: [MetricInfo]) -> [String] {
-        let last = design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
-        return ([baseline] + metrics.map { best(in: $0) } + [last]).compactMap(\.self)
+        ([baseline] + metrics.map { best(in: $0) } + [lastCheckpoint]).compactMap(\.self)
             + content.systems.filter { !$0.competes }.map(\.id)
     }
 

@@ -145,7 +145,8 @@ extension ReportSections {
     var countPhrase: String {
         let counts = Set(videoCounts.values).sorted()
         let number = counts.count > 1 ? "\(counts[0]) to \(counts[counts.count - 1])" : "\(counts.first ?? 0)"
-        return "N = \(number) \(counts == [1] ? "video" : "videos") per \(noun)"
+        return "N = \(number) \(counts == [1] ? "video" : "videos")"
+            + (content.systems.count > 1 ? " per \(noun)" : "")
     }
 
     /// `N = 32 videos per model (32 samples in 8 categories, 1 seed)`.

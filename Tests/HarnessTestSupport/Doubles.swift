@@ -178,6 +178,8 @@ package struct MeanMetric: PerVideoMetric {
 package struct MeanOfSet: SetMetric {
     package var evaluations = Counter()
     package var needsReference = true
+    /// Is called at the start of each evaluation.
+    package var before: @Sendable () -> Void = {}
 
     package var descriptor: MetricDescriptor {
         MetricDescriptor(
@@ -187,6 +189,7 @@ package struct MeanOfSet: SetMetric {
     }
 
     package func evaluate(_ set: any FeatureSet, against reference: ReferenceSet?) throws -> SetValue {
+        before()
         evaluations.add()
         var value = SetValue(value: try mean(set), videos: set.count, vectors: set.count * 8)
         if needsReference {

@@ -83,6 +83,21 @@ struct ResumeTests {
         #expect(try bench.contents() == undisturbed.contents())
     }
 
+    @Test("An interruption ends the value of a set that is in progress, and keeps the finished one")
+    func interruptedBetweenSets() throws {
+        let bench = try Bench()
+        let interruption = Interruption()
+        var metric = MeanOfSet(needsReference: false)
+        let evaluations = metric.evaluations
+        metric.before = { if evaluations.value == 1 { interruption.request() } }
+        bench.sets = [metric]
+        let outcome = try bench.run(interruption: interruption)
+        #expect(outcome.exitCode == 130)
+        #expect(try bench.open().setScores(run: outcome.run).map(\.system) == [0])
+        #expect(try bench.run().isComplete)
+        #expect(evaluations.value == 3)
+    }
+
     @Test("Seeds, samples and variants that are added later leave what is there alone")
     func growing() throws {
         let bench = try Bench(samples: 2)

@@ -48,6 +48,12 @@ import Testing
         #expect(!page.text.contains("is enough"))
     }
 
+    @Test func aSmallSavingIsNamedButIsNoFinding() throws {
+        let page = try page(cost: { $0 == 20 ? 45 : Double($0) }, loss: { $0 < 20 ? 0.1 : 0 })
+        #expect(page.text.contains(#/\*\*Cost:\*\* steps 20 \(45.* is the cheapest variant/#))
+        #expect(!page.text.contains("is enough"))
+    }
+
     @Test func similarCostsAreNotCompared() throws {
         let page = try page(cost: { 100 + Double($0) / 10 }, loss: { _ in 0 })
         #expect(!page.text.contains("**Cost:**"))
