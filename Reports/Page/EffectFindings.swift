@@ -25,6 +25,7 @@ struct EffectFindings {
 
     /// A difference that may be large, although it is not significant.
     private struct Hint {
+        var factor: String
         var size: Double
         /// `CLIPSIM with S.Cond off (67.4 → 60.9)`
         var text: String
@@ -108,7 +109,8 @@ struct EffectFindings {
         let others = levels(of: change.baseline, besides: factor).joined(separator: ", ")
         let values = [change.baseline, change.variant].map { suite.value($0, metric) }
         return Hint(
-            size: size(change), text: "\(suite.name(metric)) with \(others) (\(values[0]) → \(values[1]))")
+            factor: factor.name, size: size(change),
+            text: "\(suite.name(metric)) with \(others) (\(values[0]) → \(values[1]))")
     }
 
     /// A factor whose larger effect is merely uncertain may still matter more. Then none is said to matter most.
@@ -422,8 +424,10 @@ extension EffectFindings {
             let undecided = suite.metrics.filter { metric in
                 alike.contains { $0.undecided.contains(metric) && !$0.partlyEquivalent.contains(metric) }
             }
-            let hint = alike.count == 1 ? alike[0].hints.max { $0.size < $1.size } : nil
-            let unknown = hint?.text ?? (undecided.isEmpty ? nil : suite.names(undecided))
+            let hint = alike.flatMap(\.hints).max { $0.size < $1.size }
+            let unknown =
+                hint.map { (alike.count > 1 ? "the effect of \($0.factor) on " : "") + $0.text }
+                ?? (undecided.isEmpty ? nil : suite.names(undecided))
             findings.append(
                 Finding(
                     kind: .equivalent,

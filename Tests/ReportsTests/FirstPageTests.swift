@@ -83,7 +83,8 @@ import Testing
         }
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
-            findings.contains { $0.hasSuffix("Undecided: QUALITY with S.Cond off (90 → 80).") }, "\(findings)"
+            findings[0].contains(
+                #/Undecided: the effect of .\.Cond on QUALITY with .\.Cond off \(90 → 80\)/#), "\(findings)"
         )
     }
 
