@@ -22,11 +22,15 @@ struct NamedCheckpointTests {
         for name in ["base", "tuned"] {
             try FileManager.default.copyItem(atPath: demo, toPath: project.path(name))
         }
-        let unet = try Checkpoint.open(demo + "/unet")
+        try tune("conv_out.bias") { $0 + 0.1 }
+    }
+
+    /// Makes the U-Net of `tuned` that of `base` with one changed tensor.
+    private func tune(_ name: String, _ change: @Sendable (Float) -> Float) throws {
+        let unet = try Checkpoint.open(project.path("base/unet"))
         let entries = try unet.weights.map { weight in
             let tensor = try unet.tensor(weight.name)
-            return SafetensorsEntry(
-                weight.name, weight.name == "conv_out.bias" ? tensor.mapped { $0 + 0.1 } : tensor)
+            return SafetensorsEntry(weight.name, weight.name == name ? tensor.mapped(change) : tensor)
         }
         try FileManager.default.removeItem(atPath: project.path("tuned/unet/\(Self.file)"))
         try SafetensorsWriter.write(entries, to: project.path("tuned/unet/\(Self.file)"))
@@ -59,14 +63,7 @@ struct NamedCheckpointTests {
     }
 
     @Test func aRunOfOverflowingVideosStopsAndNamesTheRemedy() throws {
-        let unet = try Checkpoint.open(project.path("base/unet"))
-        let entries = try unet.weights.map { weight in
-            let tensor = try unet.tensor(weight.name)
-            return SafetensorsEntry(
-                weight.name, weight.name == "conv_in.weight" ? tensor.mapped { $0 * 3e38 } : tensor)
-        }
-        try FileManager.default.removeItem(atPath: project.path("tuned/unet/\(Self.file)"))
-        try SafetensorsWriter.write(entries, to: project.path("tuned/unet/\(Self.file)"))
+        try tune("conv_in.weight") { $0 * 3e38 }
         let result = try project.run(
             line: "run demo --limit 12 --steps 1 --metrics flicker --generator-weights tuned", status: 2)
         let shown = result.output + result.errors
