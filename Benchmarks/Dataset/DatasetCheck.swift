@@ -136,7 +136,7 @@ package struct DatasetCheck: Sendable {
             let frames = depth == .frames ? reader.frameCount : reader.properties.declaredFrames ?? needed
             return frames < needed ? .tooShort(file.name, expected: needed, found: frames) : nil
         } catch {
-            return DatasetFinding(.corrupt, file.name, "\(error)")
+            return DatasetFinding(.corrupt, file.name, error.readableDescription)
         }
     }
 }

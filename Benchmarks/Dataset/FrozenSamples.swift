@@ -191,7 +191,7 @@ extension FrozenSamples {
                     inputSHA256: input.contentHash, width: size.width, height: size.height, frames: frames,
                     frame: number))
         } catch {
-            return .failure(.init(.corrupt, name, "\(error)"))
+            return .failure(.init(.corrupt, name, error.readableDescription))
         }
     }
 }

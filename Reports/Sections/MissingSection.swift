@@ -95,7 +95,7 @@ extension ReportContent {
         FailureGroup.all(of: allFailures)
             + setGaps.filter(\.isFailure).map {
                 FailureGroup(
-                    system: $0.system, stages: [$0.metric], reason: $0.reason, videos: [])
+                    system: $0.system, stages: [$0.metric], cause: $0.cause, reason: $0.reason, videos: [])
             }
     }
 }
@@ -105,7 +105,9 @@ package struct FailureGroup: Sendable, Equatable {
     package var system: String
     /// Metric ids; `decode` or `generate` for videos without any value.
     package var stages: [String]
-    /// The common reason, without names. Numbers that differ are given as ranges.
+    /// Why the first of them failed.
+    package var cause: Reason
+    /// The common reason, without names. Lengths of videos that are too short are given as a range.
     package var reason: String
     /// None where the value of a set failed.
     package var videos: [ReportContent.VideoKey]
@@ -126,63 +128,41 @@ package struct FailureGroup: Sendable, Equatable {
         func cause(_ failure: ReportContent.Failure) -> Reason {
             failure.cause.without(metric: failure.stage)
         }
-        let ofStages = failures.grouped {
-            [$0.video.system, $0.stage] + NumberedText(cause($0).unnamed).words
-        }
-        .map { members in
-            // What is the same for all of them is told as it is: a name in it is none of a video.
-            let causes = members.map(cause)
-            let reason =
-                Set(causes).count == 1
-                ? causes[0].description : NumberedText.summary(of: causes.map { NumberedText($0.unnamed) })
-            return (first: members[0], line: Line(reason: reason, videos: members.map(\.video)))
+        let groups = failures.grouped { [$0.video.system, $0.stage] + cause($0).kind.parts }
+        let ofStages = groups.map { members in
+            (
+                first: members[0],
+                line: Line(reason: text(of: members.map(cause)), videos: members.map(\.video))
+            )
         }
         return ofStages.grouped(by: \.line).map { stages in
             let (first, line) = stages[0]
             let isAlone = stages.count == 1 && line.videos.count == 1
             return FailureGroup(
-                system: first.video.system, stages: stages.map(\.first.stage),
+                system: first.video.system, stages: stages.map(\.first.stage), cause: first.cause,
                 reason: isAlone ? first.reason : line.reason, videos: line.videos)
         }
     }
+
+    /// - Parameter causes: of one kind.
+    private static func text(of causes: [Reason]) -> String {
+        // A name that all of them have is not that of a video.
+        if Set(causes).count == 1 { return causes[0].description }
+
+        var lengths: [Int] = []
+        for case .tooShort(_, _, let found) in causes.map(\.unnamed) { lengths.append(found) }
+        guard case .tooShort(let reader, let needed, _) = causes[0].unnamed, let shortest = lengths.min(),
+            let longest = lengths.max()
+        else { return causes[0].unnamed.description }
+        return Reason.tooShortText(for: reader, needed: needed, found: shortest...longest)
+    }
 }
 
-/// Texts that differ in their numbers alone are told once. FFmpeg and users' programs give nothing but text, and ours are folded
-/// alike; no word is looked for, so wording changes no group.
-private struct NumberedText {
-    /// Runs of digits, and what stands between them.
-    private var pieces: [String] = []
-
-    /// Most numbers that are given as ranges; more, such as those of a matrix, say nothing.
-    private static let mostRanges = 2
-
-    init(_ reason: Reason) {
-        var endsInDigit = false
-        for character in reason.description {
-            let isDigit = ("0"..."9").contains(character)
-            if pieces.isEmpty || isDigit != endsInDigit { pieces.append("") }
-            pieces[pieces.count - 1].append(character)
-            endsInDigit = isDigit
-        }
-    }
-
-    /// What such texts share.
-    var words: [String] { pieces.map { Int($0) == nil ? $0 : "#" } }
-
-    /// - Parameter texts: with the same words.
-    static func summary(of texts: [NumberedText]) -> String {
-        var pieces = texts[0].pieces
-        let differing = pieces.indices.filter { place in texts.contains { $0.pieces[place] != pieces[place] }
-        }
-        guard differing.count <= mostRanges else {
-            return pieces.joined() + " (the others differ in their numbers)"
-        }
-        for place in differing {
-            let numbers = texts.compactMap { Int($0.pieces[place]) }
-            if let least = numbers.min(), let most = numbers.max(), least != most {
-                pieces[place] = "\(least)–\(most)"
-            }
-        }
-        return pieces.joined()
+extension Reason {
+    /// The reason without the video's name and length. The texts of other programs are compared whole, because a number in
+    /// them may be an error code.
+    fileprivate var kind: Reason {
+        guard case .tooShort(let reader, let needed, _) = unnamed else { return unnamed }
+        return .tooShort(for: reader, needed: needed, found: 0)
     }
 }

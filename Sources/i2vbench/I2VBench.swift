@@ -69,6 +69,9 @@ struct I2VBench: AsyncParsableCommand {
             Foundation.exit(error.exitCode)
         } catch is CancellationError {
             Foundation.exit(ExitStatus.interrupted.rawValue)
+        } catch  where error.foundationDescription != nil {
+            printError(error.readableDescription)
+            Foundation.exit(ExitStatus.failure.rawValue)
         } catch {
             Examples.print(for: Array(CommandLine.arguments.dropFirst()), after: error)
             requireOutput()

@@ -76,7 +76,10 @@ struct OldStoreTests {
         }
         let before = try lines("86022f7/faults/report.md")
         #expect(before.count > 5)
-        #expect(try lines("again/details.md") == before)
+        // That version merged the decoder's messages about two files into one with ranges of numbers.
+        let after = try lines("again/details.md")
+        #expect(after.filter { !$0.hasPrefix("| decode") } == before.filter { !$0.hasPrefix("| decode") })
+        #expect(after.count { $0.hasPrefix("| decode") } == 2)
         let store = try Store(path: workspace.path("86022f7/faults/store.sqlite"), access: .readOnly)
         let traits = try store.units(run: 1).flatMap { $0.file?.traits ?? [] }
         #expect(

@@ -16,9 +16,9 @@ import Testing
     /// Whatever files are called.
     @Test func filesAreNamedOnce() {
         let found = reasons(
-            failure("a", .about("v/frames", "expected 8 frames, found 3")),
-            failure("b", .about("v/take 2: rain.mp4", "expected 8 frames, found 5")))
-        #expect(found == ["expected 8 frames, found 3–5"])
+            failure("a", .about("v/frames", .tooShort(for: nil, needed: 8, found: 3))),
+            failure("b", .about("v/take 2: rain.mp4", .tooShort(for: nil, needed: 8, found: 5))))
+        #expect(found == ["video too short: needs at least 8 frames, found 3–5."])
     }
 
     /// What looks like a file in the words of another program is none of ours.
@@ -33,11 +33,11 @@ import Testing
         #expect(reasons(failure("p", reason), failure("sun", reason)) == [reason.description])
     }
 
-    @Test func manyNumbersAreNoRanges() {
+    @Test func errorCodesAreNoRanges() {
         let found = reasons(
-            failure("a", .about("a", "a matrix [1, 0, 0, 1]")),
-            failure("b", .about("b", "a matrix [0, 1, 65536, 0]")))
-        #expect(found == ["a matrix [1, 0, 0, 1] (the others differ in their numbers)"])
+            failure("a", .about("a", "decoder returned 137")), failure("b", "decoder returned 1"),
+            failure("c", .about("c", "decoder returned 137")))
+        #expect(found == ["decoder returned 137", "decoder returned 1"])
     }
 
     @Test func metricsThatFailAlikeShareALine() {

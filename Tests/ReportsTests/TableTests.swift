@@ -109,7 +109,7 @@ import Testing
         let table = rows(text, after: "## Failures").dropFirst(2)
         #expect(
             table.map { [$0[0], $0[2], $0[4]].joined(separator: ":") } == [
-                "generate:1:whole", "m:2:reason 1–2",
+                "generate:1:whole", "m:1:reason 1", "m:1:reason 2",
             ])
         #expect(text.contains("3 failures are listed below."))
     }

@@ -123,7 +123,7 @@ package struct ScoreImport {
                     try store.fail(video: unit.video, cause: reason)
                     continue
                 }
-                if case .failure(let error) = file { unreadable.append("\(error)") }
+                if case .failure(let error) = file { unreadable.append(error.readableDescription) }
                 let judged = Dictionary(grouping: own) { ExternalJudge.id($0.metric) }
                 let scores = plan.metrics.map { metric in
                     guard let values = judged[metric.id]?.map(\.value) else {

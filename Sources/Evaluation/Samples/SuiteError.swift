@@ -125,7 +125,7 @@ extension SuiteError: UserFacingError, ReasonedError {
 
     /// A decoding error with the path of the field in front.
     package static func describe(_ error: any Error) -> String {
-        guard let error = error as? DecodingError else { return "\(error)" }
+        guard let error = error as? DecodingError else { return error.readableDescription }
         func field(_ path: [any CodingKey]) -> String {
             "`" + path.map(\.stringValue).joined(separator: ".") + "`"
         }
@@ -138,7 +138,7 @@ extension SuiteError: UserFacingError, ReasonedError {
             let cause = context.underlyingError.map { ": \($0)" } ?? ""
             return "\(field(context.codingPath)): \(context.debugDescription)\(cause)"
         @unknown default:
-            return "\(error)"
+            return error.readableDescription
         }
     }
 }

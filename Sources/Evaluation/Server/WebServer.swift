@@ -1,6 +1,7 @@
 import FlyingFox
 import FlyingSocks
 import Foundation
+import Records
 import Synchronization
 import Tensor
 
@@ -137,7 +138,7 @@ public struct WebServer: Sendable {
             case .refused(let code, let reason): return plain(code, reason)
             }
         } catch {
-            return plain(500, "\(error)")
+            return plain(500, error.readableDescription)
         }
     }
 

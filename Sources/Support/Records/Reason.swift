@@ -112,7 +112,7 @@ public enum Reason: Error, Sendable, Hashable {
         case .leftOut(let metric, let reason):
             "\(metric) has no value: \(reason.matter)\(reason.remedy == nil ? "." : "")"
         case .tooShort(let reader, let needed, let found):
-            "video too short: \(reader.map { $0 + " " } ?? "")needs at least \(needed) frames, found \(found)."
+            Self.tooShortText(for: reader, needed: needed, found: found...found)
         case .otherSamples(let suite): "\(suite) has other samples for it"
         case .severalClips(let one, let other): "several real clips fit, such as \(one) and \(other)"
         case .crashed(let signal):
@@ -126,6 +126,18 @@ public enum Reason: Error, Sendable, Hashable {
         case .about(let name, let reason): "\(name): \(reason.matter)"
         case .other(let text): text
         }
+    }
+
+    /// The text for one video that is too short, or for several of different lengths.
+    package static func tooShortText(for reader: String?, needed: Int, found: ClosedRange<Int>) -> String {
+        let lengths = [found.lowerBound, found.upperBound].uniqued().map(String.init).joined(separator: "–")
+        return
+            "video too short: \(reader.map { $0 + " " } ?? "")needs at least \(needed) frames, found \(lengths)."
+    }
+
+    /// The text for commands that read a test set. Only `score` has an option for images.
+    package var descriptionForTestSet: String {
+        self == .lacks(.firstFrame) ? "\(matter); add images in the manifest" : description
     }
 
     /// The same without the name of the file or sample.
@@ -147,7 +159,7 @@ public enum Reason: Error, Sendable, Hashable {
     package var isChange: Bool { if case .changed = unnamed { true } else { false } }
 
     package init(_ error: any Error) {
-        self = error as? Reason ?? (error as? any ReasonedError)?.reason ?? .other("\(error)")
+        self = error as? Reason ?? (error as? any ReasonedError)?.reason ?? .other(error.readableDescription)
     }
 }
 

@@ -153,8 +153,16 @@ struct PlanText {
     private static let noticeableWork = 5.0
 
     /// What somebody wants to know before the work begins: what it is worth, and how long it takes if that is long.
-    var warnings: [String] {
-        var lines = plan.warnings.map { "warning: \($0)" } + (fileNotes + plan.notices).map { "note: \($0)" }
+    var notices: [Notice] {
+        let warnings = zip(plan.warnings, plan.warningNotes).map {
+            Notice("warning: \($0)", about: .note($1))
+        }
+        let notes = (fileNotes + plan.notices).map { Notice(note: $0).prefixed("note: ") }
+        return warnings + notes + advice.map(Notice.init(note:))
+    }
+
+    private var advice: [String] {
+        var lines: [String] = []
         if plan.suite.id != "demo", plan.systems.contains(where: { $0.weights == .demo }) {
             lines.append(
                 "note: the demo generator was trained only on the toy scenes of `i2vbench demo "

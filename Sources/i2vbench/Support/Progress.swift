@@ -146,7 +146,7 @@ final class ProgressReporter: @unchecked Sendable {
     }
 }
 
-final class ConsoleObserver: RunObserver {
+final class ConsoleObserver: NoticeObserver {
     private struct State {
         var reporter: ProgressReporter?
         var done = 0
@@ -158,11 +158,12 @@ final class ConsoleObserver: RunObserver {
     private let unit: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
-    /// The messages that this process has printed. Neither further suites nor the results repeat them.
-    private static let announced = Mutex<Set<String>>([])
+    /// What this process has printed messages about. Neither further suites nor the results repeat it.
+    private static let announced = Mutex<Set<Notice.Topic>>([])
 
-    static func hasAnnounced(_ text: some StringProtocol) -> Bool {
-        announced.withLock { $0.contains { $0.contains(text) } }
+    static func hasAnnounced(_ topic: Notice.Topic?) -> Bool {
+        guard let topic else { return false }
+        return announced.withLock { $0.contains(topic) }
     }
 
     /// - Parameter endsWithResults: whether the command will list the failed videos with its results. Until then, it
@@ -178,9 +179,9 @@ final class ConsoleObserver: RunObserver {
     var stage: RunStage? { state.withLock(\.stage) }
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
-        for line in PlanText(plan: plan, estimate: estimate).warnings
-        where !Self.hasAnnounced(line.trimmingPrefix("note: ")) {
-            note(line)
+        for notice in PlanText(plan: plan, estimate: estimate).notices where !Self.hasAnnounced(notice.topic)
+        {
+            receive(notice)
         }
     }
 
@@ -203,15 +204,16 @@ final class ConsoleObserver: RunObserver {
         state.withLock { $0.reporter?.update(done: $0.done, note: "(\(unit), step \(step)/\(steps))") }
     }
 
-    func note(_ text: String) {
+    func note(_ text: String) { receive(Notice(text)) }
+
+    func receive(_ notice: Notice) {
         guard !messages.quiet else { return }
-        if endsWithResults, let failure = text.wholeMatch(of: #/(?s)failed: .*?: (.+)/#),
-            stage == .score || Self.hasAnnounced(failure.1)
+        if endsWithResults, case .failure? = notice.topic, stage == .score || Self.hasAnnounced(notice.topic)
         {
-            return detail(text)
+            return detail(notice.text)
         }
-        Self.announced.withLock { _ = $0.insert(text) }
-        write(text)
+        if let topic = notice.topic { Self.announced.withLock { _ = $0.insert(topic) } }
+        write(notice.text)
     }
 
     private func write(_ text: String) {

@@ -32,16 +32,15 @@ struct ResultScreen {
         let results = [SummaryTable(table ?? page.table).text] + once(tables.map(\.totals))
         let parts =
             scores
-            + [once(tables.map { $0.remarks.filter(Self.isNew) }), findings, results].map {
+            + [once(tables.map(Self.newRemarks)), findings, results].map {
                 $0.joined(separator: "\n")
             }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
     }
 
-    /// Whether no warning has said it before the videos. Of skipped videos, the reason follows their names.
-    private static func isNew(_ remark: String) -> Bool {
-        let match = remark.wholeMatch(of: #/(?:note: |.* skipped for [^:]*: )(.+)/#)
-        return !ConsoleObserver.hasAnnounced(match?.1 ?? remark[...])
+    /// The remarks that no warning has made before the videos.
+    private static func newRemarks(of tables: RunTables) -> [String] {
+        tables.remarks.filter { !ConsoleObserver.hasAnnounced($0.topic) }.map(\.text)
     }
 
     /// Each line once, after the names of its suites unless all have it.
@@ -55,11 +54,13 @@ struct ResultScreen {
 }
 
 extension ResultScreen {
-    /// - Parameter isWhole: whether the table has every metric and variant.
-    init(_ report: Report, isWhole: Bool) {
+    /// - Parameters:
+    ///   - isWhole: whether the table has every metric and variant.
+    ///   - keepsUsualDecimals: whether a comparison, too, has the usual decimals of its metrics.
+    init(_ report: Report, isWhole: Bool, keepsUsualDecimals: Bool = false) {
         // Scripts read these values. Only a comparison is rounded like its first page.
         var report = report
-        report.keepsUsualDecimals = isWhole || report.content.systems.count == 1
+        report.keepsUsualDecimals = keepsUsualDecimals || report.content.systems.count == 1
         self.init(
             runs: [Run(report: report)], page: FirstPage(report),
             table: isWhole ? MainTable(whole: report) : nil)

@@ -17,17 +17,19 @@ struct RunTables {
     }
 
     /// What to know about the files, the failures and the events of the run. It goes before the findings.
-    var remarks: [String] {
+    var remarks: [Notice] {
         let notices = report.eventNotices
         let listed = listsFailures ? notices : Array(notices.prefix(Self.mostEventNotices))
         let rest = notices.count - listed.count
         let events =
             listed.map { "\($0.title): \($0.videos)." }
             + (rest > 0 ? ["Events in \(rest) more: see \(EventSummary.fileName)."] : [])
-        return notes + events + [report.events?.gap].compactMap(\.self) + report.unlikeScores
+        let others = events + [report.events?.gap].compactMap(\.self) + report.unlikeScores
+        return notes + others.map { Notice($0) }
     }
 
     private static let mostEventNotices = 2
+    private static let mostFailureLines = 10
 
     /// The totals of VBench's leaderboards, a line for each system.
     var totals: [String] { report.vbenchScoreLines + i2vTotals }
@@ -76,17 +78,32 @@ struct RunTables {
             + "If the run was interrupted, repeat its command to resume."
     }
 
-    private var notes: [String] {
+    private var notes: [Notice] {
         let files: [String] = (content.files ?? []).flatMap { ["\($0.subject): \($0.summary)"] + $0.notes }
-        let skips = content.suite.id == "videos" ? skips : skips.map(MetricInput.withoutScoreOptions)
-        return files + content.notes.map { "note: \($0)" } + unavailable + skips
-            + [pending].compactMap(\.self)
-            // A line for each reason, with the metrics that it holds for and the first videos.
-            + FailureGroup.all(of: content.allFailures).map { group in
-                let isKnown = group.stages == ["generate"] && ConsoleObserver.hasAnnounced(group.reason)
-                return "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
-                    + (isKnown ? ", for the reason above" : ": \(group.reason)")
-            }
+        var notes = files.map(Notice.init(note:))
+        notes += content.notes.map { Notice(note: $0).prefixed("note: ") }
+        notes += unavailable.map { Notice($0) } + skips
+        if let pending { notes.append(Notice(pending)) }
+        return notes + failures.map { Notice($0) }
+    }
+
+    /// A line for each reason, with the metrics that it holds for and the first videos.
+    private var failures: [String] {
+        let groups = FailureGroup.all(of: content.allFailures)
+        let listed = groups.prefix(listsFailures ? .max : Self.mostFailureLines)
+        // With several reasons, a reader could not tell which one is meant.
+        let hasOneReason = Set(groups.map(\.cause)).count == 1
+
+        var lines = listed.map { group in
+            let isKnown = hasOneReason && ConsoleObserver.hasAnnounced(.failure(group.cause))
+            return "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
+                + (isKnown ? ", for the reason above" : ": \(group.reason)")
+        }
+        if listed.count < groups.count {
+            lines.append(
+                "failed for \(CountText.text(groups.count - listed.count, "more reason")): see report.json")
+        }
+        return lines
     }
 
     /// Metrics without weights, by what helps: a download, which one command does for all of them, or another file.
@@ -113,7 +130,7 @@ struct RunTables {
     }
 
     /// Sets without a value, then scores that were skipped, by reason.
-    private var skips: [String] {
+    private var skips: [Notice] {
         let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
             let own = content.setGaps.filter { $0.metric == metric.id }
             guard var gap = own.first(where: \.isFailure) ?? own.first else { return nil }
@@ -124,7 +141,7 @@ struct RunTables {
         }
         let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { alike in
             let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
-            return "\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)"
+            return Notice("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)")
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
             // A suite that has its own samples for each metric skips most scores by design.
@@ -138,8 +155,12 @@ struct RunTables {
                 let videos =
                     systems.count > 1
                     ? "\(count) videos of \(systems.joined(separator: ", "))" : described(group)
-                return "\(group.stages.joined(separator: ", ")) \(group.stages.count == 1 ? "was" : "were") "
-                    + "skipped for \(videos): \(group.reason)"
+                let lacksImages = content.suite.id != "videos" && group.cause == .lacks(.firstFrame)
+                let reason = lacksImages ? group.cause.descriptionForTestSet : group.reason
+                let verb = group.stages.count == 1 ? "was" : "were"
+                return Notice(
+                    "\(group.stages.joined(separator: ", ")) \(verb) skipped for \(videos): \(reason)",
+                    about: .skip(group.cause))
             }
     }
 

@@ -36,7 +36,8 @@ struct ScoreRequests {
             } catch let error as any UserFacingError {
                 try write(["error": "\(error)", "exit_code": error.exitCode] as JSONObject)
             } catch let error as DecodingError {
-                let problem = "expected {\"videos\": [PATH, …]}, found \(line.prefix(200)) (\(error))"
+                let problem =
+                    "expected {\"videos\": [PATH, …]}, found \(line.prefix(200)) (\(error.readableDescription))"
                 try write(["error": problem, "exit_code": ExitStatus.usage.rawValue] as JSONObject)
             }
         }

@@ -37,7 +37,7 @@ public struct SelfTest: Sendable {
         do {
             return Finding(name: name, problem: try check())
         } catch {
-            return Finding(name: name, problem: "\(error)")
+            return Finding(name: name, problem: error.readableDescription)
         }
     }
 

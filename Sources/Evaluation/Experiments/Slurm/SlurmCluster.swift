@@ -180,7 +180,8 @@ package enum SlurmCluster {
             return try CanonicalJSON.value(Submission.self, text)
         } catch {
             throw RunnerError.slurm(
-                command: path, found: "an unreadable job record (\(error))", advice: "Submit the plan again.")
+                command: path, found: "an unreadable job record (\(error.readableDescription))",
+                advice: "Submit the plan again.")
         }
     }
 

@@ -64,7 +64,7 @@ final class SweepStorage: ResultStorage {
             try opened.withLock { if let current = $0 { try body(current) } }
         } catch {
             // The work itself is not in danger; the last backup tells whether it could be kept.
-            observer.note("backup failed, will be tried again: \(error)")
+            observer.note("backup failed, will be tried again: \(error.readableDescription)")
         }
     }
 
@@ -104,7 +104,7 @@ final class SweepStorage: ResultStorage {
         backup == nil ? observer : Saving(observer: observer, storage: self)
     }
 
-    private struct Saving: RunObserver {
+    private struct Saving: NoticeObserver {
         let observer: any RunObserver
         let storage: SweepStorage
 
@@ -121,6 +121,7 @@ final class SweepStorage: ResultStorage {
             observer.step(stage, unit: unit, step: step, of: steps)
         }
         func note(_ text: String) { observer.note(text) }
+        func receive(_ notice: Notice) { observer.report(notice) }
         func detail(_ text: String) { observer.detail(text) }
         func end(_ stage: RunStage) { observer.end(stage) }
         func download(_ file: OfficialFile, _ event: DownloadEvent) { observer.download(file, event) }

@@ -114,7 +114,7 @@ extension EvaluationDriver {
                     + "`\(draft.downloads.command)` downloads them")
         }
         warnings += try checkNetworks(of: draft.resolved)
-        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).lines
+        warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notices.map(\.text)
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)

@@ -32,8 +32,8 @@ extension EvaluationDriver {
             if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
             GalleryFiles.removePreviews(of: overwritten.units, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
-                for line in try PlanWarnings(plan, decoder: GuardedDecoder(store)).lines {
-                    observer.note("warning: \(name)\(line)")
+                for notice in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notices {
+                    observer.report(notice.prefixed("warning: \(name)"))
                 }
             }
             observer.plan(plan.plan, estimate)

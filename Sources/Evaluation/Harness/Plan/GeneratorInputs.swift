@@ -94,7 +94,7 @@ struct GeneratorInputs {
         do {
             _ = try read(first)
         } catch {
-            reason = ": \(error)"
+            reason = ": \(error.readableDescription)"
         }
         let ids = samples.map(\.id)
         return [

@@ -21,12 +21,13 @@ struct PlanWarnings {
         self.decoder = decoder
     }
 
-    var lines: [String] {
+    var notices: [Notice] {
         get throws {
-            let inputs = try GeneratorInputs(resolved, decoder: decoder).warnings
-            let ofMetrics = Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
-            let ofTests = fewSamples + Self.sentences(smallSets) + unusedMargins
-            return missingWeights + inputs + missingVideos + ofMetrics + ofTests + metricAdvice
+            let inputs = try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
+            var notices = missingWeights + inputs.map(Notice.init(note:))
+            notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
+            notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)
+            return notices + (unusedMargins + metricAdvice).map(Notice.init(note:))
         }
     }
 
@@ -34,12 +35,14 @@ struct PlanWarnings {
     private struct Problem {
         var metric: String
         var text: String
+        var topic: Notice.Topic?
     }
 
     /// One sentence for all metrics that have the same problem.
-    private static func sentences(_ problems: [Problem]) -> [String] {
-        problems.grouped(by: \.text).map { alike in
-            "\(alike.map(\.metric).uniqued().joined(separator: ", ")) \(alike[0].text)"
+    private static func sentences(_ problems: [Problem]) -> [Notice] {
+        problems.grouped(by: \.text).map { group in
+            let metrics = group.map(\.metric).uniqued().joined(separator: ", ")
+            return Notice("\(metrics) \(group[0].text)", about: group[0].topic)
         }
     }
 
@@ -52,7 +55,7 @@ struct PlanWarnings {
         plan.metrics.filter { $0.unavailable == nil || awaited.contains($0.id) }
     }
 
-    private var missingWeights: [String] {
+    private var missingWeights: [Notice] {
         let absent = plan.metrics.filter { $0.unavailable != nil && !awaited.contains($0.id) }
         let misfits = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
@@ -61,13 +64,13 @@ struct PlanWarnings {
         let ids = absent.filter { $0.unavailable?.cause != .otherWeights }.map(\.id)
         guard !ids.isEmpty else { return Self.sentences(misfits) }
         return Self.sentences(misfits) + [
-            "\(ids.joined(separator: ", ")) will not be computed: weights are missing"
+            Notice("\(ids.joined(separator: ", ")) will not be computed: weights are missing")
         ]
     }
 
     private func missingInputs(of metric: MetricInfo) -> [Problem] {
         if let reason = missingReference(of: metric) {
-            return [Problem(metric: metric.id, text: "will be skipped: \(reason)")]
+            return [Problem(metric: metric.id, text: "will be skipped: \(reason)", topic: .skip(reason))]
         }
         let samples = samples(meantFor: metric)
         let lacking = samples.filter { plan.lack(of: metric, on: $0) != nil }
@@ -76,9 +79,9 @@ struct PlanWarnings {
             let which =
                 alike.count == samples.count
                 ? "" : " for \(alike.count) of \(samples.count) samples (\(Self.listed(alike.map(\.id))))"
-            let text = "will be skipped\(which): \(reason)"
             let isScore = resolved.suite.finished != nil
-            return Problem(metric: metric.id, text: isScore ? text : MetricInput.withoutScoreOptions(text))
+            let why = isScore ? reason.description : reason.descriptionForTestSet
+            return Problem(metric: metric.id, text: "will be skipped\(which): \(why)", topic: .skip(reason))
         }
     }
 
@@ -206,15 +209,6 @@ struct PlanWarnings {
             "\(unusable.count) of \(CountText.text(paths.count, "reference video")) cannot be read or have fewer "
                 + "than \(CountText.text(needed, "frame")) (\(listed(unusable.map { ($0 as NSString).lastPathComponent })))"
         ]
-    }
-}
-
-extension MetricInput {
-    /// Adapts a message to the commands that read a test set: only `score` has an option for images.
-    package static func withoutScoreOptions(_ message: String) -> String {
-        message.replacing(#/(add images) with \S+ [A-Z]+ or (in the manifest)/#) {
-            "\($0.1) \($0.2)"
-        }
     }
 }
 

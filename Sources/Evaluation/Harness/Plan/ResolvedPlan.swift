@@ -82,7 +82,7 @@ public struct PlannedSystem: Sendable {
         do {
             try firstFrameCheck(pixels.width, pixels.height)
         } catch {
-            throw RunnerError.firstFrame(sample: sample.id, reason: "\(error)")
+            throw RunnerError.firstFrame(sample: sample.id, reason: error.readableDescription)
         }
     }
 

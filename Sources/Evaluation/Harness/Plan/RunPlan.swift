@@ -222,6 +222,9 @@ extension RunPlan {
         return (suite.isSuperseded ? [superseded] : []) + (datasetWarnings ?? [])
     }
 
+    /// The same as notes of the report, which adds the full stop itself.
+    package var warningNotes: [String] { warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
+
     /// The command of a report must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {
         guard var line = words.map({ ShellWords($0) }), !option.isForCustomModels else { return }

@@ -241,7 +241,7 @@ extension RunRecord {
         do {
             return try RunPlan(stored: plan)
         } catch {
-            throw RunnerError.damagedPlan(run: id, found: String(describing: error))
+            throw RunnerError.damagedPlan(run: id, found: error.readableDescription)
         }
     }
 }

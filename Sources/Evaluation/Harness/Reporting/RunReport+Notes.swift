@@ -20,10 +20,7 @@ extension RunReport {
             found.contains(.unitRange) && found.contains(.signedRange)
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
-        // The report adds the full stop to a note.
-        let warnings =
-            plan.warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
-            + [plan.stoppingNote].compactMap(\.self)
+        let warnings = plan.warningNotes + [plan.stoppingNote].compactMap(\.self)
         return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
             + metricAdvice
     }

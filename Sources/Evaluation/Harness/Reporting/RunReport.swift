@@ -52,7 +52,7 @@ package struct RunReport {
             plan = try RunPlan(stored: record.plan)
             machine = try CanonicalJSON.value(MachineDescription.self, record.machine)
         } catch {
-            throw RunnerError.damagedPlan(run: run, found: String(describing: error))
+            throw RunnerError.damagedPlan(run: run, found: error.readableDescription)
         }
         plannedIDs = plan.systems.map(\.id)
         samples = try store.samples(run: run)

@@ -125,7 +125,7 @@ struct VideoMaker {
         guard left > 0 else { return }
         share.observer.note(
             "stopped: \(count) videos of \(resolved.plan.systems[unit.system].title) failed in a row, so its other "
-                + "videos are not tried. The last reason: \(error)\nFix the cause, then run the same command again."
+                + "videos are not tried. The last reason: \(Reason(error))\nFix the cause, then run the same command again."
         )
     }
 
@@ -139,7 +139,7 @@ struct VideoMaker {
             // Slurm sends its signal to a custom model's process as well. That is no failure of the video.
             try share.interruption.check()
             try store.fail(video: unit.video, cause: Reason(error), origin: run.origin)
-            share.observer.note("failed: \(run.describe(unit)): \(error)")
+            share.observer.report(Notice(failureOf: run.describe(unit), Reason(error)))
             return error
         }
     }

@@ -103,7 +103,7 @@ struct VideoScorer {
             try store.finish(scoring: unit.video, ScoredVideo(scores: scores), origin: run.origin)
         }
         // The tables say how many videos a system lacks.
-        if !reason.isAbsence { share.tell { $0.note("failed: \(run.describe(unit)): \(reason)") } }
+        if !reason.isAbsence { share.tell { $0.report(Notice(failureOf: run.describe(unit), reason)) } }
     }
 
     /// - Throws: `MediaError` when the file cannot be read, and errors for one that has changed or crashed the program.

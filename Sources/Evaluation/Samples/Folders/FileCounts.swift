@@ -84,7 +84,12 @@ public struct FileCounts: Sendable, Hashable, Codable {
         self.samples = samples.count
     }
 
-    public var used: Int { seen - leftOut.reduce(0) { $0 + $1.count } }
+    /// Number of files that were read. A sample without a video is not a file, and one array file can hold several videos that
+    /// fail.
+    public var used: Int {
+        let unused = leftOut.filter { $0.reason != .unmade }.reduce(0) { $0 + $1.count }
+        return max(seen - unused, samples > 0 ? min(seen, 1) : 0)
+    }
 
     /// Number of files and folders with videos, or perhaps with videos, that could not be opened.
     public var unopened: Int {
@@ -101,10 +106,13 @@ public struct FileCounts: Sendable, Hashable, Codable {
             let more = group.places.count > Self.shownPlaces ? ", …" : ""
             return group.reason.counted(group.count) + " (\(places)\(more))"
         }
+        let skipped = leftOut.reduce(0) { $0 + $1.count }
+        // Samples can share files, so it is unknown how many files the remaining ones have.
+        let namesFiles = used != samples && used == seen - skipped
         return "\(CountText.text(seen, "file")) seen, \(made) used"
-            + (used == samples ? "" : " (from \(CountText.text(used, "file")))")
+            + (namesFiles ? " (from \(CountText.text(used, "file")))" : "")
             + (deselected > 0 ? ", \(deselected) not selected by --limit or --categories" : "")
-            + ", \(seen - used) skipped" + (reasons.isEmpty ? "" : ": " + reasons.joined(separator: ", "))
+            + ", \(skipped) skipped" + (reasons.isEmpty ? "" : ": " + reasons.joined(separator: ", "))
     }
 
     /// Counts everything in a tree.

@@ -199,8 +199,10 @@ extension FolderScan {
             if options.prompts == nil { throw error }
             return
         }
-        counts.note("\(error)")
-        for index in members where samples[index].prompt == nil { samples[index].promptIssue = "\(error)" }
+        counts.note(error.readableDescription)
+        for index in members where samples[index].prompt == nil {
+            samples[index].promptIssue = error.readableDescription
+        }
     }
 }
 

@@ -146,9 +146,9 @@ public struct VideoSet: Sendable {
         do {
             matches.append(try source.give(to: &samples, Array(samples.indices), besides: excluded))
         } catch let error as SuiteError {
-            counts.note("\(error)")
+            counts.note(error.readableDescription)
             for index in samples.indices where samples[index].prompt == nil {
-                samples[index].promptIssue = "\(error)"
+                samples[index].promptIssue = error.readableDescription
             }
         }
     }

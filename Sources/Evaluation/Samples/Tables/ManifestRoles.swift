@@ -36,7 +36,7 @@ struct ManifestRoles {
             rename(column, to: "prompt")
             promptColumn = column.name == "prompt" ? nil : column.header
         } catch let error as SuiteError where options.promptColumn == nil && !options.needsPrompts {
-            promptIssue = "\(error)"
+            promptIssue = error.readableDescription
         }
     }
 

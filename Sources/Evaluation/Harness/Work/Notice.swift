@@ -1,0 +1,41 @@
+/// A warning, note or failure, with the value that it is about. The terminal compares these values to say each thing once.
+package struct Notice: Sendable, Hashable {
+    package enum Topic: Sendable, Hashable {
+        /// A video could not be generated or read.
+        case failure(Reason)
+        /// A metric skips some videos.
+        case skip(Reason)
+        /// A note that the report has, too.
+        case note(String)
+    }
+
+    package var text: String
+    /// nil if no other message can be about the same thing.
+    package var topic: Topic?
+
+    package init(_ text: String, about topic: Topic? = nil) {
+        self.text = text
+        self.topic = topic
+    }
+
+    /// One of a report's notes.
+    package init(note: String) { self.init(note, about: .note(note)) }
+
+    init(failureOf video: String, _ reason: Reason) {
+        self.init("failed: \(video): \(reason)", about: .failure(reason))
+    }
+
+    package func prefixed(_ prefix: String) -> Notice { Notice(prefix + text, about: topic) }
+}
+
+/// An observer that takes notices as values. Others get their text.
+package protocol NoticeObserver: RunObserver {
+    func receive(_ notice: Notice)
+}
+
+extension RunObserver {
+    package func report(_ notice: Notice) {
+        guard let observer = self as? any NoticeObserver else { return note(notice.text) }
+        observer.receive(notice)
+    }
+}
