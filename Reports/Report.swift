@@ -25,8 +25,6 @@ public struct Report: Sendable {
     package var worstVideos: [WorstCase] { worstCases.cases }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
-    /// The animated picture of the first page, as a path below the report's folder.
-    package var animationPath: String?
     let seedScatter: [SeedScatter]
     let correlations: [MetricCorrelation]
     /// Ids of the systems whose videos are behind the correlations.
@@ -122,17 +120,6 @@ public struct Report: Sendable {
     /// The charts that the document refers to.
     public var charts: [Chart] { ReportSections(titled).charts.all }
 
-    /// `report.html` with its charts inside, for a server.
-    package func html(gallery: Gallery?) throws -> String {
-        let sections = ReportSections(titled)
-        let page = FirstPage(sections)
-        let chart = page.chart
-        let charts = (sections.charts.all + [chart].compactMap(\.self)).map { ($0.path, Data($0.svg.utf8)) }
-        let files = Dictionary(charts) { first, _ in first }
-        return try HTMLRenderer(title: sections.title, gallery: gallery, report: self) { files[$0] }
-            .render(page, chart: chart, details: sections.document)
-    }
-
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
     /// scripts read is written by `VBenchFiles`, which knows where the videos are.
     ///
@@ -143,103 +130,16 @@ public struct Report: Sendable {
     public func write(
         to folder: URL, formats: Set<ReportFormat> = ReportFormat.standard, gallery: Gallery? = nil
     ) throws -> URL {
-        func write(_ text: String, _ name: String) throws {
-            try Self.write(text, to: folder.appendingPathComponent(name))
-        }
-        let sections = ReportSections(titled)
-        let document = sections.document
-        let page = FirstPage(sections)
-        let chart = page.chart
-        for chart in sections.charts.all + [chart].compactMap(\.self) { try write(chart.svg, chart.path) }
-        if formats.contains(.csv) {
-            try write(CSVRenderer().render(content), CSVRenderer().fileName)
-            try write(TablesCSV().aggregates(self), "aggregates.csv")
-            if let text = events?.csv {
-                try write(text, EventSummary.fileName)
-            } else {
-                Self.removeEvents(in: folder)
-            }
-            let workbook = Workbook(self)
-            try Self.write(workbook.bytes, to: folder.appendingPathComponent(workbook.fileName))
-        }
-        if formats.contains(.json) { try write(JSONRenderer().render(self), JSONRenderer().fileName) }
-        try Self.write(
-            document, to: folder, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
-        if formats.contains(.markdown) {
-            let animation = animationPath.flatMap { path in
-                page.sideBySide.map { FirstPage.Animation(path: path, videos: $0) }
-            }
-            let text = page.markdown(chart: chart, animation: animation, links: .markdown(formats))
-            try write(text, MarkdownRenderer().fileName)
-        }
-        if formats.contains(.html) {
-            let renderer = try HTMLRenderer(title: document.title, gallery: gallery, report: self) { path in
-                try? Data(contentsOf: folder.appendingPathComponent(path))
-            }
-            try write(renderer.render(page, chart: chart, details: document), renderer.fileName)
+        try ReportFolder.update(folder, replacing: ReportFolder.Group.all(of: formats).union([.charts])) {
+            try ReportPages(self).write(to: $0, formats: formats, gallery: gallery)
         }
         return folder.appendingPathComponent(MarkdownRenderer().fileName)
     }
 
     /// Writes the text of a document in those formats that hold text.
     public static func write(_ document: Document, to folder: URL, formats: Set<ReportFormat>) throws {
-        try write(document, to: folder, formats: formats, as: MarkdownRenderer().fileName)
-    }
-
-    /// - Parameter markdownName: of the Markdown file.
-    private static func write(
-        _ document: Document, to folder: URL, formats: Set<ReportFormat>, as markdownName: String
-    )
-        throws
-    {
-        let tables = folder.appendingPathComponent("tables")
-        var files: [TablesCSV.File] = []
-        // CSV and Markdown files cannot say who wrote them, so a list in their folder does.
-        func replace(_ new: [TablesCSV.File], listedIn name: String) throws {
-            let list = tables.appendingPathComponent(name)
-            let earlier = ((try? String(contentsOf: list, encoding: .utf8)) ?? "").split(separator: "\n")
-            removeFiles(in: tables) { earlier.contains($0[...]) }
-            try write(new.map { ($0.path as NSString).lastPathComponent }.joined(separator: "\n"), to: list)
-            files += new
-        }
-        if formats.contains(.tables) { try replace(TablesCSV().files(document), listedIn: ".written") }
-        if !formats.isDisjoint(with: [.markdown, .tables]) {
-            try replace(MarkdownRenderer().tableFiles(document), listedIn: ".written-markdown")
-        }
-        if formats.contains(.latex) {
-            removeFiles(in: tables) { name in
-                let text = try? String(contentsOf: tables.appendingPathComponent(name), encoding: .utf8)
-                return name.hasSuffix(".tex") && text?.hasPrefix(LaTeXTable.mark) == true
-            }
-            files += LaTeXRenderer().tableFiles(document)
-        }
-        for file in files { try write(file.text, to: folder.appendingPathComponent(file.path)) }
-        let renderers: [(ReportFormat, any DocumentRenderer)] = [
-            (.latex, LaTeXRenderer()), (.html, try HTMLRenderer(title: document.title)),
-        ]
-        for (format, renderer) in renderers where formats.contains(format) {
-            try write(renderer.render(document), to: folder.appendingPathComponent(renderer.fileName))
-        }
-        guard formats.contains(.markdown) else { return }
-        // Links cannot lead into a folded section on GitHub.
-        let text = MarkdownRenderer().render(Document(document.unfolded))
-        try write(text, to: folder.appendingPathComponent(markdownName))
-    }
-
-    /// Removes the events of an earlier report, but not a user's file of that name.
-    private static func removeEvents(in folder: URL) {
-        let file = folder.appendingPathComponent(EventSummary.fileName)
-        guard (try? String(contentsOf: file, encoding: .utf8))?.hasPrefix("variant,sample,seed,kind,") == true
-        else { return }
-        try? FileManager.default.removeItem(at: file)
-    }
-
-    /// Numbered files of an earlier report would stand among this one's.
-    package static func removeFiles(in folder: URL, _ isOurs: (String) -> Bool) {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-        for name in names where isOurs(name) {
-            try? FileManager.default.removeItem(at: folder.appendingPathComponent(name))
-        }
+        let groups = ReportFolder.Group.all(of: formats.intersection(ReportFormat.text))
+        try ReportFolder.update(folder, replacing: groups) { try $0.write(document, formats: formats) }
     }
 
     /// Writes a text file whole or not at all. Throws: ``ReportError/unwritable(path:reason:)``.

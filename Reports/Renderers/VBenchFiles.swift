@@ -95,7 +95,7 @@ package struct VBenchFiles: Sendable {
     ///
     /// It has one JSON file, because any other JSON object can break VBench's reader.
     /// Throws: ``ReportError/unwritable(path:reason:)``.
-    package func writeSubmissions(to folder: URL) throws {
+    package func writeSubmissions(to folder: ReportFolder) throws {
         for export in exports {
             guard
                 report.vbenchScores.contains(where: {
@@ -114,8 +114,7 @@ package struct VBenchFiles: Sendable {
             if !warnings.isEmpty {
                 bytes += zip.member("WARNINGS.txt", Array((warnings.joined(separator: "\n") + "\n").utf8))
             }
-            try Report.write(
-                bytes + zip.end, to: folder.appendingPathComponent("\(export.stem)_submission.zip"))
+            try folder.write(bytes + zip.end, as: "\(export.stem)_submission.zip", in: .vbench)
         }
     }
 

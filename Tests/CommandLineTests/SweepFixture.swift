@@ -48,7 +48,7 @@ struct SweepFixture {
             case "report.json":
                 let value = try JSONSerialization.jsonObject(with: bytes)
                 files[name] = try JSONSerialization.data(withJSONObject: untimed(value), options: .sortedKeys)
-            case "tables/runtime.md": files[name] = Data()
+            case "tables/runtime.md", ".i2vbench-files": files[name] = Data()
             case _ where name.hasSuffix(".md"):
                 files[name] = Data(untimed(String(decoding: bytes, as: UTF8.self).withoutPadding).utf8)
             case "report.html":

@@ -13,8 +13,8 @@ struct GalleryTests {
         try bench.run()
         let folder = URL(fileURLWithPath: bench.folder + "/again")
         let report = try RunReport(store: try bench.open(), run: 1)
-        _ = try JoinedReport([(report, URL(fileURLWithPath: bench.folder))])?
-            .write(to: folder, formats: [.html, .vbench])
+        try ReportWriter(formats: [.html, .vbench]).write(
+            JoinedReport(report, home: URL(fileURLWithPath: bench.folder)), to: folder)
         let page = try String(contentsOf: folder.appendingPathComponent("report.html"), encoding: .utf8)
         let paths = page.components(separatedBy: "\"path\":\"").dropFirst().map { $0.prefix { $0 != "\"" } }
         #expect(
@@ -33,9 +33,10 @@ struct GalleryTests {
         let outcome = try bench.run()
         let home = URL(fileURLWithPath: bench.folder + "/home")
         let report = try RunReport(store: try bench.open(), run: outcome.run)
-        try report.write(to: home, resolved: try bench.plan())
+        try ReportWriter().write(JoinedReport(report, home: home), to: home, inputs: .init(bench.plan()))
         let bundle = URL(fileURLWithPath: bench.folder + "/bundle")
-        _ = try JoinedReport([(report, home)])?.write(to: bundle, formats: [.html, .json], bundles: true)
+        try ReportWriter(formats: [.html, .json], bundles: true).write(
+            JoinedReport(report, home: home), to: bundle)
         let sent = URL(fileURLWithPath: bench.folder + "/elsewhere/bundle")
         try FileManager.default.createDirectory(
             at: sent.deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -62,9 +63,9 @@ struct GalleryTests {
         let outcome = try bench.run()
         let home = URL(fileURLWithPath: bench.folder + "/home")
         let report = try RunReport(store: try bench.open(), run: outcome.run)
-        try report.write(to: home, resolved: try bench.plan())
+        try ReportWriter().write(JoinedReport(report, home: home), to: home, inputs: .init(bench.plan()))
         let other = URL(fileURLWithPath: bench.folder + "/other")
-        _ = try JoinedReport([(report, home)])?.write(to: other, formats: [.html])
+        try ReportWriter(formats: [.html]).write(JoinedReport(report, home: home), to: other)
         for (folder, start) in [(home, "assets/inputs/"), (other, "../home/assets/inputs/")] {
             let page = try String(contentsOf: folder.appendingPathComponent("report.html"), encoding: .utf8)
             let paths = page.components(separatedBy: "\"input\":\"").dropFirst().map {
@@ -78,7 +79,7 @@ struct GalleryTests {
         }
         // Written again where it is, as with the answers of a study, it keeps its contact sheets.
         let sheets = WrittenReport.read(in: home)?.pictures
-        _ = try JoinedReport([(report, home)])?.write(to: home, formats: [.json])
+        try ReportWriter(formats: [.json]).write(JoinedReport(report, home: home), to: home)
         #expect(sheets?.isEmpty == false && WrittenReport.read(in: home)?.pictures == sheets)
     }
 

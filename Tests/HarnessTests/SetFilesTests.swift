@@ -40,10 +40,9 @@ struct SetFilesTests {
         let folder = URL(fileURLWithPath: bench.folder + "/report")
         func files() throws -> (paths: [String], gaps: [StatisticsFiles.Gap]) {
             let builder = try RunReport(alone: 1, in: try bench.open())
-            return try StatisticsFiles(
-                builder, metrics: [MomentsOfSet()]
-            )
-            .write(to: folder)
+            return try ReportFolder.update(folder, replacing: [.npz]) {
+                try StatisticsFiles(builder, metrics: [MomentsOfSet()]).write(to: $0)
+            }
         }
         let written = try files()
         #expect(written.gaps.isEmpty)
@@ -64,7 +63,7 @@ struct SetFilesTests {
         #expect(gone.paths.isEmpty && gone.gaps.map(\.lacking) == [8, 8])
         // What an earlier report wrote would pass for this one's.
         let names = try FileManager.default.contentsOfDirectory(
-            atPath: folder.appendingPathComponent("statistics").path)
+            atPath: folder.path)
         #expect(names.isEmpty)
     }
 

@@ -135,7 +135,8 @@ import Testing
     private static func submission(of report: Report) throws -> Data {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
-        try VBenchFiles(report, videos: [:], samples: [:]).writeSubmissions(to: folder)
+        try ReportFolder.update(
+            folder, replacing: [], VBenchFiles(report, videos: [:], samples: [:]).writeSubmissions)
         return try Data(contentsOf: folder.appendingPathComponent("vbench/1-model_long_submission.zip"))
     }
 

@@ -47,7 +47,7 @@ package struct ScoreImport {
         let unreadable = isKnown ? [] : try keep(table, of: resolved.plan, as: run, in: store)
         _ = try CarriedRows(storingFor: resolved, run: run, in: store)
         let report = try RunReport(store: store, run: run)
-        _ = try JoinedReport([(report, home)])?.write(to: home, formats: ReportFormat.standard)
+        try ReportWriter().write(JoinedReport(report, home: home), to: home)
         var outcome = RunOutcome(run: run, planHash: try resolved.plan.hash)
         outcome.finishedScores = table.entries.count
         return (

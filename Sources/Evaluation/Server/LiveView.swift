@@ -283,7 +283,7 @@ extension LiveView {
 
     private func report(_ place: Place) throws -> String {
         let status = try Self.status(place, withPeople: true)
-        return try status.report.html(gallery: status.gallery)
+        return try ReportPages(status.report).html(gallery: status.gallery)
     }
 
     /// All suites of the sweep that a store holds; nil if it holds none.

@@ -112,8 +112,10 @@ struct ReportCommand: ExampleCommand {
     }
 
     private func write(_ joined: JoinedReport, to folder: URL, formats: Set<ReportFormat>) throws -> Report {
-        try joined.write(
-            to: folder, formats: formats, bundles: bundle, bold: bold, note: printToStandardError)
+        var writer = ReportWriter(formats: formats, bundles: bundle)
+        writer.bold = bold
+        writer.note = printToStandardError
+        return try writer.write(joined, to: folder).report
     }
 
     private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {

@@ -51,7 +51,7 @@ extension StudyCommand {
             let target =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
                 ?? (runs.count == 1 ? runs[0].home : folder)
-            try joined.write(to: target, formats: ReportFormat.standard)
+            try ReportWriter().write(joined, to: target)
             let page = target.appendingPathComponent("report.md")
             if json { return print(try jsonText(people)) }
             print(text(people, results, joined.content))

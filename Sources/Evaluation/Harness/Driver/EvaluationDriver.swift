@@ -207,12 +207,18 @@ package struct EvaluationDriver: Sendable {
         } else if written == nil {
             try noteOthers(in: store, than: run, runner.carried, observer)
         }
-        let report =
-            try written
-            ?? run.write(
-                to: folder, resolved: plan, decoded: runner.shown, withPublished: withPublished,
-                observer: observer
-            )
+        func write() throws -> Report {
+            observer.begin(.report, total: 1, done: 0)
+            defer { observer.end(.report) }
+            var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
+            writer.note = observer.note
+            let joined = try JoinedReport(run, home: folder, withPublished: withPublished)
+            let pages = try writer.write(joined, to: folder, inputs: .init(plan, decoded: runner.shown))
+            RunReport.markWhole(folder)
+            observer.advance(.report, done: 1)
+            return pages.report
+        }
+        let report = try written ?? write()
         return EvaluationReport(
             report: report, outcome: outcome, folder: folder, inputs: FileDigests.current.seen)
     }

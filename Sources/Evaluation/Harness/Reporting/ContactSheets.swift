@@ -104,7 +104,7 @@ struct ContactSheets {
         return ReportContent.Picture(path: path, title: title, caption: "Columns: \(columns).")
     }
 
-    /// Draws a sheet in place of an earlier one, unless it is there already: its name follows from what is on it.
+    /// Draws a sheet, unless it is there already: its name follows from what is on it.
     private func draw(
         _ name: String, _ units: [RunUnit], _ naming: (RunUnit) -> String, in folder: URL,
         _ sheet: () throws -> ContactSheet
@@ -114,15 +114,7 @@ struct ContactSheets {
         let path = "assets/\(name)-\(SHA256.hex(of: content.utf8).prefix(12)).png"
         let (file, assets) = (folder.appendingPathComponent(path), folder.appendingPathComponent("assets"))
         guard !FileManager.default.fileExists(atPath: file.path) else { return path }
-        do {
-            try FileManager.default.createDirectory(at: assets, withIntermediateDirectories: true)
-            for earlier in try FileManager.default.contentsOfDirectory(atPath: assets.path)
-            where earlier.hasPrefix(name + "-") && earlier.contains(#/-[0-9a-f]{12}\.png$/#) {
-                try FileManager.default.removeItem(at: assets.appendingPathComponent(earlier))
-            }
-        } catch {
-            throw RunnerError.unwritable(path: assets.path, found: error.systemReason)
-        }
+        try RunnerError.makeFolder(assets.path)
         var labelled = try sheet()
         labelled.remark = commonWeights ?? ""
         try PNGWriter.write(labelled.render(), to: file.path)

@@ -112,7 +112,7 @@ struct GalleryFiles {
         guard let file = unit.file else { return "" }
         let original = URL(fileURLWithPath: report.store.absolute(file.path))
         if bundles, Self.isPlayable(original.path) {
-            return reference(try bundled(original, as: freeCopyName(of: file)))
+            return try location(of: file) ?? Self.copyName(of: file)
         }
         guard makesCopy || bundles, !Self.isPlayable(original.path) else {
             return reference(original)
@@ -124,7 +124,7 @@ struct GalleryFiles {
                     original.path, content: file.sha256, { try MediaDecoder().frames(at: original.path) }),
                 !frames.isEmpty
             else {
-                return reference(original)
+                return bundles ? reference(copy) : reference(original)
             }
             try makeFolder(Self.previews)
             do {
@@ -133,10 +133,21 @@ struct GalleryFiles {
                     encoding: .h264(quality: 16))
             } catch MediaError.unencodable {
                 // Videos of odd sizes have no such copy; the page then links to the file itself.
-                return reference(original)
+                let name = "\(Self.videos)/\(file.sha256.prefix(16))-\(original.lastPathComponent)"
+                if bundles { _ = try bundled(original, as: name) }
+                return bundles ? name : reference(original)
             }
         }
         return reference(copy)
+    }
+
+    /// The full path of a video, or that of its copy below a bundle; nil if the bundle has no exact copy.
+    func location(of file: VideoFile) throws -> String? {
+        let original = report.store.absolute(file.path)
+        guard bundles else { return original }
+        guard Self.isPlayable(original) else { return nil }
+        let name = freeCopyName(of: file)
+        return exists(try bundled(URL(fileURLWithPath: original), as: name)) ? name : nil
     }
 
     /// A bundle of a damaged folder may have another video under the usual name. That file is neither shown nor replaced.

@@ -8,9 +8,15 @@ import Store
 /// The report of a run from the store alone, or one of several runs over the same samples, whatever each run calls them.
 package struct JoinedReport {
     /// Under the names of this report, each with the folder that it wrote its own report to.
-    private let runs: [(report: RunReport, home: URL)]
+    let runs: [(report: RunReport, home: URL)]
     /// What the report says; a study that lies elsewhere can be added.
     package var content: ReportContent
+
+    /// The report of a single run.
+    package init(_ run: RunReport, home: URL, withPublished: Bool = false, withPeople: Bool = true) throws {
+        runs = [(run, home)]
+        content = try run.content(withPublished: withPublished, withPeople: withPeople)
+    }
 
     /// - Parameters:
     ///   - runs: each with the folder that it wrote its own report to.
@@ -22,8 +28,8 @@ package struct JoinedReport {
         _ runs: [(report: RunReport, home: URL)], withPublished: Bool = false, withPeople: Bool = true
     ) throws {
         if runs.count == 1 {
-            self.runs = runs
-            content = try runs[0].report.content(withPublished: withPublished, withPeople: withPeople)
+            self = try JoinedReport(
+                runs[0].report, home: runs[0].home, withPublished: withPublished, withPeople: withPeople)
             return
         }
         var reports = runs.map(\.report)
@@ -62,7 +68,11 @@ package struct JoinedReport {
             content.sources?[source].samples = reports[run].ownNames.isEmpty ? nil : reports[run].ownNames
         }
         if withPeople { content.people = try RunReport.people(reports, in: content) }
-        self.runs = zip(reports, runs).map { ($0, $1.home) }
+        self.init(runs: zip(reports, runs).map { ($0, $1.home) }, content: content)
+    }
+
+    private init(runs: [(report: RunReport, home: URL)], content: ReportContent) {
+        self.runs = runs
         self.content = content
     }
 
@@ -74,50 +84,6 @@ package struct JoinedReport {
         var runs = runs
         let matching = nameSamples(of: &runs)
         return (try runs.map { try Report($0.content(), isRanked: false) }, matching)
-    }
-
-    /// Writes the report into a folder. That of a single run takes over the contact sheets and input images of the run's own.
-    ///
-    /// - Parameters:
-    ///   - bundles: whether copies of the videos lie beside the page, so that it can be sent.
-    ///   - bold: which numbers are bold.
-    ///   - note: takes what could not be written because the store does not hold it any more.
-    /// - Returns: the report that was written.
-    /// - Throws: `ReportError`, `RunnerError.unwritable`.
-    @discardableResult
-    package func write(
-        to folder: URL, formats: Set<ReportFormat>, bundles: Bool = false, bold: Report.Bold = .best,
-        note: (String) -> Void = { _ in }
-    ) throws -> Report {
-        var (content, gallery) = (content, Gallery(items: []))
-        var runs = runs
-        for index in runs.indices {
-            if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
-        }
-        for (run, home) in runs {
-            let files = GalleryFiles(
-                report: run, decoder: try GuardedDecoder(run.store), folder: folder, bundles: bundles)
-            if formats.contains(.html) { gallery.add(try files.gallery(home: home)) }
-            if bundles, formats.contains(.html), let missing = files.missingVideos { note(missing) }
-            if runs.count == 1 { content.pictures = try files.earlierPictures(home: home) }
-        }
-        var report = try Report(bundles ? content.withoutPaths : content)
-        report.bold = bold
-        if !formats.isDisjoint(with: [.markdown, .html, .latex]) {
-            report.worstCasePictures = try WorstCasePictures(runs: runs, folder: folder).write(
-                report.worstVideos, note: note)
-        }
-        if formats.contains(.markdown) {
-            report.animationPath = try SideBySidePicture(runs: runs, folder: folder).write(for: report)
-        }
-        if formats.contains(.frames) { try RunReport.writeFrames(of: runs.map(\.report), to: folder) }
-        for (run, _) in runs where runs.count == 1 {
-            if formats.contains(.vbench) { try run.writeVBenchFiles(report, to: folder) }
-            guard formats.contains(.npz) else { continue }
-            for gap in try StatisticsFiles(run).write(to: folder).gaps { note(gap.description) }
-        }
-        try report.write(to: folder, formats: formats, gallery: formats.contains(.html) ? gallery : nil)
-        return report
     }
 
     /// A finished video under the names of its report.

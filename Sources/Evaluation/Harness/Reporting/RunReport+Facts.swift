@@ -1,6 +1,7 @@
 import Benchmarks
 import Foundation
 import Hashing
+import Metrics
 import Reports
 import Store
 
@@ -62,6 +63,18 @@ extension RunReport {
                 ] + clips : [.init("arithmetic", plan.arithmetic)] + clips,
             reading: plan.suite.reading, ablationNote: plan.suite.ablationNote,
             samplesHash: samplesHash)
+    }
+
+    /// Ids of the metrics that were named, or that the suite has by default. Of `all`, only the suite's own count.
+    var mainMetrics: [String] {
+        let requested = plan.metrics.filter { $0.carriedFrom == nil }.map(\.id)
+        let all = Set(MetricRegistry.ids(named: "all"))
+        guard all.isSubset(of: requested) else { return requested }
+        // The user's own files and suites have no main metrics.
+        let suite = plan.suite.areUserFiles ? nil : try? SuiteRegistry().definition(plan.suite.id)
+        let defaults = suite?.metrics ?? []
+        let ofSuite = defaults.filter { $0 != "all" }.flatMap(MetricRegistry.ids(named:))
+        return (ofSuite.isEmpty ? MetricInfo.usualIDs : ofSuite) + requested.filter { !all.contains($0) }
     }
 
     /// Over the names and categories of the samples.

@@ -6,80 +6,30 @@ import Studies
 
 extension RunReport {
     /// What VBench's scripts read, with the videos under their names.
-    func writeVBenchFiles(_ report: Report, to folder: URL) throws {
+    ///
+    /// - Parameter location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
+    func writeVBenchFiles(_ report: Report, to folder: ReportFolder, location: (VideoFile) throws -> String?)
+        throws
+    {
         let videos = Dictionary(
-            units.compactMap { unit in
-                unit.file.map { (key(unit), store.absolute($0.path)) }
-            }, uniquingKeysWith: { first, _ in first })
+            try units.compactMap { unit in try unit.file.flatMap(location).map { (key(unit), $0) } },
+            uniquingKeysWith: { first, _ in first })
         let samples = Dictionary(
             samples.map { ($0.id, $0.sample) }, uniquingKeysWith: { first, _ in first })
-        Self.removeVBenchFiles(in: folder)
         let inputs = Dictionary(units.map { ($0.sample, $0.inputs?.values.labels) }) { $0 ?? $1 }
         let names = VBenchFiles(
             report, videos: videos, samples: samples, labels: inputs.compactMapValues(\.self))
         let files = try names.files()
         guard !files.isEmpty else { return }
-        for file in files {
-            try Report.write(file.text, to: folder.appendingPathComponent(file.path))
-        }
+        for file in files { try folder.write(file.text, as: file.path, in: .vbench) }
         try names.writeSubmissions(to: folder)
-        for (path, file) in names.officialNames() {
-            let link = folder.appendingPathComponent(path)
-            do {
-                try FileManager.default.createDirectory(
-                    at: link.deletingLastPathComponent(), withIntermediateDirectories: true)
-                if (try? FileManager.default.destinationOfSymbolicLink(atPath: link.path)) != nil {
-                    try FileManager.default.removeItem(at: link)
-                } else if FileManager.default.contentsEqual(atPath: link.path, andPath: file) {
-                    // The video itself or a copy of it. Any other file is the user's, and makes the link fail.
-                    continue
-                }
-                try FileManager.default.createSymbolicLink(atPath: link.path, withDestinationPath: file)
-            } catch {
-                throw ReportError.unwritable(path: link.path, reason: error.systemReason)
-            }
-        }
-    }
-
-    /// Deletes what an earlier export has written, and nothing else: its results, and its links to videos.
-    private static func removeVBenchFiles(in folder: URL) {
-        let exports = folder.appendingPathComponent("vbench")
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: exports.path)) ?? []
-        let ending = "_eval_results.json"
-        for name in names where name.starts(with: #/[0-9]+-/#) && name.hasSuffix(ending) {
-            let system = String(name.dropLast(ending.count))
-            let links = exports.appendingPathComponent(system)
-            Report.removeFiles(in: exports) {
-                [name, "\(system)_full_info.json", "\(system)_submission.zip"].contains($0)
-            }
-            Report.removeFiles(in: links) { name in
-                name.contains(#/-[0-9]+(\.[^.]+)?$/#)
-                    && (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(links.path)/\(name)"))
-                        != nil
-            }
-            // Only if it is empty.
-            rmdir(links.path)
-        }
-    }
-
-    /// Writes again what `i2vbench report` has exported beside an earlier report, so that no stale numbers stay.
-    func replaceExports(of report: Report, in folder: URL) throws {
-        let frames = try? FileHandle(forReadingFrom: folder.appendingPathComponent(FramesCSV.fileName))
-        if try frames?.read(upToCount: FramesCSV.header.utf8.count) == Data(FramesCSV.header.utf8) {
-            try Self.writeFrames(of: [self], to: folder)
-        }
-        if PathKind(at: folder.appendingPathComponent("vbench").path) == .folder {
-            try writeVBenchFiles(report, to: folder)
-        }
-        if PathKind(at: folder.appendingPathComponent(StatisticsFiles.folder).path) == .folder {
-            _ = try StatisticsFiles(self).write(to: folder)
+        for (path, video) in names.officialNames() {
+            try folder.link(path, to: video.hasPrefix("/") ? video : folder.file(video).path, in: .vbench)
         }
     }
 
     /// The report, where a folder has it already: it was written whole, after the last change of the store and of the program.
     /// Studies change by themselves.
-    ///
-    /// - Parameter withPublished: as for `write`.
     package func written(in folder: URL, withPublished: Bool = false) throws -> Report? {
         let dates = Self.files(in: folder).map(Self.date)
         let changes = [store.path, "/proc/self/exe"].compactMap { Self.date(URL(fileURLWithPath: $0)) }
@@ -106,11 +56,7 @@ extension RunReport {
     }
 
     private static func files(in folder: URL) -> [URL] {
-        [
-            "scores.csv", "aggregates.csv", "scores.xlsx", "report.json", "report.tex", "report.md",
-            "details.md", "report.html",
-        ]
-        .map { folder.appendingPathComponent($0) }
+        ReportFolder.mainFiles.map { folder.appendingPathComponent($0) }
     }
 
     private static func date(_ file: URL) -> Date? {

@@ -106,14 +106,14 @@ extension RunReport {
     }
 
     /// Writes `frames.csv`. A metric that several runs have for a video is taken from the first.
-    static func writeFrames(of runs: [RunReport], to folder: URL) throws {
+    static func writeFrames(of runs: [RunReport], to folder: ReportFolder) throws {
         var text = FramesCSV.header
         var written: [ReportContent.VideoKey: Set<String>] = [:]
         for run in runs {
             try run.writeFrameRows(
                 where: { written[$0, default: []].insert($1).inserted }, to: { text += $0 })
         }
-        try Report.write(text, to: folder.appendingPathComponent(FramesCSV.fileName))
+        try folder.write(text, as: FramesCSV.fileName, in: .frames)
     }
 }
 

@@ -25,15 +25,9 @@ struct SideBySidePicture {
     /// Returns the picture's path below the folder; nil if no video can be read any more.
     ///
     /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
-    func write(for report: Report) throws -> String? {
+    func write(for page: FirstPage) throws -> String? {
         let assets = folder.appendingPathComponent("assets")
-        var name: String?
-        defer {
-            Report.removeFiles(in: assets) {
-                $0.wholeMatch(of: #/side-by-side-[0-9a-f]{12}\.gif/#) != nil && $0 != name
-            }
-        }
-        guard let videos = FirstPage(report).sideBySide else { return nil }
+        guard let videos = page.sideBySide else { return nil }
         let sources = videos.rows.map { $0.videos.map { $0.flatMap(source) } }
         let content =
             ["\(Self.style)", videos.remark] + videos.columns + videos.rows.map(\.title)
@@ -47,7 +41,6 @@ struct SideBySidePicture {
             FileManager.default.fileExists(atPath: file.path)
             || earlier.contains { (try? FileManager.default.copyItem(at: $0, to: file)) != nil }
         guard try exists || draw(videos, sources, to: file) else { return nil }
-        name = wanted
         return "assets/\(wanted)"
     }
 

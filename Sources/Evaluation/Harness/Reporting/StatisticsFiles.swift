@@ -37,16 +37,11 @@ package struct StatisticsFiles {
         (self.report, self.metrics) = (report, metrics)
     }
 
-    /// Writes `statistics/ROW-TITLE-METRIC.npz` below a folder, in place of those of an earlier report.
+    /// Writes `statistics/ROW-TITLE-METRIC.npz` below a folder.
     ///
     /// Returns: the paths below the folder, and the sets that cannot be had any more.
     /// Throws: `RunnerError.unwritable`, `CheckpointError.unwritable`, `StoreError`, `StatisticsError`.
-    package func write(to folder: URL) throws -> (paths: [String], gaps: [Gap]) {
-        let place = folder.appendingPathComponent(Self.folder)
-        let endings = metrics.map { "-\(FileSlug.text($0.descriptor.id)).npz" }
-        Report.removeFiles(in: place) {
-            $0.starts(with: #/[0-9]{1,3}-/#) && endings.contains(where: $0.hasSuffix)
-        }
+    package func write(to folder: ReportFolder) throws -> (paths: [String], gaps: [Gap]) {
         var (paths, gaps): ([String], [Gap]) = ([], [])
         for metric in metrics where report.videoSets.planned(metric) != nil {
             for (system, row) in report.plan.systems.enumerated() {
@@ -62,11 +57,10 @@ package struct StatisticsFiles {
                             videos: set.count))
                     continue
                 }
-                try RunnerError.makeFolder(place.path)
                 let path = "\(Self.folder)/\(name(system, metric))"
-                try ReferenceStatistics.write(
-                    [try statistics(set, metric, row, in: origin)],
-                    to: folder.appendingPathComponent(path).path)
+                try folder.make(path, in: .npz) {
+                    try ReferenceStatistics.write([try statistics(set, metric, row, in: origin)], to: $0.path)
+                }
                 paths.append(path)
             }
         }

@@ -54,11 +54,6 @@ struct WorstCasePictures {
             }
             for job in jobs where exists(job) { paths[job.video] = job.name }
         }
-        let used = Set(paths.values)
-        Report.removeFiles(in: folder.appendingPathComponent("assets")) { name in
-            name.hasPrefix("worst-") && name.wholeMatch(of: #/worst-[0-9a-f]{12}\.png/#) != nil
-                && !used.contains("assets/\(name)")
-        }
         return paths
     }
 

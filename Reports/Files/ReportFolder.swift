@@ -1,0 +1,271 @@
+import Files
+import Foundation
+import Hashing
+
+/// The folder of a report, with a record of the files that i2vbench has written there.
+///
+/// Every file of a report goes through this type. It replaces and removes only recorded files that nobody has edited.
+package final class ReportFolder {
+    /// Files that are replaced together.
+    package enum Group: String, Codable, CaseIterable, Sendable {
+        /// The files of the `ReportFormat` with the same name.
+        case markdown, json, csv, tables, latex, html, vbench, npz, frames
+        case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan
+
+        /// Pictures of videos. They have no numbers, and their names follow from their contents.
+        package static let pictures: Set<Group> = [.contactSheets, .worstFrames, .animation]
+
+        package static func all(of formats: Set<ReportFormat>) -> Set<Group> {
+            var groups = Set(formats.compactMap { Group(rawValue: $0.rawValue) })
+            if !formats.isDisjoint(with: [.markdown, .tables]) { groups.insert(.markdownTables) }
+            return groups
+        }
+    }
+
+    struct Entry: Codable, Equatable {
+        var path: String
+        var group: Group
+        /// nil while the file is being written, and for files of versions that kept no record.
+        var sha256: String?
+    }
+
+    /// The first line of the record. Each further line is an entry, and later ones replace earlier ones.
+    private struct Header: Codable {
+        var subject: String?
+        /// The exports that were removed with a superseded report.
+        var removedExports: [Group] = []
+    }
+
+    package static let recordName = ".i2vbench-files"
+    /// A report is incomplete without these, so a user's file of such a name is an error.
+    package static let mainFiles = [
+        "report.md", "details.md", "report.html", "report.json", "report.tex", "scores.csv", "aggregates.csv",
+        "scores.xlsx",
+    ]
+    private static let exportGroups: [Group] = [.tables, .vbench, .npz, .frames]
+
+    package let url: URL
+    private var header = Header()
+    private var entries: [String: Entry] = [:]
+    /// The paths that the update in progress has written or kept.
+    private var renewed: Set<String> = []
+    private var note: ((String) -> Void)?
+
+    /// Reads the record. Nothing is written.
+    package init(_ url: URL) {
+        self.url = url
+        guard let text = try? String(contentsOf: file(Self.recordName), encoding: .utf8) else {
+            for entry in UnrecordedReport(folder: url).entries { entries[entry.path] = entry }
+            return
+        }
+
+        let lines = text.split(separator: "\n").map(String.init)
+        header = lines.first.flatMap { try? CanonicalJSON.value(Header.self, $0) } ?? Header()
+        for line in lines.dropFirst() {
+            // A killed process may leave half a line, and the record of a folder that was sent may name any path.
+            guard let entry = try? CanonicalJSON.value(Entry.self, line),
+                !entry.path.split(separator: "/").contains("..")
+            else { continue }
+            entries[entry.path] = entry
+        }
+    }
+
+    /// Identifies the results that the report shows; nil if that is unknown.
+    package var subject: String? { header.subject }
+
+    package var hasReport: Bool { !entries.isEmpty }
+
+    /// The formats beyond the standard ones that were asked for in this folder.
+    package var exports: Set<ReportFormat> {
+        let groups = Self.exportGroups.filter { header.removedExports.contains($0) || !paths(in: $0).isEmpty }
+        return Set(groups.compactMap { ReportFormat(rawValue: $0.rawValue) })
+    }
+
+    package func paths(in group: Group) -> [String] {
+        entries.values.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
+    }
+
+    package func file(_ path: String) -> URL { url.appendingPathComponent(path) }
+
+    /// - Throws: `ReportError.unwritable` if a file of the user's has one of these names.
+    package func requireFree(_ paths: [String]) throws {
+        guard let taken = paths.first(where: isForeign) else { return }
+        throw ReportError.unwritable(
+            path: file(taken).relativePath, reason: "it exists, and i2vbench did not write it")
+    }
+
+    private func isForeign(_ path: String) -> Bool { entries[path] == nil && exists(path) }
+
+    /// Also true of a broken link.
+    private func exists(_ path: String) -> Bool {
+        var status = stat()
+        return lstat(file(path).path, &status) == 0
+    }
+
+    /// That of a link covers its destination. nil if there is no readable file.
+    private func hash(of path: String) -> String? {
+        if let destination = try? FileManager.default.destinationOfSymbolicLink(atPath: file(path).path) {
+            return SHA256.hex(of: destination.utf8)
+        }
+        guard let data = try? Data(contentsOf: file(path), options: .alwaysMapped) else { return nil }
+        let hash = SHA256()
+        data.withUnsafeBytes(hash.update)
+        return hash.hexDigest()
+    }
+}
+
+// Writing.
+extension ReportFolder {
+    /// Lets `body` write files, then removes those of `groups` that it has neither written nor kept.
+    ///
+    /// - Parameter note: is told about the user's files that are in the way. Without it, they are errors.
+    package static func update<Result>(
+        _ url: URL, replacing groups: Set<Group>, subject: String? = nil, note: ((String) -> Void)? = nil,
+        _ body: (ReportFolder) throws -> Result
+    ) throws -> Result {
+        try translating(url) {
+            try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)
+        }
+        // Processes that share a sweep all write its report. A disk without locks cannot have a shared store either.
+        let descriptor = open(url.path, O_RDONLY | O_CLOEXEC)
+        flock(descriptor, LOCK_EX)
+        defer {
+            flock(descriptor, LOCK_UN)
+            close(descriptor)
+        }
+
+        let folder = ReportFolder(url)
+        folder.note = note
+        let result = try body(folder)
+        try folder.finish(replacing: groups, subject: subject)
+        return result
+    }
+
+    /// Writes a file whole or not at all.
+    package func write(_ text: String, as path: String, in group: Group) throws {
+        try write(Array(text.utf8), as: path, in: group)
+    }
+
+    func write(_ bytes: [UInt8], as path: String, in group: Group) throws {
+        try make(path, in: group) { try Report.write(bytes, to: $0) }
+    }
+
+    /// The same, but a file that would not change keeps its date.
+    package func writeIfChanged(_ text: String, as path: String, in group: Group) throws {
+        guard hash(of: path) == SHA256.hex(of: text.utf8) else { return try write(text, as: path, in: group) }
+        keep(path, in: group)
+    }
+
+    /// Has `body` create or replace a file.
+    package func make(_ path: String, in group: Group, _ body: (URL) throws -> Void) throws {
+        if let note, isForeign(path), !Self.mainFiles.contains(path) {
+            return note(
+                "warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
+        }
+        try requireFree([path])
+        try setAsideIfEdited(path)
+
+        // The file is recorded first, so that it is still ours if the process is killed.
+        try append(Entry(path: path, group: group))
+        try Self.translating(file(path)) {
+            try FileManager.default.createDirectory(
+                at: file(path).deletingLastPathComponent(), withIntermediateDirectories: true)
+        }
+        try body(file(path))
+        keep(path, in: group)
+    }
+
+    /// The link is relative, so that it survives a move of the project.
+    package func link(_ path: String, to target: String, in group: Group) throws {
+        if isForeign(path), FileManager.default.contentsEqual(atPath: file(path).path, andPath: target) {
+            return
+        }
+        try make(path, in: group) { link in
+            let folder = link.deletingLastPathComponent().resolvingSymlinksInPath().path
+            let video = URL(fileURLWithPath: target).resolvingSymlinksInPath().path
+            unlink(link.path)
+            try Self.translating(link) {
+                try FileManager.default.createSymbolicLink(
+                    atPath: link.path, withDestinationPath: RelativePath.text(to: video, from: folder))
+            }
+        }
+    }
+
+    /// Records a file that is there already as part of the report.
+    package func keep(_ path: String, in group: Group) {
+        entries[path] = Entry(path: path, group: group, sha256: hash(of: path))
+        renewed.insert(path)
+    }
+
+    private func setAsideIfEdited(_ path: String) throws {
+        guard let written = entries[path]?.sha256, exists(path), hash(of: path) != written else { return }
+        var name = path + ".edited"
+        var number = 1
+        while exists(name) {
+            number += 1
+            name = "\(path).edited-\(number)"
+        }
+        try Self.translating(file(name)) { try FileManager.default.moveItem(at: file(path), to: file(name)) }
+        note?("note: \(file(path).relativePath) was edited; that version is kept as \(name)")
+    }
+
+    private func finish(replacing groups: Set<Group>, subject: String?) throws {
+        let written = Set(renewed.compactMap { entries[$0]?.group })
+        let asked = Group.all(of: exports)
+        header.removedExports = Self.exportGroups.filter { group in
+            let isGone = groups.contains(group) || header.removedExports.contains(group)
+            return asked.contains(group) && isGone && !written.contains(group)
+        }
+
+        for entry in entries.values where groups.contains(entry.group) && !renewed.contains(entry.path) {
+            try remove(entry.path)
+        }
+        header.subject = subject
+        guard entries.isEmpty else { return try save() }
+        unlink(file(Self.recordName).path)
+    }
+
+    private func remove(_ path: String) throws {
+        defer { entries[path] = nil }
+        // A link to a folder must not lead the removal out of the report.
+        let parent = file(path).deletingLastPathComponent().resolvingSymlinksInPath().path + "/"
+        guard parent.hasPrefix(url.resolvingSymlinksInPath().path + "/") else { return }
+
+        try setAsideIfEdited(path)
+        guard unlink(file(path).path) == 0 || errno == ENOENT else {
+            throw ReportError.unwritable(path: file(path).path, reason: String(cString: strerror(errno)))
+        }
+        var folder = path.parentFolder
+        while !folder.isEmpty, rmdir(file(folder).path) == 0 { folder = folder.parentFolder }
+    }
+
+    private func append(_ entry: Entry) throws {
+        let record = file(Self.recordName)
+        if header.subject != nil || !exists(Self.recordName) {
+            // Until the update has ended, the folder shows neither the old results nor the new ones.
+            header.subject = nil
+            try save()
+        }
+        try Self.translating(record) {
+            let handle = try FileHandle(forWritingTo: record)
+            try handle.seekToEnd()
+            try handle.write(contentsOf: Data(("\n" + CanonicalJSON.text(entry)).utf8))
+            try handle.close()
+        }
+    }
+
+    private func save() throws {
+        let lines = try entries.keys.sorted().map { try CanonicalJSON.text(entries[$0]) }
+        let text = try ([CanonicalJSON.text(header)] + lines).joined(separator: "\n")
+        let record = file(Self.recordName)
+        if (try? String(contentsOf: record, encoding: .utf8)) != text { try Report.write(text, to: record) }
+    }
+
+    private static func translating(_ file: URL, _ body: () throws -> Void) throws {
+        do {
+            try body()
+        } catch {
+            throw ReportError.unwritable(path: file.path, reason: error.systemReason)
+        }
+    }
+}

@@ -1,0 +1,91 @@
+import Foundation
+
+/// The first page and the details of a report. Each is built once, for all formats.
+package final class ReportPages {
+    package let report: Report
+    /// The animated picture of the first page, as a path below the report's folder.
+    package var animationPath: String?
+
+    let sections: ReportSections
+    package private(set) lazy var firstPage = FirstPage(sections)
+    private lazy var details = sections.document
+    private lazy var chart = firstPage.chart
+
+    package init(_ report: Report) {
+        self.report = report
+        sections = ReportSections(report.titled)
+    }
+
+    private var charts: [Chart] { sections.charts.all + [chart].compactMap(\.self) }
+
+    var animation: FirstPage.Animation? {
+        guard let animationPath, let videos = firstPage.sideBySide else { return nil }
+        return FirstPage.Animation(path: animationPath, videos: videos)
+    }
+
+    /// `report.html`, with its charts inside.
+    ///
+    /// - Parameter folder: where its other pictures are; nil for a server.
+    package func html(gallery: Gallery?, folder: URL? = nil) throws -> String {
+        let drawn = Dictionary(charts.map { ($0.path, Data($0.svg.utf8)) }) { first, _ in first }
+        let renderer = try HTMLRenderer(title: details.title, gallery: gallery, report: report) { path in
+            drawn[path] ?? folder.flatMap { try? Data(contentsOf: $0.appendingPathComponent(path)) }
+        }
+        return renderer.render(firstPage, chart: chart, details: details)
+    }
+
+    /// Writes the charts, and the formats that need no database.
+    package func write(to folder: ReportFolder, formats: Set<ReportFormat>, gallery: Gallery?) throws {
+        for chart in charts { try folder.write(chart.svg, as: chart.path, in: .charts) }
+
+        if formats.contains(.csv) {
+            try folder.write(CSVRenderer().render(report.content), as: CSVRenderer().fileName, in: .csv)
+            try folder.write(TablesCSV().aggregates(report), as: "aggregates.csv", in: .csv)
+            if let events = report.events?.csv {
+                try folder.write(events, as: EventSummary.fileName, in: .csv)
+            }
+            let workbook = Workbook(report)
+            try folder.write(workbook.bytes, as: workbook.fileName, in: .csv)
+        }
+        if formats.contains(.json) {
+            try folder.write(JSONRenderer().render(report), as: JSONRenderer().fileName, in: .json)
+        }
+
+        try folder.write(details, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)
+        if formats.contains(.markdown) {
+            let text = firstPage.markdown(chart: chart, animation: animation, links: .markdown(formats))
+            try folder.write(text, as: MarkdownRenderer().fileName, in: .markdown)
+        }
+        if formats.contains(.html) {
+            try folder.write(html(gallery: gallery, folder: folder.url), as: "report.html", in: .html)
+        }
+    }
+}
+
+extension ReportFolder {
+    /// Writes a document and its tables in the formats that hold text.
+    package func write(
+        _ document: Document, formats: Set<ReportFormat>, as markdownName: String = "report.md"
+    ) throws {
+        func writeTables(_ files: [TablesCSV.File], in group: Group) throws {
+            for file in files { try write(file.text, as: file.path, in: group) }
+        }
+
+        if formats.contains(.tables) { try writeTables(TablesCSV().files(document), in: .tables) }
+        if !formats.isDisjoint(with: [.markdown, .tables]) {
+            try writeTables(MarkdownRenderer().tableFiles(document), in: .markdownTables)
+        }
+        if formats.contains(.latex) {
+            try writeTables(LaTeXRenderer().tableFiles(document), in: .latex)
+            try write(LaTeXRenderer().render(document), as: LaTeXRenderer().fileName, in: .latex)
+        }
+        if formats.contains(.html) {
+            let renderer = try HTMLRenderer(title: document.title)
+            try write(renderer.render(document), as: renderer.fileName, in: .html)
+        }
+        if formats.contains(.markdown) {
+            // Links cannot lead into a folded section on GitHub.
+            try write(MarkdownRenderer().render(Document(document.unfolded)), as: markdownName, in: .markdown)
+        }
+    }
+}

@@ -1,0 +1,115 @@
+import Foundation
+
+/// Recognises the files of a report in a folder without a record: one of an earlier version, or a copy without hidden files.
+struct UnrecordedReport {
+    private typealias Entry = ReportFolder.Entry
+
+    let folder: URL
+
+    var entries: [ReportFolder.Entry] {
+        let pages = pages
+        let pictures = pages.isEmpty ? [] : pictures
+        return (pages + pictures + tables + exports).filter {
+            (try? FileManager.default.attributesOfItem(atPath: folder.appendingPathComponent($0.path).path))
+                != nil
+        }
+    }
+
+    private var pages: [Entry] {
+        let hasJSON = contains("report.json", "\"i2vbench.report\"")
+        let hasHTML =
+            starts("report.html", "<!DOCTYPE html>")
+            && contains("report.html", "</style>\n</head>\n<body>\n<main>")
+        let isSweep = starts("details.md", "# ") && contains("details.md", "\n## Suites\n")
+        let hasCompanion = hasJSON || hasHTML || isSweep || names(in: "tables").contains(".written-markdown")
+
+        var found: [Entry] = []
+        if hasJSON { found.append(Entry(path: "report.json", group: .json)) }
+        if hasHTML { found.append(Entry(path: "report.html", group: .html)) }
+        for name in ["report.md", "details.md"] where starts(name, "# ") {
+            let isOurs = hasCompanion || contains(name, "## Provenance") && contains(name, "i2vbench")
+            if isOurs { found.append(Entry(path: name, group: .markdown)) }
+        }
+        if hasJSON || !latexTables.isEmpty { found.append(Entry(path: "report.tex", group: .latex)) }
+        if starts("scores.csv", "suite,suite_version,variant,") {
+            found += entries(["scores.csv", "scores.xlsx"], .csv)
+        }
+        if starts("aggregates.csv", "variant,metric,category,") { found += entries(["aggregates.csv"], .csv) }
+        if starts(EventSummary.fileName, "variant,sample,seed,kind,") {
+            found += entries([EventSummary.fileName], .csv)
+        }
+        if isSweep || names(in: "").contains("store.sqlite") {
+            let tables = names(in: "").filter { $0.wholeMatch(of: #/table-[1235]\.(md|tex)/#) != nil }
+            found += entries(tables.filter { contains($0, "ConsistI2V") }, .paperTables)
+        }
+        return found
+    }
+
+    private var pictures: [Entry] {
+        paths(in: "assets").compactMap { path in
+            if path.hasSuffix(".svg") {
+                let isShown = ["report.md", "details.md"].contains { contains($0, "](\(path))") }
+                return isShown ? Entry(path: path, group: .charts) : nil
+            }
+            guard path.contains(#/-[0-9a-f]{12}\.(png|gif)$/#) else { return nil }
+            if path.hasPrefix("assets/" + SideBySide.filePrefix) {
+                return Entry(path: path, group: .animation)
+            }
+            return Entry(path: path, group: path.hasPrefix("assets/worst-") ? .worstFrames : .contactSheets)
+        }
+    }
+
+    private var latexTables: [String] {
+        paths(in: "tables").filter { $0.hasSuffix(".tex") && starts($0, LaTeXTable.mark) }
+    }
+
+    private var tables: [Entry] {
+        func listed(in list: String) -> [String] {
+            let names = String(decoding: contents("tables/\(list)"), as: UTF8.self).split(separator: "\n")
+            return ([list] + names.map(String.init)).filter { !$0.contains("/") }.map { "tables/\($0)" }
+        }
+        // A Markdown table has the name of its LaTeX version, or was listed.
+        let twins = latexTables.map { "\($0.dropLast(3))md" }.filter { contains($0, "\n| ") }
+        return entries(latexTables, .latex) + entries(listed(in: ".written"), .tables)
+            + entries(listed(in: ".written-markdown") + twins, .markdownTables)
+    }
+
+    private var exports: [Entry] {
+        var found = entries([FramesCSV.fileName].filter { starts($0, FramesCSV.header) }, .frames)
+        let statistics = paths(in: "statistics").filter { $0.contains(#//[0-9]{1,3}-.*-f[iv]d-.*\.npz$/#) }
+        found += entries(statistics, .npz)
+
+        let ending = "_eval_results.json"
+        for results in paths(in: "vbench")
+        where results.hasSuffix(ending) && results.starts(with: #/vbench/[0-9]+-/#) {
+            let stem = String(results.dropLast(ending.count))
+            let links = paths(in: stem).filter { path in
+                let file = folder.appendingPathComponent(path).path
+                return path.contains(#/-[0-9]+(\.[^.]+)?$/#)
+                    && (try? FileManager.default.destinationOfSymbolicLink(atPath: file)) != nil
+            }
+            found += entries([results, "\(stem)_full_info.json", "\(stem)_submission.zip"] + links, .vbench)
+        }
+        return found
+    }
+
+    private func entries(_ paths: [String], _ group: ReportFolder.Group) -> [Entry] {
+        paths.map { Entry(path: $0, group: group) }
+    }
+
+    private func names(in subfolder: String) -> [String] {
+        (try? FileManager.default.contentsOfDirectory(atPath: "\(folder.path)/\(subfolder)")) ?? []
+    }
+
+    private func paths(in subfolder: String) -> [String] { names(in: subfolder).map { "\(subfolder)/\($0)" } }
+
+    private func contents(_ path: String) -> Data {
+        (try? Data(contentsOf: folder.appendingPathComponent(path), options: .alwaysMapped)) ?? Data()
+    }
+
+    private func starts(_ path: String, _ text: String) -> Bool { contents(path).starts(with: text.utf8) }
+
+    private func contains(_ path: String, _ text: String) -> Bool {
+        contents(path).range(of: Data(text.utf8)) != nil
+    }
+}

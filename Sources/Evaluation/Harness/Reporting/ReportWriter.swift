@@ -1,0 +1,120 @@
+import Files
+import Foundation
+import Reports
+import Store
+
+/// Writes the report of one suite, with its pictures and exports. Every command uses it.
+package struct ReportWriter {
+    /// What only the process that has evaluated a run has. Other reports reuse the pictures that were drawn from it.
+    package struct Inputs {
+        var plan: ResolvedPlan
+        var decoded: ShownFrames?
+
+        package init(_ plan: ResolvedPlan, decoded: ShownFrames? = nil) {
+            self.plan = plan
+            self.decoded = decoded
+        }
+    }
+
+    package var formats: Set<ReportFormat>
+    /// Whether the folder gets copies of the videos, so that it can be sent.
+    package var bundles: Bool
+    package var bold = Report.Bold.best
+    /// Whether files in the other formats are removed.
+    var removesOtherFormats = false
+    /// Is told what could not be written.
+    package var note: (String) -> Void = { _ in }
+
+    package init(formats: Set<ReportFormat> = ReportFormat.standard, bundles: Bool = false) {
+        self.formats = formats
+        self.bundles = bundles
+    }
+
+    /// - Throws: `ReportError`, `RunnerError.unwritable`, `MediaError.unwritable`.
+    @discardableResult
+    package func write(_ joined: JoinedReport, to url: URL, inputs: Inputs? = nil) throws -> ReportPages {
+        for part in ["", "assets", "assets/inputs", "assets/previews", StatisticsFiles.folder] {
+            PartialFile.removeAbandoned(in: url.appendingPathComponent(part).path)
+        }
+        var runs = joined.runs
+        for index in runs.indices {
+            if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
+        }
+        let galleries = try runs.map {
+            GalleryFiles(
+                report: $0.report, decoder: try GuardedDecoder($0.report.store), folder: url, bundles: bundles
+            )
+        }
+
+        return try ReportFolder.update(url, replacing: replacedGroups, note: note) { folder in
+            var content = joined.content
+            if runs.count == 1 {
+                content.pictures = try contactSheets(galleries[0], home: runs[0].home, inputs)
+            }
+            for picture in content.pictures { folder.keep(picture.path, in: .contactSheets) }
+
+            var report = try Report(bundles ? content.withoutPaths : content)
+            report.bold = bold
+            if hasPages {
+                report.worstCasePictures = try WorstCasePictures(runs: runs, folder: url).write(
+                    report.worstVideos, note: note)
+                for path in report.worstCasePictures.values { folder.keep(path, in: .worstFrames) }
+            }
+
+            let pages = ReportPages(report)
+            if formats.contains(.markdown) {
+                pages.animationPath = try SideBySidePicture(runs: runs, folder: url).write(
+                    for: pages.firstPage)
+                if let path = pages.animationPath { folder.keep(path, in: .animation) }
+            }
+            try writeExports(of: report, galleries, to: folder)
+            try pages.write(
+                to: folder, formats: formats, gallery: gallery(galleries, homes: runs.map(\.home)))
+            return pages
+        }
+    }
+
+    private var hasPages: Bool { !formats.isDisjoint(with: [.markdown, .html, .latex]) }
+
+    private var replacedGroups: Set<ReportFolder.Group> {
+        if removesOtherFormats { return Set(ReportFolder.Group.allCases).subtracting([.paperTables]) }
+        let groups = ReportFolder.Group.all(of: formats)
+        // Markdown is the format that refers to all picture files.
+        return formats.contains(.markdown)
+            ? groups.union(ReportFolder.Group.pictures).union([.charts]) : groups
+    }
+
+    private func contactSheets(_ files: GalleryFiles, home: URL, _ inputs: Inputs?) throws -> [ReportContent
+        .Picture]
+    {
+        guard let inputs else { return try files.earlierPictures(home: home) }
+        try files.writeInputs(inputs.plan)
+        let sheets = ContactSheets(
+            report: files.report, resolved: inputs.plan, decoded: inputs.decoded, decoder: files.decoder)
+        return try sheets.write(to: files.folder)
+    }
+
+    private func gallery(_ galleries: [GalleryFiles], homes: [URL]) throws -> Gallery? {
+        guard formats.contains(.html) else { return nil }
+        var gallery = Gallery(items: [])
+        for (files, home) in zip(galleries, homes) {
+            gallery.add(try files.gallery(home: home))
+            if bundles, let missing = files.missingVideos { note(missing) }
+        }
+        return gallery
+    }
+
+    private func writeExports(of report: Report, _ galleries: [GalleryFiles], to folder: ReportFolder) throws
+    {
+        let runs = galleries.map(\.report)
+        if formats.contains(.frames) { try RunReport.writeFrames(of: runs, to: folder) }
+        guard runs.count == 1 else { return }
+
+        if formats.contains(.vbench) {
+            try runs[0].writeVBenchFiles(report, to: folder, location: galleries[0].location)
+        }
+        if formats.contains(.npz) {
+            for gap in try StatisticsFiles(runs[0]).write(to: folder).gaps { note(gap.description) }
+        }
+    }
+}
