@@ -101,14 +101,14 @@ public struct Report: Sendable {
     }
 
     /// The whole text of the report after its first page, independent of the output format.
-    public var document: Document { ReportSections(titled).document }
+    public var document: Document { ReportSections(titled).document.marked(content.provenance.suiteStatus) }
 
     /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
     package func document(metrics ids: [String]) -> Document {
         var report = titled
         let all = report.content.metrics
         report.content.metrics = ids.compactMap { id in all.first { $0.id == id } }
-        return ReportSections(report).document
+        return ReportSections(report).document.marked(content.provenance.suiteStatus)
     }
 
     /// The label of the weights and the table of means, for a run that goes on.

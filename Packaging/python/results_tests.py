@@ -168,6 +168,16 @@ class SweepTests(unittest.TestCase):
         i2vbench.sweep("plan.yaml", out="narrowed", suite=["small", "boats"], limit=1, progress=False)
         self.assertEqual(i2vbench.load("narrowed", suite="small").videos, 3)
 
+    def test_an_outdated_suite_is_labelled(self) -> None:
+        shutil.copytree("runs/plan", "changed")
+        results = i2vbench.sweep("plan.yaml", out="changed", suite="boats", seeds=1, progress=False)
+        self.assertEqual(results.statuses, {"small": "outdated", "boats": "current"})
+        with self.assertWarnsRegex(UserWarning, "small are outdated"):
+            loaded = i2vbench.load_sweep("changed")
+        self.assertEqual(loaded.statuses, results.statuses)
+        self.assertEqual(loaded["small"].status, "outdated")
+        self.assertFalse(loaded.is_complete)
+
     @unittest.skipIf(pandas is None, "pandas cannot be imported: not installed")
     def test_data_frame_has_the_suites(self) -> None:
         frame = self.results.per_video()

@@ -6,6 +6,7 @@ extension RegressionGate {
         func names(_ outcome: Outcome) -> String {
             Phrase.names(checks.filter { $0.outcome == outcome }.map(\.metric).uniqued())
         }
+        if let obstacle { return "Undecided: \(obstacle). Run the whole plan to decide." }
         let margin = comparison.margins.words(for: checks.map(\.metric))
         guard !checks.isEmpty else { return "Undecided: there is no metric in which a model can be worse." }
         let flaws = Phrase.list(blockingDefects.map(\.kind.title).uniqued())
@@ -35,7 +36,7 @@ extension RegressionGate {
         let flaws = defects.map {
             $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind.rawValue) accepts that.")
         }
-        let open = checks.filter { $0.reason != nil }.grouped {
+        let open = checks.filter { $0.reason != obstacle }.grouped {
             [$0.reason, $0.samplesNeeded.map(String.init)]
         }.map { alike in
             let estimate = alike[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""

@@ -51,8 +51,12 @@ package struct RegressionGate: Sendable {
     /// Metrics without a better direction, which cannot fail.
     package let unchecked: [MetricInfo]
 
+    /// Why no check can be decided; nil if both suites are current.
+    let obstacle: String?
+
     /// - Parameter ids: the metrics to check; nil for all of the baseline's. The new run cannot pass by leaving one out.
-    package init(_ comparison: RunComparison, metrics ids: [String]? = nil) {
+    package init(_ comparison: RunComparison, metrics ids: [String]? = nil, obstacle: String? = nil) {
+        self.obstacle = obstacle
         let baseline = comparison.baselineRun
         let metrics =
             ids.map { ids in
@@ -76,6 +80,7 @@ package struct RegressionGate: Sendable {
             }
         }
         checks = compared + incomparable
+        for index in checks.indices where obstacle != nil { checks[index].obstacle = obstacle }
         for pair in comparison.pairs {
             let found = VideoDefect.all(of: pair, in: comparison)
             defects += found ?? []

@@ -1,7 +1,7 @@
 import Statistics
 
 /// Compares two runs of one suite video by video, on the same samples and seeds.
-package struct RunComparison: Sendable {
+package final class RunComparison: Sendable {
     package struct Pair: Sendable, Equatable {
         package var system: String
         package var baseline: String
@@ -215,7 +215,8 @@ extension RunComparison {
             return nil
         }
         return differences(one, other).first { name, here, there in
-            ReportContent.Setting.Form(rawValue: name) != nil && here != nil && there != nil
+            [.frames, .size].contains(ReportContent.Setting.Form(rawValue: name)) && here != nil
+                && there != nil
         }.map { "\($0) \($1 ?? "") here, \($2 ?? "") there" }
     }
 

@@ -6,6 +6,18 @@ package struct SuiteComparisons: Sendable {
         package var comparison: RunComparison
         /// nil if no gate was asked for, or if the suite has none of its metrics.
         package var gate: RegressionGate?
+        /// Says that one of the two suites is not current.
+        package var caution: String?
+        /// How the first run's plan differs from the baseline's.
+        package var changes: [PlanChange] = []
+
+        /// What is printed before the numbers.
+        package var introduction: [String] {
+            var lines: [String] = []
+            if let caution, gate == nil { lines.append(caution.withCapital + ".") }
+            if !changes.isEmpty { lines.append("Changed from the baseline: \(changes.summary).") }
+            return lines
+        }
 
         package init(suite: String?, comparison: RunComparison, gate: RegressionGate?) {
             self.suite = suite
@@ -18,7 +30,7 @@ package struct SuiteComparisons: Sendable {
     package struct Gap: Sendable, Encodable {
         package var suite: String
         package var reason: String
-        /// Whether the baseline has results in it, so that the gate cannot pass without it.
+        /// Whether the gate cannot pass without it: the baseline has it, or it is not current.
         package var isRequired: Bool
 
         package init(suite: String, reason: String, isRequired: Bool) {
@@ -37,8 +49,10 @@ package struct SuiteComparisons: Sendable {
     package init(_ parts: [Part], gaps: [Gap]) {
         precondition(!parts.isEmpty)
         var gates = RegressionGate.corrected(parts.compactMap(\.gate))[...]
-        self.parts = parts.map {
-            Part(suite: $0.suite, comparison: $0.comparison, gate: $0.gate == nil ? nil : gates.popFirst())
+        self.parts = parts.map { part in
+            var part = part
+            if part.gate != nil { part.gate = gates.popFirst() }
+            return part
         }
         self.gaps = gaps
     }
@@ -84,7 +98,13 @@ extension SuiteComparisons {
         }
     }
 
-    private func document(_ blocks: (Part) -> [Block]) -> Document {
+    private func document(_ body: (Part) -> [Block]) -> Document {
+        func blocks(_ part: Part) -> [Block] {
+            var blocks = body(part)
+            blocks.insert(contentsOf: part.introduction.map { .paragraph([.text($0)]) }, at: 1)
+            return blocks
+        }
+
         guard parts[0].suite != nil else { return Document(blocks(parts[0])) }
         let lead = conclusion.map { [Block.paragraph([.strong($0)])] } ?? []
         let missing = gaps.isEmpty ? [] : [Block.list(gaps.map { [.text("Not compared: \($0.text)")] })]
@@ -135,6 +155,7 @@ extension SuiteComparisons {
                 "run": content.provenance.run, "suite": content.suite.id,
                 "suite_version": content.suite.version,
                 "code_version": content.provenance.codeVersion, "command": content.provenance.command,
+                "suite_status": content.provenance.suiteStatus,
             ]
         }
         let last = parts[parts.count - 1].comparison
@@ -170,7 +191,7 @@ extension SuiteComparisons {
                 $0.comparison.unlikeScores + $0.comparison.unpairedModels + $0.comparison.notices
             }.uniqued(),
             "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
-            "uncompared_suites": suites.isEmpty ? nil : gaps,
+            "uncompared_suites": suites.isEmpty ? nil : gaps, "changes": entries(\.changes),
         ]
         return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
     }

@@ -238,6 +238,10 @@ extension ReportContent {
         public var reference: String?
         /// Known answers of the networks with official weights; nil if there are none.
         package var weightChecks: [WeightCheck]?
+        /// Tells the run from one with the same number in another database; nil in reports of earlier versions.
+        package var planHash: String?
+        /// nil for a run that is not part of its folder's last experiment.
+        package var suiteStatus: SuiteStatus?
 
         public init(
             weights: [Weights], deviations: [String] = [], codeVersion: String, machine: String,

@@ -90,6 +90,8 @@ extension ReportContent {
         try Self.requireOneQuantityPerMetric(contents)
         metrics = Self.metrics(of: contents)
         mainMetrics = contents.flatMap(\.mainMetrics).uniqued()
+        videoForms = contents.flatMap(\.videoForms).uniqued()
+        provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
         systems = contents.flatMap(\.systems).uniqued(by: \.id)
         // A value goes before the lack of one, whichever run has it.

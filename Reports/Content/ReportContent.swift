@@ -47,6 +47,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var margins: Margins?
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
+    /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
+    package var videoForms: [String] = []
     /// nil unless the run stops when its comparisons are decided.
     package var stopping: StoppingRule?
     /// The columns that come from runs that stopped early.

@@ -45,6 +45,16 @@ public struct Document: Sendable, Equatable {
         }
     }
 
+    /// The document with a notice below its title and below each single table, unless its results are current.
+    package func marked(_ status: SuiteStatus?) -> Document {
+        guard let status, let caution = status.caution else { return self }
+        let notice: [Span] = [.strong(status.label.withCapital + ":"), .text(" \(caution).")]
+        var document = self
+        document.blocks.insert(.notice(notice), at: min(1, blocks.count))
+        document.source = notice + [" "] + source
+        return document
+    }
+
     /// Removes the sentence about weights from all captions, for a document that has it once.
     mutating func removeWeightsNotes() {
         func shortened(_ block: Block) -> Block {

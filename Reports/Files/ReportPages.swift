@@ -8,7 +8,7 @@ package final class ReportPages {
 
     let sections: ReportSections
     package private(set) lazy var firstPage = FirstPage(sections)
-    private lazy var details = sections.document
+    private lazy var details = sections.document.marked(report.content.provenance.suiteStatus)
     private lazy var chart = firstPage.chart
 
     package init(_ report: Report) {

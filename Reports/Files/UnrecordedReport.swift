@@ -25,9 +25,10 @@ struct UnrecordedReport {
 
         var found: [Entry] = []
         if hasJSON { found.append(Entry(path: "report.json", group: .json)) }
+        if contains("compare.json", "\"i2vbench.comparison\"") { found += entries(["compare.json"], .json) }
         if hasHTML { found.append(Entry(path: "report.html", group: .html)) }
         for name in ["report.md", "details.md"] where starts(name, "# ") {
-            let isOurs = hasCompanion || contains(name, "## Provenance") && contains(name, "i2vbench")
+            let isOurs = hasCompanion || contains(name, "**Code:** i2vbench")
             if isOurs { found.append(Entry(path: name, group: .markdown)) }
         }
         if hasJSON || !latexTables.isEmpty { found.append(Entry(path: "report.tex", group: .latex)) }
@@ -48,8 +49,8 @@ struct UnrecordedReport {
     private var pictures: [Entry] {
         paths(in: "assets").compactMap { path in
             if path.hasSuffix(".svg") {
-                let isShown = ["report.md", "details.md"].contains { contains($0, "](\(path))") }
-                return isShown ? Entry(path: path, group: .charts) : nil
+                let isOurs = contains(path, #"<rect class="surface" width="100%" height="100%" rx="8"/>"#)
+                return isOurs ? Entry(path: path, group: .charts) : nil
             }
             guard path.contains(#/-[0-9a-f]{12}\.(png|gif)$/#) else { return nil }
             if path.hasPrefix("assets/" + SideBySide.filePrefix) {

@@ -38,6 +38,7 @@ package struct FirstPage {
     private let design: Design
     /// Suites that have not been run yet.
     private let missing: [String]
+    private let command: String?
 
     private static let wordsBeforeTable = 120
 
@@ -47,33 +48,67 @@ package struct FirstPage {
         self.init(title: sections.title, [MainTable.Source(sections: sections)], design: sections.design)
     }
 
-    /// - Parameter sources: at least one.
-    init(title: String, _ sources: [MainTable.Source], design: Design, missing: [String] = []) {
+    /// - Parameters:
+    ///   - sources: at least one.
+    ///   - names: of their suites in a sweep, without labels.
+    init(
+        title: String, _ sources: [MainTable.Source], design: Design, names: [String] = [],
+        missing: [String] = [], command: String? = nil
+    ) {
+        self.command = command
         self.title = Phrase.start(of: title, words: 14)
         self.design = design
         self.missing = missing
         let table = MainTable(sources, design: design)
         self.table = table
         categories = table.suites.map(CategoryResults.init)
-        var offered = zip(table.suites, categories).flatMap { suite, categories in
+        let upToDate = table.suites.upToDate.map(\.name)
+        let offered = zip(table.suites, categories).filter { upToDate.contains($0.0.name) }.flatMap {
+            suite, categories in
             (suite.findings + [categories.finding].compactMap(\.self)).map { finding in
                 var finding = finding
                 finding.suite = suite.name
                 return finding
             }
         }
-        if !missing.isEmpty {
-            let names = Phrase.list(missing.map { Phrase.abridged($0) }, atMost: 2, of: "suite")
-            offered.append(Finding(kind: .unfinished, title: "Not run yet:", text: names + "."))
-        }
         // The page has one table of categories, so it can show the numbers of only one such finding.
         var hasCategory = false
-        ranked = Finding.ranked(offered).filter { finding in
-            defer { hasCategory = hasCategory || finding.kind == .category }
-            return finding.kind != .category || !hasCategory
-        }
+        let status = [Self.status(of: table.suites, names: names, missing: missing)].compactMap(\.self)
+        ranked =
+            status
+            + Finding.ranked(offered).filter { finding in
+                defer { hasCategory = hasCategory || finding.kind == .category }
+                return finding.kind != .category || !hasCategory
+            }
         let opening = "# \(self.title) " + Self.introduction(table.suites).map(\.plain).joined()
         findings = Finding.top(of: ranked, words: Self.wordsBeforeTable - Phrase.wordCount(opening))
+    }
+
+    /// Says which suites are not current. It always leads the page.
+    private static func status(of suites: [PageSuite], names: [String], missing: [String]) -> Finding? {
+        func sentence(_ names: [String]) -> String {
+            Phrase.list(names.map { Phrase.abridged($0) }, atMost: 2, of: "suite") + "."
+        }
+
+        var findings: [Finding] = []
+        for status in [SuiteStatus.outdated, .unfinished] {
+            // A suite with pending videos has a finding of its own, which counts them.
+            let concerned = suites.indices.filter {
+                suites[$0].status == status && (status == .outdated || suites[$0].pendingVideos == 0)
+            }
+            guard !concerned.isEmpty, let caution = status.caution else { continue }
+            let text =
+                names.isEmpty ? caution : sentence(concerned.map { names[$0] }) + " " + caution.withCapital
+            findings.append(
+                Finding(kind: .unfinished, title: status.label.withCapital + ":", text: text + "."))
+        }
+        if !missing.isEmpty {
+            findings.append(Finding(kind: .unfinished, title: "Not run yet:", text: sentence(missing)))
+        }
+
+        guard var first = findings.first else { return nil }
+        for other in findings.dropFirst() { first.text += " " + other.plain }
+        return first
     }
 
     /// The position of the suite that the chart, the categories and the videos are about.
@@ -81,7 +116,9 @@ package struct FirstPage {
         let leading = ranked.first { $0.kind == .category } ?? ranked.first { $0.metric != nil }
         let suites = table.suites
         return leading.flatMap { finding in suites.firstIndex { $0.name == finding.suite } }
-            ?? suites.indices.max { suites[$0].variants.count < suites[$1].variants.count } ?? 0
+            ?? suites.indices.filter { suites[$0].status != .outdated }.max {
+                suites[$0].variants.count < suites[$1].variants.count
+            } ?? 0
     }
 
     private var featuredFindings: [Finding] { ranked.filter { $0.suite == table.suites[featured].name } }
@@ -124,7 +161,8 @@ package struct FirstPage {
                     caption: [.text(animation.videos.caption)]),
             ]
         }
-        return Document(blocks + SetUp(table.suites, design: design, missing: missing).blocks(links))
+        return Document(
+            blocks + SetUp(table.suites, design: design, missing: missing, command: command).blocks(links))
     }
 
     func markdown(chart: Chart?, animation: Animation?, links: Links) -> String {
@@ -203,5 +241,17 @@ package struct FirstPage {
             .text(size + ". "), .strong("\(start) with \(Phrase.list(kinds.map(\.words))):"),
             .text(" " + meaning),
         ]
+    }
+}
+
+extension PageSuite {
+    var status: SuiteStatus? { content.provenance.suiteStatus }
+}
+
+extension [PageSuite] {
+    /// Without the outdated suites, unless all are. Their findings and settings are those of another experiment.
+    var upToDate: [PageSuite] {
+        let others = filter { $0.status != .outdated }
+        return others.isEmpty ? self : others
     }
 }

@@ -3,20 +3,24 @@ struct SetUp {
     let suites: [PageSuite]
     let design: Design
     let missing: [String]
+    private let command: String
 
     private static let mostEntries = 12
     private static let mostNotes = 3
     /// In characters. Longer ones, which list many folders, are only in the details.
     private static let longestCommand = 400
 
-    init(_ suites: [PageSuite], design: Design, missing: [String]) {
+    /// - Parameter command: that of a sweep; nil for that of the first suite.
+    init(_ suites: [PageSuite], design: Design, missing: [String], command: String?) {
         self.suites = suites
         self.design = design
         self.missing = missing
+        self.command = (command ?? suites[0].content.provenance.command).split(whereSeparator: \.isNewline)
+            .joined(separator: " ")
     }
 
     func blocks(_ links: FirstPage.Links) -> [Block] {
-        let settings = SettingsSummary(suites.flatMap(\.content.systems), design)
+        let settings = SettingsSummary(suites.upToDate.flatMap(\.content.systems), design)
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
@@ -37,14 +41,6 @@ struct SetUp {
     private static func isWorthNaming(_ row: SettingsSummary.Row) -> Bool {
         ["generator-weights", "sampler", "steps", "text-guidance"].contains(row.name)
             || row.values[0].origins.contains { $0 != .standard && $0 != .suite }
-    }
-
-    /// That of a sweep's suite runs only this suite.
-    private var command: String {
-        let command = suites[0].content.provenance.command.split(whereSeparator: \.isNewline).joined(
-            separator: " ")
-        return suites[0].name.map { command.replacing(" --suite \(ShellText.quoted($0))", with: "") }
-            ?? command
     }
 
     private func listed(_ texts: [String], separator: String = "; ") -> String {
@@ -85,16 +81,8 @@ struct SetUp {
             suite.content.metrics.filter { !suite.sections.scoredMetrics.contains($0) }
         }
         let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
-        let forms = suites.map { suite in
-            let settings = Dictionary(suite.content.suite.protocolSettings.map { ($0.name, $0.value) }) {
-                first, _ in first
-            }
-            let frames = settings[ReportContent.Setting.Form.frames.rawValue]
-            return frames.flatMap { count in
-                settings[ReportContent.Setting.Form.size.rawValue].map { "\(count) frames of \($0)" }
-            }
-        }.uniqued()
-        let form = forms.count == 1 ? forms.compactMap(\.self) : []
+        let forms = suites.flatMap(\.content.videoForms).uniqued()
+        let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
         return listed(form + (gaps.isEmpty ? ["none failed"] : gaps) + unscored)
     }
 

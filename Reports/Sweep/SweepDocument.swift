@@ -2,22 +2,34 @@ import Foundation
 
 /// The report of a sweep over all its suites: a first page, and the means of all suites in its details.
 package struct SweepDocument {
-    package struct Suite: Sendable {
+    package struct Suite {
         package var name: String
         /// nil for a suite that has not been run yet.
-        package var report: Report?
+        package var pages: ReportPages?
 
-        package init(_ name: String, _ report: Report?) {
+        package init(_ name: String, _ pages: ReportPages?) {
             self.name = name
-            self.report = report
+            self.pages = pages
         }
     }
 
     private struct Part {
-        var name: String
-        var sections: ReportSections
+        var suite: String
+        var pages: ReportPages
+
+        var sections: ReportSections { pages.sections }
+        var folder: String { SweepDocument.folder(ofSuite: suite) }
+        var status: SuiteStatus { sections.content.provenance.suiteStatus ?? .current }
+        /// With its status, unless it is current.
+        var name: String { status == .current ? suite : "\(suite) (\(status.label))" }
     }
 
+    /// The folder of a suite's report. It has the suite's name, unless a results folder uses that for something else.
+    package static func folder(ofSuite name: String) -> String {
+        ["videos", "shards"].contains(name) ? "\(name)-report" : name
+    }
+
+    private let command: String?
     private let title: String
     private let parts: [Part]
     private let missing: [String]
@@ -28,82 +40,80 @@ package struct SweepDocument {
     /// With more values for a variant, the table gets a row for each suite and variant.
     private static let mostColumns = 8
 
-    package init(title: String, _ suites: [Suite]) {
+    package init(title: String, command: String? = nil, _ suites: [Suite]) {
         self.title = title
-        parts = suites.compactMap { suite in
-            suite.report.map { Part(name: suite.name, sections: ReportSections($0.titled)) }
-        }
-        missing = suites.filter { $0.report == nil }.map(\.name)
-        systems = suites.flatMap { $0.report?.content.systems ?? [] }.uniqued(by: \.id).withShortTitles
-        design = Design(suites.flatMap { $0.report?.content.systems ?? [] }.uniqued(by: \.id))
+        self.command = command
+        parts = suites.compactMap { suite in suite.pages.map { Part(suite: suite.name, pages: $0) } }
+        missing = suites.filter { $0.pages == nil }.map(\.name)
+
+        // An outdated suite may have a variant of the same name with other settings.
+        let ordered = parts.filter { $0.status != .outdated } + parts.filter { $0.status == .outdated }
+        let all = ordered.flatMap(\.pages.report.content.systems).uniqued(by: \.id)
+        systems = all.withShortTitles
+        design = Design(all)
     }
+
+    private var hasOneSuite: Bool { parts.count + missing.count == 1 }
 
     /// nil if no suite has been run yet.
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
-        let isAlone = parts.count + missing.count == 1
-        let sources = parts.map { MainTable.Source(name: isAlone ? nil : $0.name, sections: $0.sections) }
+        if hasOneSuite { return parts[0].pages.firstPage }
+        let sources = parts.map { MainTable.Source(name: $0.name, sections: $0.sections) }
         return FirstPage(
-            title: isAlone ? parts[0].sections.title : title, sources, design: design, missing: missing)
+            title: title, sources, design: design, names: parts.map(\.suite), missing: missing,
+            command: command)
     }
 
     /// Writes `report.md`, `details.md` and `report.html`, if they are among the formats. A file that would not change keeps
     /// its date.
     ///
-    /// The report of each suite has to be in a folder of its name.
-    package func write(to folder: URL, formats: Set<ReportFormat> = ReportFormat.standard) throws {
-        func write(_ text: String, _ name: String) throws {
-            let file = folder.appendingPathComponent(name)
-            if (try? String(contentsOf: file, encoding: .utf8)) != text { try Report.write(text, to: file) }
-        }
-        guard let page, !formats.isDisjoint(with: [.markdown, .html]) else { return }
+    /// The report of each suite has to be in its subfolder.
+    package func write(to folder: ReportFolder, formats: Set<ReportFormat> = ReportFormat.standard) throws {
+        guard !formats.isDisjoint(with: [.markdown, .html]), let page else { return }
         let chart = page.chart
-        let animation = animation(of: page, in: folder)
-        if let chart { try write(chart.svg, chart.path) }
+        if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
+
+        let featured = part(named: page.featuredSuite)
+        let animation = featured.pages.animation.map {
+            FirstPage.Animation(path: "\(featured.folder)/\($0.path)", videos: $0.videos)
+        }
         if formats.contains(.markdown) {
             let renderer = MarkdownRenderer(splitsTables: false)
             let name = MarkdownRenderer.detailsFileName
             let links = links(details: name, page: renderer.fileName, ofSuite: name)
-            try write(page.markdown(chart: chart, animation: animation, links: links), renderer.fileName)
-            try write(renderer.render(details { "\($0)/\(renderer.fileName)" }), name)
+            let text = page.markdown(chart: chart, animation: animation, links: links)
+            try folder.writeIfChanged(text, as: renderer.fileName, in: .markdown)
+            let details = details { "\(Self.folder(ofSuite: $0))/\(renderer.fileName)" }
+            try folder.writeIfChanged(renderer.render(details), as: name, in: .markdown)
         }
         if formats.contains(.html) {
-            let renderer = try HTMLRenderer(title: title) {
-                try? Data(contentsOf: folder.appendingPathComponent($0))
+            let renderer = try HTMLRenderer(title: title) { [url = folder.url] in
+                try? Data(contentsOf: url.appendingPathComponent($0))
             }
             let name = renderer.fileName
             let links = links(details: FirstPage.Links.detailsAnchor, page: name, ofSuite: name)
+            let details = details { "\(Self.folder(ofSuite: $0))/\(name)" }
             let body =
                 renderer.firstPage(page.document(chart: chart, animation: animation, links: links))
-                + renderer.part([.heading(1, "Details")] + details { "\($0)/\(name)" }.blocks.dropFirst())
-            try write(HTMLRenderer.page(title: title, body: body), name)
+                + renderer.part([.heading(1, "Details")] + details.blocks.dropFirst())
+            try folder.writeIfChanged(HTMLRenderer.page(title: title, body: body), as: name, in: .html)
         }
     }
+
+    /// - Parameter name: nil on the page of a single suite.
+    private func part(named name: String?) -> Part { parts.first { $0.name == name } ?? parts[0] }
 
     /// - Parameters:
     ///   - page: the name of a suite's first page.
     ///   - ofSuite: the name of its details.
     private func links(details: String, page: String, ofSuite: String) -> FirstPage.Links {
-        let only = parts.count + missing.count == 1 ? parts[0].name : nil
-        let first = parts[0].name
+        let only = hasOneSuite ? parts[0] : nil
         return FirstPage.Links(
-            details: only.map { "\($0)/\(ofSuite)" } ?? details,
-            categories: { "\($0 ?? first)/\(ofSuite)\(FirstPage.Links.categoriesAnchor)" },
-            suite: { "\($0)/\(page)" },
-            files: only.map { [.reference("Report of \($0)", to: "\($0)/\(page)")] } ?? [])
-    }
-
-    /// That of the featured suite's own page.
-    private func animation(of page: FirstPage, in folder: URL) -> FirstPage.Animation? {
-        let part = parts.first { $0.name == page.featuredSuite } ?? parts[0]
-        let assets = "\(part.name)/assets"
-        let names =
-            (try? FileManager.default.contentsOfDirectory(atPath: folder.appendingPathComponent(assets).path))
-            ?? []
-        guard let name = names.sorted().first(where: { $0.hasPrefix(SideBySide.filePrefix) }),
-            let videos = FirstPage(part.sections).sideBySide
-        else { return nil }
-        return FirstPage.Animation(path: "\(assets)/\(name)", videos: videos)
+            details: only.map { "\($0.folder)/\(ofSuite)" } ?? details,
+            categories: { "\(part(named: $0).folder)/\(ofSuite)\(FirstPage.Links.categoriesAnchor)" },
+            suite: { "\(part(named: $0).folder)/\(page)" },
+            files: only.map { [.reference("Report of \($0.suite)", to: "\($0.folder)/\(page)")] } ?? [])
     }
 
     /// All means, all settings, and the first finding of each suite.
@@ -118,19 +128,18 @@ package struct SweepDocument {
             let sections = part.sections
             let failed =
                 sections.content.allFailures.count + sections.content.setGaps.count(where: \.isFailure)
-            let isUnfinished = sections.content.scores.contains { $0.cause == .plain(.pending) }
             let facts = [
                 sections.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
-                isUnfinished ? "unfinished" : nil,
+                part.status.caution,
             ]
             guard let conclusion = Finding.ranked(PageSuite(whole: sections).findings).first?.spans else {
                 return [
-                    .link(part.name, to: link(part.name)),
+                    .link(part.name, to: link(part.suite)),
                     .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),
                 ]
             }
             return [
-                .link(part.name, to: link(part.name)),
+                .link(part.name, to: link(part.suite)),
                 .text(": \(facts.compactMap(\.self).joined(separator: "; ")). "),
             ] + conclusion
         }

@@ -120,6 +120,7 @@ struct EventProcessTests {
                 sql: """
                     DROP VIEW current_frames; DROP VIEW current_events; DROP VIEW frame_values; DROP VIEW video_events;
                     DROP VIEW event_counts; DROP TABLE inspection; DROP TABLE run_frames;
+                    DROP VIEW experiments; DROP VIEW experiment_suites; DROP TABLE recorded_suite; DROP TABLE recorded_experiment;
                     UPDATE grdb_migrations SET identifier = '12-views'; PRAGMA user_version = 13
                     """)
         }

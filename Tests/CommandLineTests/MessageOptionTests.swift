@@ -37,7 +37,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
         "Reports/Compare": ["compare"],
-        "Reports/Page/SetUp": ["sweep"],
+        "Sources/Evaluation/Harness/Experiment/ExperimentResults": ["show"],
         "Benchmarks/Dataset": generating,
         "": evaluating,
     ]

@@ -209,9 +209,14 @@ import Testing
             let content = ablation(metrics: metrics, samples: 9) { toggles, _ in
                 index == 27 && !toggles.spatialConditioning ? 0.2 : 0
             }
-            return SweepDocument.Suite("set-\(index)", try Report(content, bootstrap: .init(resamples: 50)))
+            return SweepDocument.Suite(
+                "set-\(index)", ReportPages(try Report(content, bootstrap: .init(resamples: 50))))
         }
-        let page = try WrittenPage { try SweepDocument(title: "Sweep", suites).write(to: $0) }
+        let page = try WrittenPage { url in
+            try ReportFolder.update(url, replacing: []) {
+                try SweepDocument(title: "Sweep", suites).write(to: $0)
+            }
+        }
         #expect(page.lines.count <= 100)
         #expect(page.wordsBeforeTable <= 120)
         #expect(page.findings[0].hasPrefix("set-27: S.Cond matters most."))

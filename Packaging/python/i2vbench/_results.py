@@ -177,6 +177,12 @@ class Result:
         return Path(self._record["report"]).parent
 
     @property
+    def status(self) -> Optional[str]:
+        """``"current"``, ``"outdated"`` or ``"unfinished"``; None for a run of an earlier experiment."""
+        status = self._record.get("suite_status")
+        return None if status is None else str(status)
+
+    @property
     def reference(self) -> str:
         """The name of this run for commands such as ``i2vbench show``: ``FOLDER:NUMBER``."""
         return str(self._record.get("run") or f"{self.folder}:{self._record['content']['provenance']['run']}")

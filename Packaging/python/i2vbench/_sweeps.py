@@ -7,6 +7,7 @@ import html
 import importlib
 import json
 import os
+import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -21,8 +22,12 @@ class SweepResult(Mapping[str, Result]):
     """The results of a sweep by suite, in the plan's order: ``results["ucf-101"]`` is a :class:`Result`."""
 
     def __init__(self, results: Sequence[Result]) -> None:
-        # Each suite's report is in a folder with the suite's name.
-        self._results = {result.folder.name: result for result in results}
+        records = [result.to_dict() for result in results]
+        self._results = {record.get("suite_name") or result.folder.name: result for record, result in zip(records, results)}
+        #: ``"current"``, ``"outdated"``, ``"unfinished"`` or ``"not run"`` for every suite of the plan, selected or not.
+        self.statuses: dict[str, str] = {
+            entry["suite"]: entry["status"] for record in records for entry in record.get("suite_statuses", [])
+        }
 
     def __getitem__(self, suite: str) -> Result:
         if suite not in self._results:
@@ -71,10 +76,14 @@ class SweepResult(Mapping[str, Result]):
         return joined.reset_index(level="suite").reset_index(drop=True)
 
     def __repr__(self) -> str:
-        return "\n\n".join(f"{suite}\n{result!r}" for suite, result in self.items())
+        return "\n\n".join([f"{suite}\n{result!r}" for suite, result in self.items()] + self._cautions())
 
     def _repr_html_(self) -> str:
-        return "".join(f"<h4>{html.escape(suite)}</h4>{result._repr_html_()}" for suite, result in self.items())
+        tables = [f"<h4>{html.escape(suite)}</h4>{result._repr_html_()}" for suite, result in self.items()]
+        return "".join(tables + [f"<p>{html.escape(line)}</p>" for line in self._cautions()])
+
+    def _cautions(self) -> list[str]:
+        return [f"{suite}: {status}" for suite, status in self.statuses.items() if status != "current"]
 
 
 def sweep(
@@ -141,7 +150,7 @@ def load(run: PathLike, *, suite: str | None = None) -> Result:
     if suite is not None:
         if suite not in runs:
             raise KeyError(f"{suite!r} is not a suite of {run}; its suites are {', '.join(runs) or 'none'}")
-        return _load(runs[suite])
+        return _load(runs[suite]["reference"], runs[suite])
     if len(runs) > 1:
         raise ValueError(f"{run} has the suites {', '.join(runs)}; choose one with suite=, or use load_sweep()")
     return _load(os.fspath(run))
@@ -152,18 +161,24 @@ def load_sweep(folder: PathLike) -> SweepResult:
     runs = _current_runs(folder)
     if not runs:
         raise ValueError(f"{folder} does not contain a sweep; use load()")
-    return SweepResult([_load(reference) for reference in runs.values()])
+    return SweepResult([_load(run["reference"], run) for run in runs.values()])
 
 
-def _current_runs(folder: PathLike) -> dict[str, str]:
-    """The latest run of each suite of a sweep, by the suite's name. Empty if the folder is not that of a sweep."""
+def _current_runs(folder: PathLike) -> dict[str, dict[str, Any]]:
+    """The run of each suite of the last experiment, by the suite's name. Empty if the folder is not that of a sweep."""
     runs = json.loads(execute(["runs", "--json", "--", os.path.abspath(folder)], progress=False)[0])
     runs.sort(key=lambda run: run.get("position", 0))
-    return {run["report_folder"]: run["reference"] for run in runs if run["current"] and run.get("report_folder")}
+    return {run["name"]: run for run in runs if run.get("suite_status") and run.get("report_folder")}
 
 
-def _load(reference: str) -> Result:
+def _load(reference: str, listed: Mapping[str, Any] | None = None) -> Result:
+    """Loads a run. ``listed`` is its entry in ``i2vbench runs``, which knows the other suites and unmerged shards."""
     # The program would take a folder that is named like a number for the number of a run.
     output, _ = execute(["show", "--summary", "--", os.path.abspath(reference)], progress=False)
     record = json.loads(output)
-    return Result(record, is_complete=record["state"] == "finished")
+    if listed is not None:
+        record.update({key: listed[key] for key in ("suite_status", "suite_statuses")})
+    is_outdated = record.get("suite_status") == "outdated"
+    if is_outdated:
+        warnings.warn(f"the results of {record['suite_name']} are outdated; run its plan again", stacklevel=3)
+    return Result(record, is_complete=record["state"] == "finished" and not is_outdated)

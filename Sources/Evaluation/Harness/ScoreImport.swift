@@ -37,6 +37,8 @@ package struct ScoreImport {
             throw RunnerError.unknownName(kind: "metric", odd, metrics)
         }
         let resolved = try plan(table, metrics, file: file, command: command)
+        try ReportFolder(URL(fileURLWithPath: folder.path, isDirectory: true)).requireFree(
+            ReportFolder.mainFiles)
         let home = URL(fileURLWithPath: try folder.make(), isDirectory: true)
         let store = try Store(path: home.appendingPathComponent("store.sqlite").path)
         defer { try? store.close() }
@@ -47,11 +49,13 @@ package struct ScoreImport {
         let unreadable = isKnown ? [] : try keep(table, of: resolved.plan, as: run, in: store)
         _ = try CarriedRows(storingFor: resolved, run: run, in: store)
         let report = try RunReport(store: store, run: run)
-        try ReportWriter().write(JoinedReport(report, home: home), to: home)
+        let files = ResultFiles(of: store, in: home)
+        try files.retire(pending: [nil])
+        let written = try files.write(report, to: home)
         var outcome = RunOutcome(run: run, planHash: try resolved.plan.hash)
         outcome.finishedScores = table.entries.count
         return (
-            EvaluationReport(report: try report.report(), outcome: outcome, folder: home), table.strays,
+            EvaluationReport(report: written, outcome: outcome, folder: home), table.strays,
             unreadable
         )
     }

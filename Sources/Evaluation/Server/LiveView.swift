@@ -192,10 +192,12 @@ extension LiveView {
                 continue
             }
             let store = results.store
-            let current = try store.currentRuns()
-            if let latest = current.latest, !current.suites.isEmpty {
-                let title = HTMLText.escaped(SweepResults.title(of: current, in: store))
-                let suites = HTMLText.escaped(current.suites.map(\.name).joined(separator: ", "))
+            let last = try store.lastExperiment()
+            if let last, last.isSweep {
+                let experiment = try ExperimentResults(in: store, experiment: last)
+                let latest = experiment.leadingRun.id
+                let title = HTMLText.escaped(experiment.title)
+                let suites = HTMLText.escaped(experiment.statusText)
                 let note = results.shards.map { ". " + HTMLText.escaped($0.note) } ?? ""
                 sweeps.append(
                     "<li><a href=\"sweep?run=\(number):\(latest)\">\(title)</a>: \(suites)\(note)</li>")
@@ -207,12 +209,13 @@ extension LiveView {
                     failed: units.count { $0.status == .failed })
                 let title = "\(folder):\(run.id)"
                 let state = Self.state(of: run, isUnmerged: results.shards != nil)
+                let status = last?.suites.first { $0.run == run.id }?.status.label ?? "earlier"
                 let name = "\(number):\(run.id)"
                 rows.append(
                     """
                     <tr><td><a href="run?run=\(name)">\(HTMLText.escaped(title))</a></td>\
                     <td>\(HTMLText.escaped(Self.suiteTitle(of: run)))</td><td>\(state)</td>\
-                    <td>\(bar)</td><td>\(HTMLText.escaped(run.started))</td></tr>
+                    <td>\(bar)</td><td>\(HTMLText.escaped(run.started))</td><td>\(status)</td></tr>
                     """)
                 options.append("<option value=\"\(name)\">\(HTMLText.escaped(title))</option>")
             }
@@ -224,7 +227,7 @@ extension LiveView {
             """
             <h1>Runs</h1>\(sweeps.isEmpty ? "" : "<ul data-live>\(sweeps.joined())</ul>")
             <div class="table" data-live><table><thead><tr><th>Run</th><th>Suite</th><th>State</th><th>Videos</th>\
-            <th>Started</th></tr></thead><tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
+            <th>Started</th><th>Status</th></tr></thead><tbody>\(rows.joined(separator: "\n"))</tbody></table></div>
             <h2>Compare two runs</h2>
             <form action="compare"><select name="first" aria-label="First run">\(choices)</select>
             <select name="second" aria-label="Second run">\(second)</select> <button>Compare</button></form>
@@ -263,7 +266,8 @@ extension LiveView {
             ]
         }
         let renderer = try HTMLRenderer(title: "", anchors: "report?run=\(place.name)")
-        let summary = renderer.part(status.report.overview)
+        let summary = renderer.part(
+            Document(status.report.overview).marked(status.report.content.provenance.suiteStatus).blocks)
         let record = status.record
         let ended = record.finished.map { ", ended " + HTMLText.escaped($0) } ?? ""
         return Self.page(
@@ -288,11 +292,11 @@ extension LiveView {
 
     /// All suites of the sweep that a store holds; nil if it holds none.
     private func sweep(_ place: Place) throws -> String? {
-        guard let results = try SweepResults(in: place.store) else { return nil }
-        let suites = try place.store.currentRuns().suites
+        let results = try ExperimentResults(in: place.store)
+        guard results.isSweep else { return nil }
         let store = place.name.prefix { $0 != ":" }
-        let document = results.document.details { name in
-            "report?run=\(store):\(suites.first { $0.name == name }?.run ?? place.run)"
+        let document = try results.document { ReportPages(try $0.report().report()) }.details { name in
+            "report?run=\(store):\(results.runs.first { $0.name == name }?.id ?? place.run)"
         }
         let note = place.note.map { [Block.paragraph([.text($0)])] } ?? []
         let body = try HTMLRenderer(title: "").part(note + document.blocks)

@@ -12,7 +12,7 @@ enum Migrations {
     private static let steps = [
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
-        ("13-events", events), ("14-settings", settings),
+        ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }

@@ -19,8 +19,9 @@ public struct RunRequest: Sendable, Hashable {
     public var codeVersion: String
     /// Processor, cores, memory and operating system as JSON.
     public var machine: String
-    /// Whether a finished run becomes the one that was last requested. The suites of a repeated sweep already are, in their order.
-    package var movesToEnd = true
+    package var role = ExperimentRole.alone
+
+    var availableColumns: [String] { metrics.filter { $0.unavailable == nil }.map(\.column) }
 
     public init(
         planHash: String, plan: String, suite: SuiteRecord, samples: [SampleRecord],

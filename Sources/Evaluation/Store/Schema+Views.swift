@@ -1,8 +1,8 @@
 // The views are the stable SQL interface that `docs/database.md` describes: their names and columns stay as they are.
 extension Schema {
     static let views =
-        olderViews + "\n\n" + runViews + "\n\n" + resultViews + "\n\n" + frameViews
-        + "\n\n" + settingsView
+        [olderViews, experimentViews, runViews, resultViews, frameViews, settingsView].joined(
+            separator: "\n\n")
 
     /// The views that a store with this `user_version` has from this program. Any other is the user's.
     static func viewNames(inVersion version: Int) -> [String] {
@@ -16,6 +16,7 @@ extension Schema {
         ]
         return older + (version < 13 ? [] : newer) + (version < 14 ? [] : frameViewNames)
             + (version < 15 ? [] : ["variant_settings"])
+            + (version < 16 ? [] : ["experiments", "experiment_suites"])
     }
 
     private static let olderViews = """
@@ -100,24 +101,6 @@ extension Schema {
 
     /// What runs consist of. `IF NOT EXISTS` keeps a table or view of the user's that has had such a name before.
     private static let runViews = """
-        -- A run is current if it was the last one requested. If that one belongs to a sweep, so is the last run of each other suite
-        -- of its plan.
-        CREATE VIEW IF NOT EXISTS runs AS
-        WITH listed AS MATERIALIZED (
-            SELECT run.id, requested, json_extract(plan, '$.reportFolder') AS folder, suite.name,
-                coalesce(json_extract(plan, '$.suite.dataName'), suite.title) AS title, state,
-                started, finished, json_extract(plan, '$.command') AS command
-            FROM run JOIN suite ON suite.id = run.suite
-        ), latest AS MATERIALIZED (
-            SELECT json_extract(plan, '$.sweep.suites') AS suites FROM run ORDER BY requested DESC, id DESC LIMIT 1
-        )
-        SELECT id AS run, coalesce(folder, name) AS suite, title,
-            row_number() OVER (PARTITION BY folder ORDER BY requested DESC, id DESC) = 1
-                AND (folder IS NULL) = first_value(folder IS NULL) OVER (ORDER BY requested DESC, id DESC)
-                AND (suites IS NULL OR folder IN (SELECT value FROM json_each(suites))) AS is_current,
-            state, started, finished, command
-        FROM listed, latest;
-
         -- The models and ablation variants of a run. `short_name` leaves out the model's name where there is only one.
         CREATE VIEW IF NOT EXISTS variants AS
         WITH planned AS MATERIALIZED (

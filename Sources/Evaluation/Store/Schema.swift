@@ -37,7 +37,7 @@ enum Schema {
             provenance TEXT NOT NULL
         ) STRICT;
 
-        -- One plan. Running it again continues the same row, but a finished run never changes: a plan has several where its metrics
+        -- One plan of one suite. Running it again continues the same row, but a finished run never changes: a plan has several where its metrics
         -- had other weights. `session` numbers the times that work began; an ended run shows no costs of later ones.
         -- `requested` orders the runs by the last time that a command asked for each. `has_carried` is 0 where `carried_metric`
         -- was never filled: in runs of earlier formats.
@@ -58,6 +58,30 @@ enum Schema {
         ) STRICT;
 
         CREATE INDEX run_by_plan ON run (plan_hash);
+
+        -- What a command was asked to evaluate; `ExperimentRecord` describes the columns. The folder stands for the last one.
+        CREATE TABLE recorded_experiment (
+            id INTEGER PRIMARY KEY,
+            name TEXT,
+            command TEXT NOT NULL,
+            plan TEXT,
+            last_suite INTEGER NOT NULL,
+            started TEXT NOT NULL,
+            requested REAL NOT NULL
+        ) STRICT;
+
+        -- All suites of an experiment, selected or not. `plan_key` identifies the resolved plan, if that is known. `coverage` says
+        -- whether `run` has all variants of that plan, some of them, or another plan.
+        CREATE TABLE recorded_suite (
+            experiment INTEGER NOT NULL REFERENCES recorded_experiment ON DELETE CASCADE,
+            position INTEGER NOT NULL,
+            name TEXT,
+            plan_key TEXT,
+            generators TEXT NOT NULL DEFAULT '[]' CHECK (json_valid(generators)),
+            run INTEGER REFERENCES run ON DELETE SET NULL,
+            coverage TEXT NOT NULL CHECK (coverage IN ('all', 'some', 'outdated')),
+            PRIMARY KEY (experiment, position)
+        ) STRICT, WITHOUT ROWID;
 
         -- The samples that a run covers; `position` is the place in the suite.
         CREATE TABLE run_sample (

@@ -52,7 +52,7 @@ extension Store {
     ///
     /// - Parameters:
     ///   - base: the folder's own store, if it has one.
-    ///   - shards: their stores. The plan of the last one counts as the last requested.
+    ///   - shards: their stores. The experiment of the last one counts.
     package static func overview(of base: String?, shards: [String]) throws -> Store {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         do {
@@ -74,6 +74,7 @@ extension Store {
                     try rows.copyResults(withFeatures: false)
                     try rows.anchorPaths(at: shard)
                     try rows.markRunsAsPending()
+                    if shard == shards.last { try rows.copyLastExperiment() }
                 }
             }
         }
@@ -106,6 +107,9 @@ extension Store {
             try rows.checkAgreement(self.path, other)
             try rows.copyResults(withFeatures: true)
             if withEndedRuns { try rows.copyEndedRuns() }
+            if try rows.database.number("SELECT 1 FROM main.recorded_experiment", []) == nil {
+                try rows.copyLastExperiment()
+            }
             isComplete = try rows.hasEveryVideo()
         }
         try relativizePaths()
@@ -289,22 +293,29 @@ private struct AttachedRows {
         )
     }
 
-    /// Makes the runs of the other store the last requested ones. Those that are not finished here still have work to do.
+    /// The runs of the other store that are not finished here still have work to do.
     func markRunsAsPending() throws {
-        let runs = try Int64.fetchAll(
-            database,
+        try database.execute(
             sql: """
-                SELECT own FROM temp.same JOIN other.run AS theirs ON theirs.id = number
-                WHERE kind = 'run' ORDER BY theirs.requested, theirs.id
+                UPDATE main.run SET state = 'interrupted'
+                WHERE state <> 'finished' AND id IN (SELECT own FROM temp.same WHERE kind = 'run')
                 """)
-        for run in runs {
-            try database.execute(
-                sql: """
-                    UPDATE main.run SET requested = (SELECT max(requested) + 1 FROM main.run),
-                        state = CASE state WHEN 'finished' THEN state ELSE 'interrupted' END
-                    WHERE id = ?
-                    """, arguments: [run])
-        }
+    }
+
+    /// Makes the last experiment of the other store the last one here. A suite that has no run there keeps the one that it has here.
+    func copyLastExperiment() throws {
+        let theirs = "(SELECT max(id) FROM other.recorded_experiment)"
+        try copy("recorded_experiment", where: "theirs.id = \(theirs)")
+        try database.execute(
+            sql: """
+                INSERT INTO main.recorded_suite
+                SELECT :new, theirs.position, theirs.name, theirs.plan_key, theirs.generators, coalesce(own, earlier.run),
+                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END
+                FROM other.recorded_suite AS theirs
+                LEFT JOIN temp.same ON kind = 'run' AND number = theirs.run
+                LEFT JOIN main.recorded_suite AS earlier ON earlier.experiment = :new - 1 AND earlier.name = theirs.name
+                WHERE theirs.experiment = \(theirs)
+                """, arguments: ["new": database.lastInsertedRowID])
     }
 
     /// Finds the run of the same plan for each run of the other store, or makes one. Of runs with other weights or settings for a
@@ -315,7 +326,8 @@ private struct AttachedRows {
                 database,
                 sql: """
                     SELECT run.id FROM main.run AS run JOIN other.run AS theirs ON theirs.plan_hash = run.plan_hash
-                    WHERE theirs.id = ? AND NOT EXISTS (
+                    WHERE theirs.id = ? AND json_extract(run.plan, '$.reportFolder') IS json_extract(theirs.plan, '$.reportFolder')
+                    AND NOT EXISTS (
                         SELECT 1 FROM main.run_metric AS own_metric
                         JOIN other.run_metric AS their_metric ON their_metric.metric = own_metric.metric
                         WHERE own_metric.run = run.id AND their_metric.run = theirs.id
@@ -328,7 +340,7 @@ private struct AttachedRows {
                 own = database.lastInsertedRowID
                 try database.execute(
                     sql:
-                        "UPDATE main.run SET state = 'partial', requested = (SELECT max(requested) + 1 FROM main.run) WHERE id = ?",
+                        "UPDATE main.run SET state = 'interrupted', requested = (SELECT max(requested) + 1 FROM main.run) WHERE id = ?",
                     arguments: [own])
             }
             try database.execute(

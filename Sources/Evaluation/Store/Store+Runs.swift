@@ -2,8 +2,8 @@ internal import Foundation
 internal import GRDB
 
 extension Store {
-    /// Records a plan and all videos that it needs, in one transaction. The same plan always gives the same run, unless a
-    /// finished one had other weights or settings for its metrics.
+    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite always gives
+    /// the same run, unless a finished one had other weights or settings for its metrics.
     ///
     /// Videos that another run has already generated are shared. A finished run keeps its videos, state and times.
     /// - Returns: the id of the run.
@@ -11,13 +11,14 @@ extension Store {
         try write { database in
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
+            let recorder = ExperimentRecorder(database: database, date: self.clock())
             let known = try Self.run(of: request, in: database)
             if let known, known.isFinished {
                 // A file that nothing changes in keeps its date, which tells that the report is up to date.
                 try database.execute(
                     sql: "UPDATE run SET plan = :plan WHERE id = :run AND plan <> :plan",
                     arguments: ["plan": request.plan, "run": known.id])
-                if request.movesToEnd { try Self.markRequested(known.id, in: database) }
+                try recorder.record(known.id, of: request)
                 return known.id
             }
             let columns = try String.fetchAll(
@@ -59,12 +60,13 @@ extension Store {
                 try Self.insert(system, at: position, of: request, run: run, in: database)
             }
             try Self.renewLinks(of: run, was: columns, request.metrics, in: database)
+            try recorder.record(run, of: request)
             try Self.markRequested(run, in: database)
             return run
         }
     }
 
-    private static func markRequested(_ run: Int64, in database: Database) throws {
+    static func markRequested(_ run: Int64, in database: Database) throws {
         try database.execute(
             sql: """
                 UPDATE run SET requested = (SELECT max(requested) + 1 FROM run)
@@ -72,18 +74,7 @@ extension Store {
                 """, arguments: ["run": run])
     }
 
-    /// Whether these plans are finished, and were the last ones to be requested, in this order.
-    package func areLastRequested(_ requests: [RunRequest]) throws -> Bool {
-        try read { database in
-            let known = try requests.map { try Self.run(of: $0, in: database) }
-            let last = try Int64.fetchAll(
-                database, sql: "SELECT id FROM run ORDER BY requested DESC, id DESC LIMIT ?",
-                arguments: [requests.count])
-            return known.allSatisfy { $0?.isFinished == true } && known.map { $0?.id } == last.reversed()
-        }
-    }
-
-    /// Ids of all runs; the one that was last requested comes first. A results folder stands for that one.
+    /// Ids of all runs; the one that was last requested comes first.
     package func runsByRequest() throws -> [Int64] {
         try fetch("SELECT id FROM run ORDER BY requested DESC, id DESC") { $0["id"] }
     }
@@ -148,13 +139,14 @@ extension Store {
     private static func run(of request: RunRequest, in database: Database) throws -> (
         id: Int64, isFinished: Bool
     )? {
-        let columns = request.metrics.filter { $0.unavailable == nil }.map(\.column)
+        let columns = request.availableColumns
         let lacking = request.metrics.filter { $0.unavailable != nil }.map(\.id)
         return try Row.fetchOne(
             database,
             sql: """
                 SELECT id, state = 'finished' AS is_finished FROM run
-                WHERE plan_hash = :plan AND (state <> 'finished' OR NOT EXISTS (
+                WHERE plan_hash = :plan AND \(Schema.suiteOfRun) IS json_extract(:text, '$.reportFolder')
+                AND (state <> 'finished' OR NOT EXISTS (
                     SELECT value FROM json_each(:columns) EXCEPT
                     SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id))
                 AND NOT EXISTS (
@@ -163,10 +155,15 @@ extension Store {
                 ORDER BY is_finished DESC, id DESC LIMIT 1
                 """,
             arguments: [
-                "plan": request.planHash, "columns": try CanonicalJSON.text(columns),
+                "plan": request.planHash, "text": request.plan, "columns": try CanonicalJSON.text(columns),
                 "lacking": try CanonicalJSON.text(lacking),
             ]
         ).map { ($0["id"], $0["is_finished"]) }
+    }
+
+    /// The run that registering a plan would continue or find finished.
+    package func run(of request: RunRequest) throws -> Int64? {
+        try read { try Self.run(of: request, in: $0)?.id }
     }
 
     /// Whether a run of the plan, with the same weights, has everything.

@@ -26,7 +26,7 @@ public final class Store: Sendable {
     let database: DatabaseQueue
     let claims: ClaimFile?
     let busySeconds: Double
-    private let clock: @Sendable () -> Date
+    let clock: @Sendable () -> Date
 
     /// Opens the store at `path`.
     ///
@@ -211,8 +211,12 @@ extension Store {
 
     /// The file that lies beside this store as a recorded one lay beside it in a former folder; nil if there is none.
     private func moved(_ path: String) -> String? {
-        formerFolders.lazy.compactMap { RelativePath.moved(path, with: $0, to: self.folder) }
-            .first(where: FileManager.default.fileExists)
+        placesAfterMove(of: path).first(where: FileManager.default.fileExists)
+    }
+
+    /// Where a path would be if it had moved with the store, from each of its former folders.
+    package func placesAfterMove(of path: String) -> [String] {
+        formerFolders.compactMap { RelativePath.moved(path, with: $0, to: folder) }
     }
 
     /// Returns `path` as the store records it: relative if it is inside the store's folder, otherwise absolute.

@@ -14,7 +14,7 @@ struct CompareCommand: ExampleCommand {
             runs have the same samples, seeds and reference videos. --out and --json add the results by category.
 
             Models with the same name are compared. To compare others, name them with --system and \
-            --baseline. Sweeps are compared suite by suite.
+            --baseline. Sweeps are compared suite by suite, and cannot pass unless all suites are current.
 
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
@@ -99,8 +99,12 @@ struct CompareCommand: ExampleCommand {
         let result = try compare(united.map(\.reports), of: pairing)
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)
-            try Report.write(result.document, to: folder, formats: ReportFormat.text)
-            try Report.write(result.json(), to: folder.appendingPathComponent("compare.json"))
+            try ReportFolder.update(
+                folder, replacing: ReportFolder.Group.all(of: ReportFormat.text), note: printToStandardError
+            ) {
+                try $0.write(result.document, formats: ReportFormat.text)
+                try $0.write(result.json(), as: "compare.json", in: .json)
+            }
         }
         if json {
             print(try result.json(), terminator: "")
@@ -133,15 +137,21 @@ struct CompareCommand: ExampleCommand {
         var gaps = pairing.gaps
         var firstError: ReportError?
         for (runs, reports) in zip(pairing.pairs, reports) {
-            let isChecked =
-                checked.map { ids in reports.flatMap(\.content.metrics).contains { ids.contains($0.id) } }
-                ?? true
+            let hasMetric = checked.map { ids in
+                reports.flatMap(\.content.metrics).contains { ids.contains($0.id) }
+            }
+            let isChecked = hasMetric != false || runs.caution != nil
             do {
                 let comparison = try RunComparison(
                     reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
                     allowed: allowances ?? Allowances())
-                let gate = failIfWorse && isChecked ? RegressionGate(comparison, metrics: checked) : nil
-                parts.append(.init(suite: runs.suite, comparison: comparison, gate: gate))
+                let gate =
+                    failIfWorse && isChecked
+                    ? RegressionGate(comparison, metrics: checked, obstacle: runs.caution) : nil
+                var part = SuiteComparisons.Part(suite: runs.suite, comparison: comparison, gate: gate)
+                part.caution = runs.caution
+                if second != nil { part.changes = try runs.run.changes(since: runs.baseline) }
+                parts.append(part)
             } catch let error as ReportError {
                 firstError = firstError ?? error
                 gaps.append(.init(suite: runs.suite ?? "", reason: error.description, isRequired: isChecked))
@@ -163,8 +173,9 @@ struct CompareCommand: ExampleCommand {
 
     private static func text(_ result: SuiteComparisons) -> String {
         let suites = result.parts.map { part in
-            (part.suite.map { $0.withoutControlCharacters + "\n\n" } ?? "")
-                + (part.gate.map(text) ?? text(part.comparison))
+            let opening = ([part.suite].compactMap(\.self) + part.introduction).map(
+                \.withoutControlCharacters)
+            return (opening + [part.gate.map(text) ?? text(part.comparison)]).joined(separator: "\n\n")
         }
         let overall = result.gaps.map { "not compared: \($0.text)" } + [result.conclusion].compactMap(\.self)
         return (suites + overall.map(\.withoutControlCharacters)).joined(separator: "\n\n")

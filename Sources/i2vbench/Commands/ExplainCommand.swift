@@ -37,7 +37,7 @@ struct ExplainCommand: ExampleCommand {
 
     func run() throws {
         let found = try cell.run.open(store: store)
-        let answers = try CellExplainer(store: found.store, run: found.run)
+        let answers = try CellExplainer(store: found.store, run: found.id)
             .explainAll(cell.address, checksFiles: check)
         let texts = try answers.map(text)
         print(

@@ -31,7 +31,11 @@ struct ReportCommand: ExampleCommand {
     @Option(help: .value("file", "SQLite database to use when runs are given by number."))
     var store: String?
 
-    @Option(help: .value("folder", "Output folder (default: the run's results folder)."))
+    @Option(
+        help: .value(
+            "folder",
+            "Output folder (default: the results folder; for an earlier run or experiment, one in its history/)."
+        ))
     var out: String?
 
     @Flag(help: "Add published results from papers.")
@@ -48,7 +52,7 @@ struct ReportCommand: ExampleCommand {
         ))
     var bold = Report.Bold.best
 
-    @Flag(help: "Copy videos and images into the report's folder, so that it can be sent.")
+    @Flag(help: "Copy videos, images and the plan into the report's folder, so that it can be sent.")
     var bundle = false
 
     @Option(
@@ -74,32 +78,36 @@ struct ReportCommand: ExampleCommand {
         let formats = try chosenFormats()
         let results = try runs.map { try $0.openAll(store: store) }
         let found = results.flatMap(\.runs)
-        let runs = try found.map { found in
-            var report = try found.report()
-            if let margins = margin.margins { try report.judge(with: margins) }
-            return (report: report, home: found.home)
+        for run in found { run.noteStatus() }
+        if !paper, try isBySuite(results) {
+            guard single.table == nil else { return print(try tables(of: found), terminator: "") }
+            return try writeSuites(of: results, formats: formats)
         }
-        if !paper, try areOfSeveralSuites(results) {
-            let names = results.flatMap { $0.sweep?.suites.map(\.name) ?? $0.runs.map(\.name) }.uniqued()
-            let suites = names.map { name in
-                SuiteRuns(name: name, runs: zip(found, runs).filter { $0.0.name == name }.map(\.1))
-            }
-            guard single.table == nil else { return print(try table(of: suites), terminator: "") }
-            return try write(suites, of: results, formats: formats)
-        }
+
+        let runs = try found.map(read)
         if single.table != nil { return print(try table(of: runs), terminator: "") }
-        let folder = try folder(otherwise: runs.count == 1 && !paper ? runs[0].home : nil)
+        let folder = try folder(otherwise: runs.count == 1 && !paper ? found[0].destination : nil)
         if !paper, let joined = try JoinedReport(runs, withPublished: withPublished) {
-            let report = try write(joined, to: folder, formats: formats)
-            if out == nil, results[0].sweep != nil {
-                try SweepDocument(title: title(of: results), [.init(found[0].name, report)])
-                    .write(to: found[0].folder, formats: formats)
-            }
+            try writer(formats).write(joined, to: folder)
+            try removeLeftovers(of: results[0])
             return printPlace(folder, formats)
         }
         try Report.write(
             try paperDocument(runs), to: folder, formats: formats.intersection(ReportFormat.text))
         print("tables: \(folder.relativePath)")
+    }
+
+    private func read(_ run: ExperimentResults.Run) throws -> (report: RunReport, home: URL) {
+        var report = try run.report()
+        if let margins = margin.margins { try report.judge(with: margins) }
+        if let out { try report.checkDestination(URL(fileURLWithPath: out)) }
+        return (report, run.home)
+    }
+
+    /// Earlier versions kept the reports of other experiments in a results folder.
+    private func removeLeftovers(of results: ExperimentResults) throws {
+        guard out == nil, results.isLastExperiment else { return }
+        try ResultFiles(of: results.store, in: results.folder).removeLeftovers(beside: results)
     }
 
     private func folder(otherwise own: URL?) throws -> URL {
@@ -111,11 +119,11 @@ struct ReportCommand: ExampleCommand {
         return folder
     }
 
-    private func write(_ joined: JoinedReport, to folder: URL, formats: Set<ReportFormat>) throws -> Report {
+    private func writer(_ formats: Set<ReportFormat>) -> ReportWriter {
         var writer = ReportWriter(formats: formats, bundles: bundle)
         writer.bold = bold
         writer.note = printToStandardError
-        return try writer.write(joined, to: folder).report
+        return writer
     }
 
     private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {
@@ -149,7 +157,8 @@ struct ReportCommand: ExampleCommand {
                         ? "no sample that all runs have" : "samples that some runs lack: \(names)",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
-        return PaperDocument(reports, withPublished: withPublished).document
+        let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
+        return PaperDocument(reports, withPublished: withPublished).document.marked(status)
     }
 
     /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
@@ -186,67 +195,67 @@ struct ReportCommand: ExampleCommand {
     }
 }
 
-// Sweeps with several suites.
+// Sweeps.
 extension ReportCommand {
-    /// The runs on one suite; none if it has not been run yet.
-    private struct SuiteRuns {
-        var name: String
-        var runs: [(report: RunReport, home: URL)]
+    /// Whether each suite gets a report or a table of its own.
+    private func isBySuite(_ results: [ExperimentResults]) throws -> Bool {
+        if results.contains(where: { $0.suites.count > 1 }) { return true }
+        if results.count == 1 { return results[0].isSweep && out == nil && single.table == nil }
+
+        // The papers' tables have no columns for custom test sets.
+        let runs = results.flatMap(\.runs)
+        let suites = try runs.map { try $0.store.run($0.id).suite }
+        let areCustom = runs.allSatisfy(\.isOfSweep) && suites.allSatisfy { $0.name == "folder" }
+        return areCustom && Set(runs.map(\.name)).count > 1 && Set(suites.map(\.hash)).count > 1
     }
 
-    /// Whether a whole sweep with several suites was named, or different test sets of the user's from sweeps.
-    private func areOfSeveralSuites(_ results: [RunReference.Results]) throws -> Bool {
-        if results.contains(where: \.hasSeveralSuites) { return true }
-        let found = results.flatMap(\.runs)
-        let records = try found.map { try $0.store.run($0.run) }
-        return Set(found.map(\.name)).count > 1 && Set(records.map(\.suite.hash)).count > 1
-            && records.allSatisfy { $0.suite.name == "folder" && SweepFolder.reportName(of: $0) != nil }
-    }
-
-    private func title(of results: [RunReference.Results]) -> String {
-        guard results.count == 1, let sweep = results[0].sweep else { return "Results by suite" }
-        return SweepResults.title(of: sweep, in: results[0].runs[0].store)
-    }
-
-    /// nil for a suite that has not been run yet.
-    private func joined(_ suite: SuiteRuns) throws -> JoinedReport? {
-        guard !suite.runs.isEmpty else { return nil }
-        guard let joined = try JoinedReport(suite.runs, withPublished: withPublished) else {
-            throw RunnerError.option(
-                "runs", expected: "runs over the same samples", found: "others in the suite \(suite.name)",
-                advice: "Report the sweeps one by one.")
+    private func writeSuites(of results: [ExperimentResults], formats: Set<ReportFormat>) throws {
+        let only = results.count == 1 ? results[0] : nil
+        let folder = try folder(otherwise: only?.destination)
+        let suites = try results.flatMap(\.suites).grouped(by: \.name).map { entries in
+            let name = entries[0].name
+            let place = ExperimentResults.folder(ofSuite: name, in: folder)
+            let runs = try entries.compactMap(\.run).map(read)
+            guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
+            guard let joined = try JoinedReport(runs, withPublished: withPublished) else {
+                throw RunnerError.option(
+                    "runs", expected: "runs over the same samples", found: "others in the suite \(name)",
+                    advice: "Report the sweeps one by one.")
+            }
+            try runs[0].report.checkDestination(place)
+            return SweepDocument.Suite(name, try writer(formats).write(joined, to: place))
         }
-        return joined
-    }
 
-    private func write(_ suites: [SuiteRuns], of results: [RunReference.Results], formats: Set<ReportFormat>)
-        throws
-    {
-        let folder = try folder(otherwise: results.count == 1 ? results[0].runs[0].folder : nil)
-        let written = try suites.map { suite in
-            let place = folder.appendingPathComponent(suite.name, isDirectory: true)
-            return SweepDocument.Suite(
-                suite.name, try joined(suite).map { try write($0, to: place, formats: formats) })
+        try removeLeftovers(of: results[0])
+        let document = SweepDocument(
+            title: only?.title ?? "Results by suite", command: results[0].experiment?.command, suites)
+        let groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
+        try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
+            try document.write(to: files, formats: formats)
+            if bundle, let plan = only?.experiment?.plan { try files.write(plan, as: "plan.yaml", in: .plan) }
         }
-        try SweepDocument(title: title(of: results), written).write(to: folder, formats: formats)
-        print(
-            "suites: \(suites.map { $0.name + ($0.runs.isEmpty ? " (not run yet)" : "") }.joined(separator: ", "))"
-                .withoutControlCharacters)
+
+        guard suites.count > 1 else { return printPlace(results[0].runs[0].destination, formats) }
+        let names = suites.map { suite in
+            let status = suite.pages.map { $0.report.content.provenance.suiteStatus ?? .current } ?? .notRun
+            return status == .current ? suite.name : "\(suite.name) (\(status.label))"
+        }
+        print("suites: \(names.joined(separator: ", "))".withoutControlCharacters)
         printPlace(folder, formats)
     }
 
     /// The table of every suite that has it, under the suite's name.
-    private func table(of suites: [SuiteRuns]) throws -> String {
+    private func tables(of runs: [ExperimentResults.Run]) throws -> String {
         var texts: [String] = []
         var failures: [RunnerError] = []
-        for suite in suites where !suite.runs.isEmpty {
+        for suite in runs.grouped(by: \.name) {
             do {
                 texts.append(
-                    MarkdownRenderer().render(Document([.heading(2, suite.name)])) + "\n"
-                        + (try table(of: suite.runs)))
+                    MarkdownRenderer().render(Document([.heading(2, suite[0].name)])) + "\n"
+                        + (try table(of: suite.map(read))))
             } catch let error as RunnerError {
                 failures.append(error)
-                printToStandardError("note: \(suite.name): \(error)")
+                printToStandardError("note: \(suite[0].name): \(error)")
             }
         }
         if texts.isEmpty, let failure = failures.first { throw failure }

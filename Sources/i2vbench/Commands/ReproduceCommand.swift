@@ -10,10 +10,10 @@ struct ReproduceCommand: ExampleCommand {
         discussion: """
             Prints the command that repeats the run in a new folder. If the run's report includes results \
             of earlier runs, their commands are printed first. For a single number, it prints the command \
-            that computed it, restricted to that model and metric. With --execute, the commands are run, \
-            and all numbers and videos are compared with the original ones.
+            that computed it, restricted to that model and metric. A sweep is repeated with the plan as it was run. With --execute, \
+            the inputs are checked, the commands are run, and all numbers and videos are compared with the original ones.
 
-            Exit codes: 0 all numbers are identical, 1 some differ, 64 usage, 65 bad data, or the exit \
+            Exit codes: 0 all numbers are identical, 1 some differ, 64 usage, 65 bad or changed data, or the exit \
             code of the repeated run.
             """)
 
@@ -49,66 +49,37 @@ struct ReproduceCommand: ExampleCommand {
             throw ValidationError("expected a run or RUN:TABLE:CELL, found “\(target)”.")
         }
         let runs = try cell == nil ? reference.openAll(store: store).runs : [reference.open(store: store)]
-        let checks = try runs.flatMap { found in
+        let jobs = try runs.flatMap { run in
+            if cell == nil { run.noteStatus() }
             let groups =
-                try cell.map { try Self.parts(of: $0, found).map { [$0] } }
-                ?? [Reproduction.all(store: found.store, run: found.run)]
-            return try groups.compactMap { try reproduce($0, of: found, isAlone: groups.count == 1) }
+                try cell.map { try Self.parts(of: $0, run).map { [$0] } } ?? [
+                    Reproduction.all(store: run.store, run: run.id)
+                ]
+            return groups.map { Job($0, of: run, out: out, isAlone: groups.count == 1) }
         }
+        for notice in jobs.flatMap(\.parts).flatMap(\.notices).uniqued() {
+            printToStandardError("note: \(notice)")
+        }
+        guard execute else {
+            for job in jobs {
+                for part in job.parts { print(try job.command(of: part)) }
+            }
+            return
+        }
+
+        for job in jobs { try job.checkInputs() }
+        let checks = try jobs.map { try $0.execute() }
         guard let first = checks.first else { return }
         let check = checks.dropFirst().reduce(first) { $0.adding($1, areOtherVideos: cell == nil) }
         print(json ? try jsonText(check) : Self.text(check))
         if !check.isIdentical { throw ExitStatus.failure.exit }
     }
 
-    /// Runs some commands into one folder and compares the results of the last; nil where they are only printed.
-    private func reproduce(_ parts: [Reproduction], of found: RunReference.Found, isAlone: Bool) throws
-        -> ReproductionCheck?
-    {
-        guard let last = parts.last else { return nil }
-        let given = out.map { isAlone ? $0 : "\($0)/\(last.run)" }
-        let folder = URL(fileURLWithPath: given ?? Self.folder(of: last.run, beside: found))
-        for notice in parts.flatMap(\.notices).uniqued() { printToStandardError("note: \(notice)") }
-        var (arguments, metrics): ([String], [String]?) = ([], last.metrics)
-        for part in parts {
-            arguments = try part.arguments(out: folder.path, home: found.folder.standardizedFileURL.path)
-            let change = part.plan.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
-            let command = change + ShellWords(["i2vbench"] + arguments).text
-            guard execute else {
-                print(command)
-                continue
-            }
-            printToStandardError(command)
-            let status = try Self.launch(arguments, in: part.plan.directory)
-            if status == 0 || status == ExitStatus.partial.rawValue { continue }
-            guard part.run != last.run, status != ExitStatus.interrupted.rawValue else {
-                throw ExitCode(status)
-            }
-            printToStandardError(
-                "note: run \(part.run) cannot be repeated; only the metrics of run \(last.run) are compared")
-            metrics = last.plan.metrics.map(\.id)
-        }
-        guard execute else { return nil }
-        let all = try RunReference(folder: folder.path).openAll(store: nil).runs
-        let again = all.first { $0.name == found.name } ?? all[0]
-        return try ReproductionCheck(
-            of: last.run, in: found.store,
-            against: last.repetition(in: again.store, by: arguments) ?? again.run,
-            in: again.store, metrics: metrics, row: last.row)
-    }
-
-    /// Beside the store, or here where that folder cannot be written.
-    private static func folder(of run: Int64, beside found: RunReference.Found) -> String {
-        let isWritable = FileManager.default.isWritableFile(atPath: found.folder.path)
-        return isWritable
-            ? found.folder.appendingPathComponent("reproduced-\(run)").path
-            : "reproduced-\(found.folder.lastPathComponent)-\(run)"
-    }
-
     /// What repeats a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
-    private static func parts(of cell: CellReference, _ found: RunReference.Found) throws -> [Reproduction] {
+    private static func parts(of cell: CellReference, _ found: ExperimentResults.Run) throws -> [Reproduction]
+    {
         var place = (row: "", metrics: [String]())
-        for answer in try CellExplainer(store: found.store, run: found.run).explainAll(cell.address) {
+        for answer in try CellExplainer(store: found.store, run: found.id).explainAll(cell.address) {
             switch answer {
             case .measured(let explanation):
                 place.row = explanation.generator.system
@@ -121,7 +92,83 @@ struct ReproduceCommand: ExampleCommand {
                     advice: "`i2vbench explain` shows its source.")
             }
         }
-        return try Reproduction.all(of: place.metrics, system: place.row, store: found.store, run: found.run)
+        return try Reproduction.all(of: place.metrics, system: place.row, store: found.store, run: found.id)
+    }
+
+    private static func text(_ check: ReproductionCheck) -> String {
+        let identical = check.values - check.differences.count
+        var lines = [
+            "identical: \(identical) of \(CountText.text(check.values, "number")), "
+                + "\(check.identicalVideos) of \(CountText.text(check.videos, "video"))"
+        ]
+        if check.isSamePlan == false {
+            lines.append("the plans differ: `i2vbench compare` lists the changes")
+        }
+        lines += check.differences.prefix(20).map { difference in
+            let place = [difference.system, difference.metric, difference.sample].compactMap { $0 }
+            let found = difference.found.map { "\($0)" } ?? "no value"
+            let seed = difference.seed.map { " seed \($0)" } ?? ""
+            return "  \(place.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"
+        }
+        let rest = check.differences.count - 20
+        return (lines + (rest > 0 ? ["  … and \(rest) more; --json lists them"] : [])).joined(separator: "\n")
+    }
+}
+
+/// Commands that write into one folder. The results of the last one are compared.
+private struct Job {
+    let parts: [Reproduction]
+    private let last: Reproduction
+    private let home: String
+    private let folder: String
+
+    init(_ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool) {
+        let last = parts[parts.count - 1]
+        let results = URL(fileURLWithPath: run.store.path).standardizedFileURL.deletingLastPathComponent()
+        let isWritable = FileManager.default.isWritableFile(atPath: results.path)
+        let usual =
+            isWritable
+            ? "\(results.path)/reproduced-\(last.run)" : "reproduced-\(results.lastPathComponent)-\(last.run)"
+
+        self.parts = parts
+        self.last = last
+        home = results.path
+        folder = URL(fileURLWithPath: out.map { isAlone ? $0 : "\($0)/\(last.run)" } ?? usual).path
+    }
+
+    func command(of part: Reproduction) throws -> String {
+        let change = part.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
+        return change + ShellWords(["i2vbench"] + (try part.arguments(out: folder, home: home))).text
+    }
+
+    func checkInputs() throws {
+        var arguments = try last.arguments(out: folder, home: home)
+        // Importing a table takes no longer than checking it.
+        guard arguments[0] != "import-scores" else { return }
+        arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath):\(last.run)"], at: 1)
+        let status = try Self.launch(arguments, in: last.directory)
+        if status != 0 { throw ExitCode(status) }
+    }
+
+    func execute() throws -> ReproductionCheck {
+        var metrics = last.metrics
+        for part in parts {
+            printToStandardError(try command(of: part))
+            let status = try Self.launch(part.arguments(out: folder, home: home), in: part.directory)
+            if status == 0 || status == ExitStatus.partial.rawValue { continue }
+            guard part.run != last.run, status != ExitStatus.interrupted.rawValue else {
+                throw ExitCode(status)
+            }
+            printToStandardError(
+                "note: run \(part.run) cannot be repeated; only the metrics of run \(last.run) are compared")
+            metrics = last.plan.metrics.map(\.id)
+        }
+
+        let again = try RunReference(folder: folder).openAll(store: nil).leadingRun
+        return try ReproductionCheck(
+            of: last.run, in: Store(path: last.storePath, access: .readOnly), against: again.id,
+            in: again.store,
+            metrics: metrics, row: last.row)
     }
 
     /// Runs this program again; its report goes to standard error, so that the comparison alone is the result.
@@ -135,23 +182,11 @@ struct ReproduceCommand: ExampleCommand {
         process.waitUntilExit()
         return process.terminationStatus
     }
+}
 
-    private static func text(_ check: ReproductionCheck) -> String {
-        let identical = check.values - check.differences.count
-        var lines = [
-            "identical: \(identical) of \(CountText.text(check.values, "number")), "
-                + "\(check.identicalVideos) of \(CountText.text(check.videos, "video"))"
-        ]
-        if check.isSamePlan == false {
-            lines.append("the plans differ: weights or samples have changed")
-        }
-        lines += check.differences.prefix(20).map { difference in
-            let place = [difference.system, difference.metric, difference.sample].compactMap { $0 }
-            let found = difference.found.map { "\($0)" } ?? "no value"
-            let seed = difference.seed.map { " seed \($0)" } ?? ""
-            return "  \(place.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"
-        }
-        let rest = check.differences.count - 20
-        return (lines + (rest > 0 ? ["  … and \(rest) more; --json lists them"] : [])).joined(separator: "\n")
+extension RunReference {
+    func checkInputs(of driver: EvaluationDriver, _ messages: OutputOptions) throws {
+        let run = try openAll(store: nil).leadingRun
+        try driver.checkInputs(against: run.id, in: run.store, observer: ConsoleObserver(messages))
     }
 }

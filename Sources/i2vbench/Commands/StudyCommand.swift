@@ -43,7 +43,7 @@ struct StudyCommand: ExampleCommand {
             let folder = URL(fileURLWithPath: study, isDirectory: true)
             if holds(folder) { return folder }
             if let run = try? RunReference(argument: study)?.open(store: nil),
-                let usual = try RunReport.studies(store: run.store, run: run.run).first
+                let usual = try RunReport.studies(store: run.store, run: run.id).first
             {
                 return usual
             }
@@ -127,7 +127,7 @@ extension StudyCommand {
 
         func run() throws {
             let found = try runs.map { try $0.open(store: store) }
-                .map { (report: try RunReport(store: $0.store, run: $0.run), home: $0.home) }
+                .map { (report: try $0.report(), home: $0.home) }
             guard let first = found.first else { return }
             var maker = StudyMaker(words: try StudyWords(form, file: questions))
             (maker.form, maker.samples, maker.raters, maker.ratings) = (

@@ -48,9 +48,14 @@ extension StudyCommand {
             guard var joined = try JoinedReport(runs, withPeople: false) else { return }
             joined.content.people = results.people(in: joined.content)
             guard let people = joined.content.people else { return }
+            // The folder of a run's report may show a later run by now.
+            let source = try ExperimentResults(in: runs[0].report.store, run: runs[0].report.record.id).runs[
+                0]
+            let home =
+                source.home.standardizedFileURL.path == runs[0].home.path ? source.destination : runs[0].home
             let target =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
-                ?? (runs.count == 1 ? runs[0].home : folder)
+                ?? (runs.count == 1 ? home : folder)
             try ReportWriter().write(joined, to: target)
             let page = target.appendingPathComponent("report.md")
             if json { return print(try jsonText(people)) }

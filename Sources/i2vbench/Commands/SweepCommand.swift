@@ -93,6 +93,7 @@ struct SweepCommand: ShortHelpCommand {
         sweep.retriesCrashed = work.crashes.retryCrashed
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
+        if let recorded = work.checkInputs { return try recorded.checkInputs(of: sweep.driver(), messages) }
         if work.dryRun {
             let dryRun = try DryRun(sweep.driver())
             return try messages.show(dryRun.records, dryRun.text)
@@ -170,7 +171,9 @@ struct MergeCommand: ShortHelpCommand {
 
     @OptionGroup var options: SweepOptions
 
-    @Argument(help: .value("shards", "Folders of the shards (default: shards/* in the results folder)."))
+    @Argument(
+        help: .value(
+            "shards", "Folders of the shards (default: those in the results folder that match the plan)."))
     var shards: [String] = []
 
     @OptionGroup var published: PublishedOption

@@ -123,6 +123,10 @@ struct WorkOptions: ParsableArguments {
     @Flag(help: "Do not download missing weights.")
     var offline = false
 
+    /// For `reproduce`: compares the inputs with those of this run, then exits.
+    @Option(help: .private)
+    var checkInputs: RunReference?
+
     var jobs: JobCount { parallel.jobs }
 }
 
@@ -235,6 +239,9 @@ extension HarnessOptions {
         _ messages: OutputOptions
     ) throws {
         var evaluation = try self.evaluation(configuration, folder: folder)
+        if let recorded = work.checkInputs {
+            return try recorded.checkInputs(of: evaluation.driver, messages)
+        }
         if work.dryRun {
             let dryRun = try DryRun(evaluation.driver)
             return try messages.show(dryRun.records[0], dryRun.text)

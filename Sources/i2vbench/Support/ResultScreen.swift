@@ -78,14 +78,24 @@ extension OutputOptions {
 
     /// Prints the first page of a sweep, and where its report and the paper's tables are.
     func show(_ sweep: SweepReport, perVideo: Bool) throws {
+        let records = zip(sweep.names, sweep.runs).map { name, run in
+            var record = JSONResult(run.report, folder: run.folder, perVideo: perVideo)
+            record.summary["suite_name"] = name
+            record.summary["suite_statuses"] = sweep.experiment?.statusRecords
+            return record
+        }
+        var status = ""
+        if let experiment = sweep.experiment, experiment.suites.contains(where: { $0.status != .current }) {
+            status = "suites: \(experiment.statusText)\n".withoutControlCharacters
+        }
         try show(
-            sweep.runs.map { JSONResult($0.report, folder: $0.folder, perVideo: perVideo) },
-            text(of: sweep, perVideo: perVideo)
+            records,
+            status + text(of: sweep, perVideo: perVideo)
                 + (sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"))
     }
 
     private func text(of sweep: SweepReport, perVideo: Bool) -> String {
-        guard sweep.runs.count > 1, !verbose, let page = sweep.results?.document.page else {
+        guard sweep.runs.count > 1, !verbose, let page = sweep.page else {
             return zip(sweep.names, sweep.runs).map { name, run in
                 (sweep.runs.count > 1 ? name + "\n\n" : "")
                     + text(of: run.report, in: run.folder, perVideo: perVideo)

@@ -1,4 +1,5 @@
 import Foundation
+import I2VBenchKit
 import Reports
 import Statistics
 
@@ -51,7 +52,7 @@ extension Report {
             "videos": content.systems.reduce(0) { $0 + content.suite.videos(of: $1) },
             "files_seen": own?.seen, "left_out": own?.leftOut ?? [],
             "reference_videos": files.first(where: \.isReference), "failures": failures,
-            "notes": notes + warnings,
+            "notes": notes + warnings, "suite_status": content.provenance.suiteStatus,
             "report": folder?.appendingPathComponent(JSONRenderer().fileName).path,
         ]
         if rows.count == 1 {
@@ -81,5 +82,12 @@ extension Report {
             ?? content.scores.first { $0.video.system == system.id && $0.metric == metric.id }?.reason
         let nothing = ExplicitNull<Double>(value: nil)
         return ["value": nothing, "error": nothing, "n": 0, "reason": reason]
+    }
+}
+
+extension ExperimentResults {
+    /// All suites, also those without a run.
+    var statusRecords: [JSONObject] {
+        suites.map { ["suite": $0.name, "status": $0.status, "run": $0.run?.id] }
     }
 }

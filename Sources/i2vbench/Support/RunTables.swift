@@ -69,9 +69,14 @@ struct RunTables {
         return table.text(repeatingLeading: 1 + (several ? 1 : 0) + (seeded ? 1 : 0))
     }
 
-    /// Says that a run is interrupted or still running, which is no failure of its videos.
+    /// Says that a run is outdated, interrupted or still running, which is no failure of its videos.
     private var pending: String? {
         let videos = Set(content.scores.filter { $0.cause == .plain(.pending) }.map(\.video))
+        if let status = content.provenance.suiteStatus, let caution = status.caution,
+            status == .outdated || videos.isEmpty
+        {
+            return "\(status.label): \(caution)."
+        }
         guard !videos.isEmpty else { return nil }
         let total = content.systems.reduce(0) { $0 + content.suite.videos(of: $1) }
         return "unfinished: \(videos.count) of \(CountText.text(total, "video")) not scored yet. "

@@ -6,8 +6,17 @@ struct SuitePairing {
     struct Pair {
         /// nil for two single runs.
         var suite: String?
-        var run: RunReference.Found
-        var baseline: RunReference.Found
+        var run: ExperimentResults.Run
+        var baseline: ExperimentResults.Run
+
+        /// Says which of the two is not current; nil if both are.
+        var caution: String? {
+            // An earlier run that is named by its number can be the baseline, but an outdated one never passes.
+            let status = run.isOutdated ? .outdated : run.status
+            if status != .current { return "the results of the first run are \(status.label)" }
+            return baseline.status == .current
+                ? nil : "the results of the baseline are \(baseline.status.label)"
+        }
     }
 
     private(set) var pairs: [Pair] = []
@@ -16,21 +25,21 @@ struct SuitePairing {
     /// Suites are paired by name, or else by their samples. If one side is a single suite of a sweep, only that is compared.
     ///
     /// - Throws: `ReportError.incomparable` if no suite is in both.
-    init(_ new: RunReference.Results, baseline: RunReference.Results) throws {
-        guard new.hasSeveralSuites || baseline.hasSeveralSuites else {
+    init(_ new: ExperimentResults, baseline: ExperimentResults) throws {
+        guard new.suites.count > 1 || baseline.suites.count > 1 else {
             pairs = [Pair(run: new.runs[0], baseline: baseline.runs[0])]
             return
         }
         var unnamed = new.runs.filter { run in !baseline.runs.contains { $0.name == run.name } }
         for old in baseline.runs {
-            let hash = try old.store.run(old.run).suite.hash
+            let hash = try old.store.run(old.id).suite.hash
             if let run = new.runs.first(where: { $0.name == old.name }) {
                 pairs.append(Pair(suite: old.name, run: run, baseline: old))
             } else if let index = try unnamed.firstIndex(where: {
-                try $0.store.run($0.run).suite.hash == hash
+                try $0.store.run($0.id).suite.hash == hash
             }) {
                 pairs.append(Pair(suite: old.name, run: unnamed.remove(at: index), baseline: old))
-            } else if !new.isOneSuiteOfSweep {
+            } else if !new.isOneSuiteOfSweep, !new.missingSuites.contains(old.name) {
                 gaps.append(
                     .init(suite: old.name, reason: "the first run has no results in it", isRequired: true))
             }
@@ -42,9 +51,17 @@ struct SuitePairing {
                     separator: " and "),
                 advice: "Name the folders of two suites, such as FOLDER/\(baseline.runs[0].name).")
         }
-        guard !baseline.isOneSuiteOfSweep else { return }
-        gaps += (unnamed.map(\.name) + baseline.missingSuites).uniqued().map {
-            .init(suite: $0, reason: "the baseline has no results in it", isRequired: false)
+        guard !baseline.isOneSuiteOfSweep, !new.isOneSuiteOfSweep else { return }
+
+        gaps += new.missingSuites.map { .init(suite: $0, reason: "it is not run yet", isRequired: true) }
+        gaps += baseline.missingSuites.map {
+            .init(suite: $0, reason: "it is not run yet in the baseline", isRequired: true)
         }
+        for run in unnamed {
+            let isCurrent = run.status == .current
+            let reason = isCurrent ? "the baseline has no results in it" : "it is \(run.status.label)"
+            gaps.append(.init(suite: run.name, reason: reason, isRequired: !isCurrent))
+        }
+        gaps = gaps.uniqued(by: \.suite)
     }
 }

@@ -14,7 +14,7 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .value("folder", "Results folder (default: runs/ and the plan's name)."))
     var out: String?
 
-    /// Slurm jobs read the plan as it was when they were submitted.
+    /// Slurm jobs read the plan as it was when they were submitted, and `reproduce` as it was run.
     @Option(help: .private)
     var planCopy: String?
 

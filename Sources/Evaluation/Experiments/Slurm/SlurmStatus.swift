@@ -138,7 +138,8 @@ extension SlurmStatus.Task {
     {
         let store = try Store(path: backup.store, access: .readOnly)
         defer { try? store.close() }
-        let runs = try store.currentRuns().suites.compactMap(\.run).map(store.run)
+        let suites = try store.lastExperiment()?.suites ?? []
+        let runs = try suites.filter { $0.status != .outdated }.compactMap(\.run).map(store.run)
         // A task of the submission before has saved while this one was waiting for it.
         if state == "PENDING", let hashes = jobs.planHashes, hashes != runs.map(\.planHash) { return }
         var division = ShardDivision()

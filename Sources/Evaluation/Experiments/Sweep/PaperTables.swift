@@ -19,23 +19,27 @@ struct PaperTables {
         documents = Self.numbers.compactMap { number in
             // A cheaper run must not replace the table of an earlier one that followed the paper.
             let reports = runs.filter { $0.table == number }.map(\.report).filter {
-                $0.content.followsPublishedProtocols
+                $0.content.followsPublishedProtocols && $0.content.provenance.suiteStatus != .outdated
             }
             guard !reports.isEmpty else { return nil }
-            return (number, PaperDocument(reports).document(ofTable: number))
+            let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
+            return (number, PaperDocument(reports).document(ofTable: number).marked(status))
         }
         if documents.isEmpty { return nil }
     }
 
     var markdown: String { documents.map { MarkdownRenderer().render($0.document) }.joined(separator: "\n") }
 
-    /// Writes `table-N.md` and `table-N.tex`. Tables that an earlier command filled keep their files.
-    func write(to folder: URL) throws {
-        for (number, document) in documents {
-            try Report.write(
-                MarkdownRenderer().render(document), to: folder.appendingPathComponent("table-\(number).md"))
-            try Report.write(
-                LaTeXRenderer().render(document), to: folder.appendingPathComponent("table-\(number).tex"))
+    /// Writes `table-N.md` and `table-N.tex`. Tables of earlier experiments keep their files, which are marked as outdated.
+    func write(to url: URL, note: @escaping (String) -> Void) throws {
+        try ReportFolder.update(url, replacing: [], subject: ReportFolder(url).subject, note: note) {
+            folder in
+            for (number, document) in documents {
+                try folder.writeIfChanged(
+                    MarkdownRenderer().render(document), as: "table-\(number).md", in: .paperTables)
+                try folder.writeIfChanged(
+                    LaTeXRenderer().render(document), as: "table-\(number).tex", in: .paperTables)
+            }
         }
     }
 }

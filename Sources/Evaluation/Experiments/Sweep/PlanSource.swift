@@ -38,10 +38,28 @@ package struct PlanSource: Sendable {
             file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets
         )
         .read(root(suites))
-        // `--table` has removed suites that still belong to the results.
-        plan.run.sweep = SweepRecord(
-            name: plan.name, suites: overrides.tables.isEmpty ? plan.suites.map(\.name) : nil)
+        plan.run.planText = try originalText()
         return plan
+    }
+
+    /// The same source without `--table`, which only selects work.
+    ///
+    /// - Parameter selected: the plan with the selected tables.
+    func withAllTables(beside selected: SweepPlan) -> PlanSource {
+        guard !overrides.tables.isEmpty else { return self }
+        var all = overrides
+        all.tables = []
+        // An annotation file without a suite belongs to the only dataset of the selected tables.
+        if let dataset = selected.suites.first(where: { $0.annotations != nil })?.id {
+            all.annotations = all.annotations.map { PathKind(at: $0) == nil ? $0 : "\(dataset)=\($0)" }
+        }
+        return PlanSource(name, overrides: all, copy: file)
+    }
+
+    /// The plan's suites, also those whose data is missing.
+    func entries(suites: SuiteRegistry) throws -> [SweepPlan.SuiteEntry] {
+        try SweepPlanReader(file: name, suites: suites, allowsMissingDatasets: true).draft(root(suites))?
+            .suites ?? []
     }
 
     /// The plan as YAML, to be saved and edited.

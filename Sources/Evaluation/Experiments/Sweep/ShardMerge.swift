@@ -57,6 +57,7 @@ public struct ShardMerge {
             // A link where the disk is the same, else a copy.
             try store.record(folder.placeVideos(in: target, linking: true))
         }
+        try target.supersedeShards(in: store)
         return store
     }
 
@@ -136,8 +137,12 @@ public struct ShardMerge {
         let known = try store.runs().reversed().map { ($0, try $0.decodedPlan()) }
         let hashes = try known.map { try $0.1.hash }
         let runs = try plans.map { plan in
-            let own = try hashes.firstIndex(of: plan.hash)
-            guard let place = own ?? known.firstIndex(where: { $0.1.suite.id == plan.suite.id }) else {
+            let hash = try plan.hash
+            let matching = hashes.indices.filter { hashes[$0] == hash }
+            let own = matching.first { known[$0].1.reportFolder == plan.reportFolder } ?? matching.first
+            let named = known.firstIndex { $0.1.reportFolder == plan.reportFolder }
+            guard let place = own ?? named ?? known.firstIndex(where: { $0.1.suite.id == plan.suite.id })
+            else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the suites",
                     first: plans.map(\.suite.id).joined(separator: ", "),

@@ -35,6 +35,10 @@ public struct SweepEvaluation: Sendable {
     package var role = ProcessRole.alone
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
+    /// The suites, the command and the text of the plan without `--table`.
+    private let allSuites: [SweepPlan.SuiteEntry]
+    private let wholeCommand: [String]
+    private let wholeText: String
     private let root: ResultFolder
     private let suites: SuiteRegistry
     private let locator: WeightLocator
@@ -60,6 +64,16 @@ public struct SweepEvaluation: Sendable {
         plan = try source.read(suites: suites, allowsMissingDatasets: allowsMissingDatasets)
         plan.run.record(["i2vbench", "sweep", source.name] + options + source.overrides.words)
         plan.run.directory = FileManager.default.currentDirectoryPath
+
+        let whole = source.withAllTables(beside: plan)
+        let selected = plan.suites
+        let entries = try source.overrides.tables.isEmpty ? selected : whole.entries(suites: suites)
+        allSuites = entries.uniqued(by: \.name).map { entry in
+            selected.first { $0.name == entry.name } ?? entry
+        }
+        wholeCommand = ["i2vbench", "sweep", source.name] + options + whole.overrides.words
+        wholeText = try whole.text(suites: suites)
+
         root =
             folder.map { ResultFolder($0) }
             ?? ResultFolder(name: plan.name, for: source.isBundled ? nil : source.name)
@@ -90,7 +104,21 @@ public struct SweepEvaluation: Sendable {
         var driver = EvaluationDriver(plan.requests(filter), context: context)
         driver.part = part
         driver.withPublished = withPublished || plan.withPublished
+        driver.sweep = outline(of: plan)
         return driver
+    }
+
+    private func outline(of selected: SweepPlan) -> SweepOutline {
+        var whole = selected
+        whole.suites = allSuites
+        // Other metrics for one suite do not outdate the suites that have those of the plan.
+        let filters = [PlanFilter(metrics: filter.metrics), PlanFilter()].uniqued()
+        let requests = filters.map(whole.requests)
+        let suites = allSuites.indices.map { index in
+            SweepOutline.Suite(name: allSuites[index].name, requests: requests.map { $0[index] })
+        }
+        let command = ShellWords(wholeCommand + filters[0].words(suite: nil)).text
+        return SweepOutline(name: plan.name, command: command, plan: wholeText, suites: suites)
     }
 
     /// Downloads missing weights, generates and scores what is missing, and writes a report for each suite and one for all.
@@ -113,7 +141,7 @@ public struct SweepEvaluation: Sendable {
             root: root, folder: folder, part: part, backup: backup, interruption: interruption)
         driver.storage = storage
         let results = try driver.run(observer: storage.saving(during: observer), interruption: interruption)
-        return try report(results)
+        return try report(results, observer)
     }
 
     /// Merges finished shards into the results folder and writes the reports.
@@ -125,35 +153,25 @@ public struct SweepEvaluation: Sendable {
         var driver = try driver()
         driver.part = .joined
         driver.storage = MergedStorage(
-            planFile: plan.file, shards: shards.isEmpty ? defaultShards : shards, target: folder)
-        return try report(driver.run(observer: observer, interruption: interruption))
+            planFile: plan.file, shards: shards, target: folder)
+        return try report(driver.run(observer: observer, interruption: interruption), observer)
     }
 
-    /// After submissions with several array sizes, the last one has all results.
-    private var defaultShards: [String] {
-        let all = folder.shardFolders
-        guard let submitted = (try? SlurmCluster.submission(in: folder))?.folders(in: folder) else {
-            return all
-        }
-        let newest = all.map(SweepFolder.init).max {
-            $0.lastSaved ?? .distantPast < $1.lastSaved ?? .distantPast
-        }
-        return newest.map(submitted.contains) == false ? all : submitted.map(\.path)
-    }
-
-    private func report(_ results: EvaluationDriver.Results) throws -> SweepReport {
+    private func report(_ results: EvaluationDriver.Results, _ observer: any RunObserver) throws
+        -> SweepReport
+    {
         let entries = try filter.narrowed(plan).suites
-        // A table that this command touches is filled from all its suites.
-        let touched = Set(entries.compactMap(\.table))
-        let finished = plan.suites.filter { $0.table.map(touched.contains) == true }.compactMap { entry in
+        let runs = allSuites.compactMap { entry in
             results.shown[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
-        let tables = results.interrupted == nil ? PaperTables(finished) : nil
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)
-        try tables?.write(to: home)
+        try PaperTables(runs)?.write(to: home, note: observer.note)
+
+        // A table that this command touches is filled from all its suites.
+        let tables = PaperTables(runs.filter { entries.map(\.table).contains($0.table) })
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
-            paperTables: tables?.markdown, results: results.sweep)
+            paperTables: tables?.markdown, experiment: results.experiment, shown: results.shown)
     }
 }
 
@@ -170,7 +188,18 @@ public struct SweepReport: Sendable {
     /// The paper's tables as Markdown; nil unless the plan's suites name some.
     public let paperTables: String?
     /// All suites of the folder, also those that this command did not work on.
-    package let results: SweepResults?
+    package let experiment: ExperimentResults?
+    /// Their reports, by their names.
+    let shown: [String: Report]
+
+    /// The first page for all suites; nil after an interruption, and for a shard.
+    package var page: FirstPage? {
+        guard let experiment else { return nil }
+        let suites = experiment.suites.map {
+            SweepDocument.Suite($0.name, shown[$0.name].map(ReportPages.init))
+        }
+        return SweepDocument(title: experiment.title, suites).page
+    }
 
     /// 0, 2 (some samples or metrics are missing), 69 (no metric of any suite has its weights), 130 (interrupted).
     public var exitCode: Int32 {
@@ -183,11 +212,15 @@ public struct SweepReport: Sendable {
 /// The store of a merge: all shards, checked against each other and against the plan.
 private struct MergedStorage: ResultStorage {
     let planFile: String
+    /// Empty for those in the results folder that match the plan.
     let shards: [String]
     let target: SweepFolder
 
     func open(for plans: [RunPlan], observer: any RunObserver) throws -> Store {
-        try ShardMerge(plans, planFile: planFile, folders: shards).join(into: target)
+        let chosen = try shards.isEmpty ? ShardChoice(in: target, for: plans) : nil
+        if let note = chosen?.note { observer.note(note) }
+        return try ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards).join(
+            into: target)
     }
 
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {}

@@ -44,7 +44,7 @@ public struct SweepFolder: Sendable, Hashable {
 
     /// Name of that folder, taken from the stored plan; nil if the run is not part of a sweep.
     public static func reportName(of run: RunRecord) -> String? {
-        (try? RunPlan(stored: run.plan))?.reportFolder
+        (try? RunPlan(stored: run.plan))?.reportFolder.map(SweepDocument.folder(ofSuite:))
     }
 
     /// Opens the store for one shard or the whole plan.
@@ -60,6 +60,12 @@ public struct SweepFolder: Sendable, Hashable {
         }
         if let wanted { try store.begin(shard: wanted.position, of: wanted.count) }
         return store
+    }
+
+    /// Makes the folder stand for the experiment of its own store, and no longer for that of its shards.
+    func supersedeShards(in store: Store) throws {
+        // A shard that cannot be read is named when its videos are looked for.
+        if (try? UnmergedShards(in: path)) != nil { try store.renewExperiment() }
     }
 }
 

@@ -23,12 +23,16 @@ struct SweepPlanReader {
 
     /// - Throws: `RunnerError.plan` with every problem.
     func read(_ root: Node) throws -> SweepPlan {
-        let plan = PlanFields(root, "the plan", known: Self.fields + Self.frameKeys, problems: problems).map(
-            plan)
+        let plan = draft(root)
         guard problems.list.isEmpty, let plan else {
             throw RunnerError.plan(file: file, problems: problems.list.uniqued().sorted { $0.line < $1.line })
         }
         return plan
+    }
+
+    /// As much of the plan as can be read in spite of its problems.
+    func draft(_ root: Node) -> SweepPlan? {
+        PlanFields(root, "the plan", known: Self.fields + Self.frameKeys, problems: problems).map(plan)
     }
 
     private func plan(_ fields: PlanFields) -> SweepPlan {

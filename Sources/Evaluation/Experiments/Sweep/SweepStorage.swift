@@ -70,6 +70,8 @@ final class SweepStorage: ResultStorage {
 
     /// Videos move to other shards when the plan or the number of shards changes, so every store of the results is asked.
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {
+        if part.isShard { try store.renewExperiment() } else { try folder.supersedeShards(in: store) }
+
         let own = [folder, backup?.folder].compactMap(\.self)
         let sources = own.map(\.whole).uniqued().flatMap { [$0] + $0.shardFolders.map(SweepFolder.init) }
         var count = 0

@@ -8,40 +8,54 @@ package struct UnmergedShards: Sendable, Equatable {
     private struct Saved: Equatable {
         var folder: SweepFolder
         var date: Date
+        /// As in `ExperimentRecord`.
+        var requested: Double
+        /// The plans of its last experiment, and those of them that are current.
+        var plans: Set<String> = []
+        var currentPlans: Set<String> = []
     }
 
     private let folder: SweepFolder
-    /// The oldest first.
+    /// The last requested one is last.
     private let shards: [Saved]
 
     /// nil if there are none.
     package init?(in path: String) throws {
         folder = SweepFolder(path)
-        let merged = folder.lastSaved
-        var newer = folder.shardFolders.map(SweepFolder.init).compactMap { shard in
-            shard.lastSaved.map { Saved(folder: shard, date: $0) }
-        }
-        if let merged {
-            newer.removeAll { $0.date <= merged }
-            guard !newer.isEmpty else { return nil }
-            // Dates alone do not tell: merging a finished plan again writes nothing, and copying a folder changes them.
-            let own = try Self.currentRuns(of: folder)
-            let finished = Set(own.filter { $0.state == .finished }.map(\.planHash))
-            let lastEnd = own.compactMap(\.finished).max() ?? ""
-            newer = try newer.filter { shard in
-                let runs = try Self.currentRuns(of: shard.folder)
-                let isOlder = runs.compactMap(\.finished).max().map { $0 < lastEnd } ?? false
-                return !isOlder && !finished.isSuperset(of: runs.map(\.planHash))
+        var pending = try folder.shardFolders.map(SweepFolder.init).compactMap(Self.saved)
+        if !pending.isEmpty, let merged = try Self.saved(folder) {
+            pending.removeAll {
+                $0.requested < merged.requested || $0.plans.isSubset(of: merged.currentPlans)
             }
         }
-        guard !newer.isEmpty else { return nil }
-        shards = newer.sorted { $0.date < $1.date }
+        guard !pending.isEmpty else { return nil }
+        shards = pending.sorted { $0.requested < $1.requested }
     }
 
-    private static func currentRuns(of folder: SweepFolder) throws -> [RunRecord] {
+    /// nil for a folder without results.
+    private static func saved(_ folder: SweepFolder) throws -> Saved? {
+        guard let date = folder.lastSaved else { return nil }
         let store = try Store(path: folder.store, access: .readOnly)
         defer { try? store.close() }
-        return try store.currentRuns().suites.compactMap(\.run).map(store.run)
+        guard let experiment = try store.lastExperiment() else { return nil }
+
+        var saved = Saved(folder: folder, date: date, requested: experiment.requested)
+        for suite in experiment.suites where suite.status != .outdated {
+            guard let run = suite.run else { continue }
+            let plan = try store.run(run).decodedPlan().version.key
+            saved.plans.insert(plan)
+            if suite.status == .current { saved.currentPlans.insert(plan) }
+        }
+        return saved
+    }
+
+    /// Marks the merged results as outdated where the shards work on another plan.
+    package func outdate(_ results: inout ExperimentResults) throws {
+        for (index, suite) in results.suites.enumerated() {
+            guard let run = suite.run else { continue }
+            let plan = try run.store.run(run.id).decodedPlan().version.key
+            if shards.last?.plans.contains(plan) == false { results.suites[index].run?.status = .outdated }
+        }
     }
 
     /// The results of the folder with those of the shards, for reading.
@@ -52,8 +66,9 @@ package struct UnmergedShards: Sendable, Equatable {
 
     /// Says that results are preliminary, and how old they are.
     package var note: String {
-        let ages = [shards[shards.count - 1], shards[0]].map {
-            AgeText.text(seconds: -$0.date.timeIntervalSinceNow)
+        let dates = shards.map(\.date).sorted()
+        let ages = [dates[dates.count - 1], dates[0]].map {
+            AgeText.text(seconds: -$0.timeIntervalSinceNow)
         }
         return "These are the results of \(CountText.text(shards.count, "shard")) before the merge, saved "
             + "\(ages.uniqued().joined(separator: " to ")) ago. Distribution metrics such as FVD come with the merge."

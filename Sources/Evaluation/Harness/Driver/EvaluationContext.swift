@@ -55,7 +55,9 @@ package struct EvaluationContext: Sendable {
         let room = isScoring ? min(1 << 30, ProcessMemory.available / 16) : 0
         let digests = FileDigests(known: Store.digests(at: storePath), journal: locator.digests, room: room)
         return try FileDigests.$current.withValue(digests) {
-            try Compute.$current.withValue(compute, operation: body)
+            try ResultsLocation.$folder.withValue(folder.path) {
+                try Compute.$current.withValue(compute, operation: body)
+            }
         }
     }
 }

@@ -82,6 +82,7 @@ extension EvaluationDriver {
     /// to be there. The device may be another machine's.
     package func preview() throws -> [PlanPreview] {
         if part != .whole { try requests[0].configuration.checkSharding() }
+        try checkFolders()
         return try withStoreForReading { store in
             var earlier = PlannedVideos()
             return try requests.map { try preview($0, store, after: &earlier) }

@@ -36,7 +36,7 @@ package struct EvaluationDriver: Sendable {
         /// the command did not work on.
         package var shown: [String: Report] = [:]
         /// All suites of the results folder; nil unless the run is a sweep.
-        package var sweep: SweepResults?
+        package var experiment: ExperimentResults?
 
         package var interrupted: RunOutcome? { outcomes.first(where: \.isInterrupted) }
     }
@@ -44,6 +44,8 @@ package struct EvaluationDriver: Sendable {
     package var context: EvaluationContext
     /// They share one device and arithmetic.
     package let requests: [Request]
+    /// nil unless the requests are suites of a sweep.
+    package var sweep: SweepOutline?
     package var part = RunPart.whole
     /// Whether reports include the published tables.
     package var withPublished = false
@@ -72,10 +74,12 @@ package struct EvaluationDriver: Sendable {
             return try work(on: shard, ofPlan: plan, observer, interruption)
         }
         if part != .whole { try requests[0].configuration.checkSharding() }
+        try checkFolders()
         if context.retriesCrashed { try Store.forgetCrashes(at: context.storePath) }
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked()) {
             var plans = try plans(observer, interruption)
+            try checkFiles(of: plans)
             let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             for index in plans.indices { plans[index].relatedStores = related }
             for plan in plans { try plan.plan.checkStoppingWeights() }
@@ -85,12 +89,17 @@ package struct EvaluationDriver: Sendable {
             defer { try? store.close() }
             let results: Results
             do {
+                var wholes = try zip(plans, requests).map(whole)
+                let experiment = try experiment(with: wholes.map(\.plan), in: store, observer)
+                for index in plans.indices {
+                    plans[index].role = .suite(of: experiment, hasAllVariants: true)
+                }
                 if part != .joined {
                     try takeEarlierWork(for: plans, into: store, observer)
                     let estimates = try prepare(plans, in: store, observer)
                     try checkWeights(of: plans.map(\.plan), estimates, observer, interruption)
                 }
-                results = try evaluate(&plans, in: store, observer, interruption)
+                results = try evaluate(&plans, &wholes, of: experiment, in: store, observer, interruption)
             } catch {
                 // What was finished still reaches a backup; the first error is the one to report.
                 try? storage?.finish(store)
@@ -127,53 +136,55 @@ package struct EvaluationDriver: Sendable {
         for plan in plans { _ = try store.register(plan.request(RunEnvironment())) }
     }
 
-    /// - Parameter plans: each is removed when its turn comes, because it keeps its generator and networks in memory.
+    /// - Parameters:
+    ///   - plans: each is removed when its turn comes, because it keeps its generator and networks in memory.
+    ///   - wholes: the same with all their variants.
     private func evaluate(
-        _ plans: inout [ResolvedPlan], in store: Store, _ observer: any RunObserver,
-        _ interruption: Interruption
+        _ plans: inout [ResolvedPlan], _ wholes: inout [ResolvedPlan], of experiment: ExperimentRequest,
+        in store: Store,
+        _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {
         var results = Results()
-        // Repeating a finished sweep changes nothing in the store, so its reports stay as they are.
-        let isRepeated =
-            try plans.count > 1 && store.areLastRequested(plans.map { try $0.request(RunEnvironment()) })
         var division = ShardDivision()
-        for index in requests.indices {
-            var plan = plans.removeFirst()
+        let files = ResultFiles(of: store, in: home, withPublished: withPublished, observer: observer)
+        try keepPlanFile()
+
+        for (index, request) in requests.enumerated() {
+            let whole = wholes.removeFirst()
+            var plan = try planToRun(plans.removeFirst(), of: whole, request, in: store)
+            plan.role = .suite(of: experiment, hasAllVariants: plan.sources.count == whole.sources.count)
             let part = division.add(plan.plan, samples: plan.members).applied(to: part)
-            plan.movesToEnd = !isRepeated
             if requests.count > 1, let name = plan.plan.reportFolder { observer.note("\(name):") }
+
             let runner = try runner(for: plan, in: store, part: part, observer, interruption)
+            if !part.isShard {
+                try files.retire(pending: requests[index...].map(\.configuration.reportFolder))
+            }
             if case .coordinator(let processes) = context.role {
                 runner.delegate = { try processes.run(plan: index, interruption: interruption, poll: $0) }
             }
             let outcome = try runner.run()
             results.outcomes.append(outcome)
             if outcome.isInterrupted { return results }
-            guard !part.isShard else { continue }
-            let whole = try reportWithOtherRows(
-                than: plan, of: requests[index], store, observer, interruption)
-            let written = try whole ?? report(outcome, of: plan, runner, store, observer)
-            if let name = plan.plan.reportFolder { results.shown[name] = written.report }
-            // The command itself answers for the rows that it was asked for.
-            let own = try whole.map { _ in
-                try RunReport(store: store, run: outcome.run).report(withPublished: withPublished)
+            if !part.isShard {
+                results.reports.append(try report(outcome, of: plan, runner, store, files, observer))
             }
-            results.reports.append(
-                EvaluationReport(
-                    report: own ?? written.report, outcome: outcome, folder: written.folder,
-                    inputs: written.inputs))
         }
+
         if part.isShard {
             try store.finishShard()
-        } else if !results.shown.isEmpty,
-            let sweep = try SweepResults(in: store, known: results.shown, withPublished: withPublished)
-        {
-            try sweep.document.write(to: home)
-            results.sweep = sweep
-            for suite in sweep.suites { results.shown[suite.name] = suite.report }
+        } else if sweep != nil, case let last = try ExperimentResults(in: store, folder: home), last.isSweep {
+            results.shown = try files.writeOverview(of: last)
+            results.experiment = last
         }
         store.discardCopyBeforeUpgrade()
         return results
+    }
+
+    private func keepPlanFile() throws {
+        guard !part.isShard, let text = requests[0].configuration.planText else { return }
+        let copy = ResultFiles.copy(ofPlan: text, in: home)
+        if !FileManager.default.fileExists(atPath: copy.path) { try Report.write(text, to: copy) }
     }
 
     func runner(
@@ -190,35 +201,32 @@ package struct EvaluationDriver: Sendable {
     var home: URL { URL(fileURLWithPath: context.folder.path, isDirectory: true) }
 
     func reportFolder(of plan: RunPlan) -> URL {
-        plan.reportFolder.map { home.appendingPathComponent($0, isDirectory: true) } ?? home
+        ExperimentResults.folder(ofSuite: plan.reportFolder, in: home)
     }
 
-    func report(
-        _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store,
+    private func report(
+        _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store, _ files: ResultFiles,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
-        let folder = reportFolder(of: plan.plan)
-        try RunnerError.makeFolder(folder.path)
         let run = try RunReport(store: store, run: outcome.run)
-        let written = try run.written(in: folder, withPublished: withPublished)
+        // Another process may have started another experiment in this folder. Folders that share a store have one each.
+        let isShown = run.status != nil || context.store != nil
+        let folder =
+            isShown
+            ? reportFolder(of: plan.plan) : ExperimentResults.folder(ofEarlierRun: outcome.run, in: home)
+
+        let unchanged = try files.unchangedReport(run, in: folder)
         if plan.plan.reportFolder != nil {
             // Shards may come from machines with different kernels.
             if let mixture = try store.engines(run: outcome.run).mixture { observer.note("note: \(mixture)") }
-        } else if written == nil {
+        } else if unchanged == nil {
             try noteOthers(in: store, than: run, runner.carried, observer)
         }
-        func write() throws -> Report {
-            observer.begin(.report, total: 1, done: 0)
-            defer { observer.end(.report) }
-            var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
-            writer.note = observer.note
-            let joined = try JoinedReport(run, home: folder, withPublished: withPublished)
-            let pages = try writer.write(joined, to: folder, inputs: .init(plan, decoded: runner.shown))
-            RunReport.markWhole(folder)
-            observer.advance(.report, done: 1)
-            return pages.report
+
+        var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
+        if let selected = plan.selectedSystems {
+            report = try run.report(of: selected, withPublished: withPublished)
         }
-        let report = try written ?? write()
         return EvaluationReport(
             report: report, outcome: outcome, folder: folder, inputs: FileDigests.current.seen)
     }
@@ -242,10 +250,13 @@ package struct EvaluationDriver: Sendable {
                 let earlier = try request.resolve(request.configuration, resolver)
                 _ = division.add(earlier.plan, samples: earlier.members)
             }
-            let plan = try requests[index].resolve(requests[index].configuration, resolver)
-            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
+            let request = requests[index]
+            let selected = try request.resolve(request.configuration, resolver)
             let store = try Store(path: context.storePath)
             defer { try? store.close() }
+            var plan = try planToRun(selected, of: whole(selected, of: request), request, in: store)
+            plan.role = .worker
+            let part = division.add(plan.plan, samples: plan.members).applied(to: part)
             // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
             let own: RunPart = plan.plan.stopping == nil ? .shard(part.divided(into: shard)) : .whole
             let runner = try runner(for: plan, in: store, part: own, observer, interruption)

@@ -180,8 +180,9 @@ public struct ResolvedPlan: Sendable {
     var relatedStores: [String] = []
     /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
     var firstNames: [String: String] = [:]
-    /// See `RunRequest.movesToEnd`.
-    var movesToEnd = true
+    package var role = ExperimentRole.alone
+    /// Positions of the systems that the command works on and answers for; nil for all.
+    var selectedSystems: Set<Int>?
 
     package init(
         plan: RunPlan, suite: any Suite, members: [SampleRecord], sources: [PlannedSystem],
@@ -203,6 +204,8 @@ extension ResolvedPlan {
         }
         return found
     }
+
+    func selects(system: Int) -> Bool { selectedSystems?.contains(system) ?? true }
 
     /// Whether any videos are made, not found.
     var makesVideos: Bool { plan.systems.contains { $0.kind != .imported } }
@@ -244,7 +247,7 @@ extension ResolvedPlan {
             samples: members, systems: plan.systems, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
-        request.movesToEnd = movesToEnd
+        request.role = role
         return request
     }
 }

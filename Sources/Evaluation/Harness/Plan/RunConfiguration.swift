@@ -86,7 +86,8 @@ public struct RunConfiguration: Sendable {
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
-    package var sweep: SweepRecord?
+    /// The text of a sweep's plan file.
+    package var planText: String?
     package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }

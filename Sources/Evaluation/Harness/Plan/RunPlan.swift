@@ -70,8 +70,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var directory: String?
     /// The folder of its report below that of its store, where a sweep has one for each suite.
     package var reportFolder: String?
-    /// nil outside of a sweep, and in plans of earlier versions. Not part of the plan's hash.
-    package var sweep: SweepRecord?
+    /// The text of a sweep's plan file when `words` were given; nil in plans of earlier versions. Not part of the plan's hash.
+    package var planText: String?
     /// How the report is made; nil for the defaults. Not part of the plan's hash.
     package var reportSettings: ReportSettings?
     /// nil unless the run stops when its comparisons are decided. It then uses only some of `selection`.
@@ -102,7 +102,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, sweep
+            omittedSetMetrics, planText
     }
 
     public init(
@@ -135,7 +135,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
         (words, reportFolder) = (configuration.words, configuration.reportFolder)
-        sweep = configuration.sweep
+        planText = configuration.planText
         reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }

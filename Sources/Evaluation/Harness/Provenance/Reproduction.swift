@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Reports
 import Statistics
@@ -8,6 +9,9 @@ package struct Reproduction: Sendable {
     package let run: Int64
     package let plan: RunPlan
     package let planHash: String
+    /// Full path of the run's store.
+    package let storePath: String
+    private let project: ProjectFolder?
     /// Reasons why numbers may differ, such as another program version or machine.
     package private(set) var notices: [String]
     /// The only metrics and the only system to repeat; nil for all.
@@ -21,7 +25,15 @@ package struct Reproduction: Sendable {
         let record = try store.run(run)
         plan = try record.decodedPlan()
         (self.run, planHash) = (run, record.planHash)
+        storePath = URL(fileURLWithPath: store.path).standardizedFileURL.path
+        project = ProjectFolder(of: plan, in: store)
         var notices: [String] = []
+        if let project, let recorded = plan.directory, project.path != recorded {
+            notices.append("the run was made in \(recorded), and is repeated in \(project.path)")
+        }
+        if plan.reportFolder != nil, plan.planText == nil {
+            notices.append("that version did not record the plan file, so today's is used")
+        }
         if record.codeVersion != codeVersion {
             notices.append("the run was made with version \(record.codeVersion), this is \(codeVersion)")
         }
@@ -67,6 +79,9 @@ package struct Reproduction: Sendable {
         }
     }
 
+    /// Where the command has to be given; nil if that is unknown.
+    package var directory: String? { project?.path }
+
     /// The arguments of the command.
     ///
     /// - Parameters:
@@ -77,7 +92,8 @@ package struct Reproduction: Sendable {
     package func arguments(out folder: String, home: String) throws -> [String] {
         // Earlier versions, and programs that set `command`, kept only the text.
         let recorded = plan.words ?? ShellWords(parsing: plan.command)?.words
-        guard let words = recorded?.dropFirst(), let name = words.first else {
+        guard let words = recorded?.dropFirst().map({ project?.following($0) ?? $0 }), let name = words.first
+        else {
             throw RunnerError.option(
                 "run", expected: "a run started from the command line", found: plan.command,
                 advice: "Runs started by other programs record no command.")
@@ -91,6 +107,10 @@ package struct Reproduction: Sendable {
             FileManager.default.fileExists(atPath: "\(home)/systems")
             ? home : command.value(of: "--out") ?? "runs/\(plan.suite.id)"
         command.remove("--store")
+        if name == "sweep", words.count > 1, let copy = try planCopy(insteadOf: words[1], in: [home, folder])
+        {
+            command.set("--plan-copy", to: copy)
+        }
         command.set("--out", to: folder)
         if plan.suite.isSuperseded {
             command.set("--suite-version", to: "\(plan.suite.id)@\(plan.suite.version)")
@@ -114,17 +134,21 @@ package struct Reproduction: Sendable {
         return command.words + operands
     }
 
-    /// The run of a store that repeats this one: others may have been repeated there since.
+    /// A file with the recorded plan; nil if the user's file still has it.
     ///
-    /// - Parameter arguments: what it was started with. A sweep records other words, and is known by what it computes.
-    package func repetition(in store: Store, by arguments: [String]) throws -> Int64? {
-        let metrics = Set(metrics ?? plan.metrics.map(\.id))
-        let systems = Set(row.map { [$0] } ?? plan.systems.map(\.id))
-        let runs = try store.runs().map { (id: $0.id, plan: try $0.decodedPlan()) }.filter {
-            metrics.isSubset(of: $0.plan.metrics.map(\.id)) && systems.isSubset(of: $0.plan.systems.map(\.id))
-                && (plan.reportFolder == nil || $0.plan.reportFolder == plan.reportFolder)
-        }
-        return (runs.last { $0.plan.words?.dropFirst() == arguments[...] } ?? runs.last)?.id
+    /// - Parameter folders: results folders. If none has a copy, the last one gets it.
+    private func planCopy(insteadOf name: String, in folders: [String]) throws -> String? {
+        guard let recorded = plan.planText else { return nil }
+        let text = project?.following(recorded) ?? recorded
+        func hasPlan(_ file: URL) -> Bool { (try? String(contentsOf: file, encoding: .utf8)) == text }
+        let base = directory.map { URL(fileURLWithPath: $0, isDirectory: true) }
+        if hasPlan(URL(fileURLWithPath: name, relativeTo: base)) { return nil }
+
+        let copies = folders.map { ResultFiles.copy(ofPlan: text, in: URL(fileURLWithPath: $0)) }
+        if let copy = copies.first(where: hasPlan) { return copy.path }
+        let copy = copies[copies.count - 1]
+        try Report.write(text, to: copy)
+        return copy.path
     }
 
     /// The files of the systems that `--systems` named. Those that were imported after the run are not among `all`.
@@ -207,7 +231,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         let expected = Self.files(before).filter { (row ?? $0.key.system) == $0.key.system }
         videos = expected.count
         identicalVideos = expected.count { files[$0.key] == $0.value }
-        let hashes = try [before, after].map { try $0.record.decodedPlan().hash }
+        let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }
         isSamePlan = metrics == nil && row == nil ? hashes[0] == hashes[1] : nil
     }
 

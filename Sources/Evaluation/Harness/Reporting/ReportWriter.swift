@@ -20,8 +20,8 @@ package struct ReportWriter {
     /// Whether the folder gets copies of the videos, so that it can be sent.
     package var bundles: Bool
     package var bold = Report.Bold.best
-    /// Whether files in the other formats are removed.
-    var removesOtherFormats = false
+    /// Identifies the results, if this is a suite's own folder. Files in the other formats are then removed.
+    var subject: String?
     /// Is told what could not be written.
     package var note: (String) -> Void = { _ in }
 
@@ -46,7 +46,13 @@ package struct ReportWriter {
             )
         }
 
-        return try ReportFolder.update(url, replacing: replacedGroups, note: note) { folder in
+        // Writing some formats of the same results again leaves the folder up to date.
+        let shown =
+            runs.count == 1 ? ResultFiles.subject(of: runs[0].report.record, runs[0].report.status) : nil
+        let subject = subject ?? (ReportFolder(url).subject == shown ? shown : nil)
+
+        return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {
+            folder in
             var content = joined.content
             if runs.count == 1 {
                 content.pictures = try contactSheets(galleries[0], home: runs[0].home, inputs)
@@ -77,8 +83,8 @@ package struct ReportWriter {
     private var hasPages: Bool { !formats.isDisjoint(with: [.markdown, .html, .latex]) }
 
     private var replacedGroups: Set<ReportFolder.Group> {
-        if removesOtherFormats { return Set(ReportFolder.Group.allCases).subtracting([.paperTables]) }
-        let groups = ReportFolder.Group.all(of: formats)
+        if subject != nil { return Set(ReportFolder.Group.allCases).subtracting([.paperTables]) }
+        let groups = ReportFolder.Group.all(of: formats).union(bundles ? [.plan] : [])
         // Markdown is the format that refers to all picture files.
         return formats.contains(.markdown)
             ? groups.union(ReportFolder.Group.pictures).union([.charts]) : groups
@@ -104,10 +110,21 @@ package struct ReportWriter {
         return gallery
     }
 
+    /// The commands of the runs, and the plan files as these commands read them.
+    private func writePlans(of runs: [RunReport], to folder: ReportFolder) throws {
+        let commands = runs.flatMap { $0.earlierRuns.map(\.command) + [$0.plan.command] }
+        try folder.write(commands.joined(separator: "\n") + "\n", as: "command.txt", in: .plan)
+        for (index, run) in runs.enumerated() {
+            guard let text = run.plan.planText else { continue }
+            try folder.write(text, as: index == 0 ? "plan.yaml" : "plan-\(index + 1).yaml", in: .plan)
+        }
+    }
+
     private func writeExports(of report: Report, _ galleries: [GalleryFiles], to folder: ReportFolder) throws
     {
         let runs = galleries.map(\.report)
         if formats.contains(.frames) { try RunReport.writeFrames(of: runs, to: folder) }
+        if bundles { try writePlans(of: runs, to: folder) }
         guard runs.count == 1 else { return }
 
         if formats.contains(.vbench) {

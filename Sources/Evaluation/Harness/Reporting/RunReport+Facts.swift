@@ -44,7 +44,6 @@ extension RunReport {
     }
 
     var suite: ReportContent.Suite {
-        let settings = plan.suite.settings
         let clips =
             plan.suite.referenceClips.map {
                 [ReportContent.Setting(ReportContent.Setting.referenceClips, $0)]
@@ -55,10 +54,7 @@ extension RunReport {
                 ReportContent.Category(name: $0[0], samples: $0.count)
             },
             protocolSettings: isGenerating
-                ? [
-                    .init(.frames, "\(settings.frames)"),
-                    .init(.size, "\(settings.width)×\(settings.height)"),
-                    .init(.rate, String(format: "%g", settings.framesPerSecond)),
+                ? storedForm + [
                     .init("video files", plan.encoding), .init("arithmetic", plan.arithmetic),
                 ] + clips : [.init("arithmetic", plan.arithmetic)] + clips,
             reading: plan.suite.reading, ablationNote: plan.suite.ablationNote,
@@ -75,6 +71,30 @@ extension RunReport {
         let defaults = suite?.metrics ?? []
         let ofSuite = defaults.filter { $0 != "all" }.flatMap(MetricRegistry.ids(named:))
         return (ofSuite.isEmpty ? MetricInfo.usualIDs : ofSuite) + requested.filter { !all.contains($0) }
+    }
+
+    /// Length, size and frame rate of the videos of the first generator that has any.
+    private var storedForm: [ReportContent.Setting] {
+        let generated = units.filter { $0.file != nil && plan.systems[$0.system].kind == .generated }
+        guard let system = generated.first?.system else { return [] }
+        let forms = generated.filter { $0.system == system }.compactMap(\.file).map { SuiteProtocol($0) }
+            .uniqued()
+
+        func values(_ text: (SuiteProtocol) -> String) -> String {
+            PlanWarnings.listed(forms.map(text).uniqued())
+        }
+        return [
+            .init(.frames, values { "\($0.frames)" }), .init(.size, values { "\($0.width)×\($0.height)" }),
+            .init(.rate, values { String(format: "%g", $0.framesPerSecond) }),
+        ]
+    }
+
+    var videoForms: [String] {
+        guard isGenerating else { return [] }
+        let files = units.filter { plan.systems[$0.system].kind != .reference }.compactMap(\.file)
+        return files.uniqued { [$0.frames, $0.width, $0.height] }.map {
+            "\(CountText.text($0.frames, "frame")) of \($0.width)×\($0.height)"
+        }
     }
 
     /// Over the names and categories of the samples.
@@ -108,7 +128,7 @@ extension RunReport {
         return row
     }
 
-    private static func commonFolder(_ paths: [String]) -> String {
+    static func commonFolder(_ paths: [String]) -> String {
         let folders = paths.map { $0.split(separator: "/").dropLast() }
         let common = folders.dropFirst().reduce(folders[0]) { common, folder in
             zip(common, folder).prefix { $0 == $1 }.map(\.0)[...]
@@ -152,6 +172,8 @@ extension RunReport {
             machine: machine.description + kernels, seeds: isGenerating ? plan.seeds : [],
             date: record.finished ?? record.started, command: plan.command, run: String(record.id),
             reference: reference)
+        provenance.planHash = record.planHash
+        provenance.suiteStatus = status
         provenance.weightChecks = machine.weightChecks
         if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.command) }
         return provenance

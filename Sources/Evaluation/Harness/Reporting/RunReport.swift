@@ -12,6 +12,8 @@ package struct RunReport {
     package let store: Store
     package let record: RunRecord
     var plan: RunPlan
+    /// nil for a run that is not part of its folder's last experiment.
+    var status: SuiteStatus?
     /// What the plan itself calls its systems; a report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
@@ -41,6 +43,7 @@ package struct RunReport {
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
     package init(store: Store, run: Int64, without omitted: Set<String> = []) throws {
         try self.init(alone: run, in: store)
+        status = try store.lastExperiment()?.suites.first { $0.run == run }?.status
         try showCarriedRows(without: omitted)
     }
 
@@ -140,6 +143,20 @@ package struct RunReport {
         try Report(try content(pictures: pictures, withPublished: withPublished, withPeople: true))
     }
 
+    /// The report of some of its systems, given by their positions.
+    func report(of systems: Set<Int>, withPublished: Bool) throws -> Report {
+        let ids = Set(systems.map { plan.systems[$0].id })
+        var part = self
+        part.units.removeAll { !systems.contains($0.system) }
+        part.sets.removeAll { !systems.contains($0.score.system) }
+        part.setFailures.removeAll { !systems.contains($0.system) }
+
+        var content = try part.content(withPublished: withPublished)
+        content.systems.removeAll { !ids.contains($0.id) }
+        content.costs.removeAll { !ids.contains($0.system) }
+        return try Report(content)
+    }
+
     /// The sets behind its metrics of sets.
     var videoSets: VideoSets { VideoSets(store, plan, samples, units, scores) }
 
@@ -163,6 +180,7 @@ package struct RunReport {
         content.curves = content.curvesOfTimelines
         try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
+        content.videoForms = videoForms
         content.mainMetrics = mainMetrics
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }

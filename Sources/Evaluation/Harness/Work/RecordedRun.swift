@@ -7,7 +7,7 @@ import Store
 import Tensor
 
 /// A plan that a store has recorded, and the part of it that is this process's.
-struct RecordedRun {
+final class RecordedRun {
     let resolved: ResolvedPlan
     let part: RunPart
     let store: Store
@@ -66,8 +66,10 @@ struct RecordedRun {
     }
 
     /// Counts what is there and what is not.
-    func outcome(after work: RunOutcome.Work) throws -> RunOutcome {
-        let units = try units().expected
+    ///
+    /// - Parameter ofAllSystems: whether those count that the command has not selected.
+    func outcome(after work: RunOutcome.Work, ofAllSystems: Bool = false) throws -> RunOutcome {
+        let units = try units().expected.filter { ofAllSystems || resolved.selects(system: $0.system) }
         var outcome = RunOutcome(run: id, planHash: try resolved.plan.hash)
         outcome.videos = units.count
         outcome.finishedVideos = units.count { $0.status == .finished }
@@ -80,7 +82,9 @@ struct RecordedRun {
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
         outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
-        outcome.failedSets = try store.setFailures(run: id).count { !$0.isOmission }
+        outcome.failedSets = try store.setFailures(run: id).count {
+            !$0.isOmission && (ofAllSystems || resolved.selects(system: $0.system))
+        }
         outcome.unopenedFiles = [resolved.plan.files, resolved.plan.reference?.counts]
             .reduce(0) { $0 + ($1?.unopened ?? 0) }
         outcome.unavailableMetrics = resolved.plan.metrics.filter { $0.unavailable != nil }.map(\.id)

@@ -22,8 +22,6 @@ public final class Runner {
     var delegate: ((_ poll: () throws -> Void) throws -> Void)?
     /// Whether this process records how the run has ended. The workers of a coordinator leave that to it.
     var recordsEnd = true
-    /// Whether the run has rows that no process has worked through. What they lack has not failed, and is still to be done.
-    var mayHavePendingWork = false
     /// What the run has taken from earlier commands, once it has ended.
     private(set) var carried = CarriedRows()
     /// Both are set when the first video is about to be generated.
@@ -85,15 +83,23 @@ public final class Runner {
         if !recorded.part.isShard {
             carried = try CarriedRows(storingFor: recorded.resolved, run: recorded.id, in: store)
         }
-        let isWhole = outcome.isComplete && !recorded.part.isShard
-        let attempted = outcome.finishedScores + outcome.failedScores + outcome.skippedScores
-        let isPending =
-            mayHavePendingWork
-            && attempted + outcome.failedVideos * recorded.resolved.metrics.count < outcome.scores
-        try store.finish(
-            run: recorded.id,
-            state: outcome.isInterrupted || isPending ? .interrupted : isWhole ? .finished : .partial)
+        try store.finish(run: recorded.id, state: state(after: outcome))
         return outcome
+    }
+
+    private func state(after outcome: RunOutcome) throws -> RunRecord.State {
+        if outcome.isInterrupted { return .interrupted }
+        var isComplete = outcome.isComplete && !recorded.part.isShard
+
+        if recorded.resolved.selectedSystems != nil {
+            // What the other systems lack has not failed, and is still to be done.
+            let whole = try recorded.outcome(after: share.done, ofAllSystems: true)
+            let ofFailedVideos = whole.failedVideos * recorded.resolved.metrics.count
+            let attempted = whole.finishedScores + whole.failedScores + whole.skippedScores + ofFailedVideos
+            if attempted < whole.scores { return .interrupted }
+            isComplete = isComplete && whole.isComplete
+        }
+        return isComplete ? .finished : .partial
     }
 
     /// Videos, their scores, then the values of sets. Returns the reference videos that were read.
@@ -105,7 +111,7 @@ public final class Runner {
             if let rule = recorded.resolved.plan.stopping, !recorded.wasFinished {
                 try workUntilDecided(by: rule)
             } else if delegate == nil {
-                try work { _ in true }
+                try work { recorded.resolved.selects(system: $0.system) }
             }
             try scorer.inspectMissing()
         }

@@ -32,6 +32,9 @@ struct FileTree {
     init(root: String, entering entered: Set<String>? = nil) throws {
         self.entered = entered
         self.root = root.count > 1 && root.hasSuffix("/") ? String(root.dropLast()) : root
+        if let results = ResultsLocation.folder.flatMap({ Self.status($0, followingLinks: true) }) {
+            visited.insert(results.identity)
+        }
         do {
             try collect("")
         } catch {
@@ -120,6 +123,11 @@ struct FileTree {
             found.st_mode & S_IFMT, Identity(device: UInt64(found.st_dev), number: UInt64(found.st_ino))
         )
     }
+}
+
+package enum ResultsLocation {
+    /// The results folder of the running command. Scans skip it, so that its pictures and videos never become samples.
+    @TaskLocal package static var folder: String?
 }
 
 /// The videos and pictures below a folder.

@@ -1,0 +1,29 @@
+/// One difference between the plans or inputs of two runs.
+package struct PlanChange: Sendable, Hashable, Encodable {
+    package enum Kind: String, Sendable, Encodable {
+        case suites, variants, settings, weights, samples, videos, seeds, metrics
+        /// i2vbench computes something differently.
+        case version
+    }
+
+    package var kind: Kind
+    /// Such as `steps 25 → 50`.
+    package var text: String
+    /// Whether all that the earlier run had is still there.
+    package var isAddition: Bool
+
+    package init(_ kind: Kind, _ text: String, isAddition: Bool = false) {
+        self.kind = kind
+        self.text = text
+        self.isAddition = isAddition
+    }
+}
+
+extension [PlanChange] {
+    /// The first changes in one line.
+    package var summary: String {
+        let limit = 8
+        return prefix(limit).map(\.text).joined(separator: "; ")
+            + (count > limit ? "; \(count - limit) more" : "")
+    }
+}

@@ -1,0 +1,90 @@
+import Files
+import Foundation
+import Reports
+import Store
+
+extension EvaluationDriver {
+    /// Rejects a results folder whose reports would replace the user's files or land among the inputs.
+    ///
+    /// - Throws: `RunnerError.option`, `ReportError.unwritable`.
+    func checkFolders() throws {
+        let suiteFolders = requests.map {
+            ExperimentResults.folder(ofSuite: $0.configuration.reportFolder, in: home)
+        }
+        let unselected = sweep?.suites.compactMap(\.requests.first) ?? []
+        for configuration in (requests + unselected).map(\.configuration) {
+            try checkInputs(of: configuration, against: [home] + suiteFolders)
+        }
+
+        guard !part.isShard else { return }
+        try ReportFolder(home).requireFree(["report.md", "details.md", "report.html"])
+        for folder in suiteFolders { try ReportFolder(folder).requireFree(ReportFolder.mainFiles) }
+    }
+
+    private func checkInputs(of configuration: RunConfiguration, against reports: [URL]) throws {
+        var outputs = reports.map { $0.path.realFolder }
+        var inputs = configuration.reference
+        var testSet: String?
+        switch configuration.task {
+        case .score(let videos, _, let images): inputs += videos + [images].compactMap(\.self)
+        case .generate(_, let files):
+            testSet = files
+            outputs.append((home.path + "/videos").realFolder)
+        }
+
+        // Scans skip a results folder inside an input. That keeps `runs/` usable if the working directory is the test set.
+        let isNew = PathKind(at: context.storePath) == nil
+        for input in inputs + [testSet].compactMap(\.self) where PathKind(at: input) == .folder {
+            let folder = input.realFolder
+            let mustStayClear = input == testSet && isNew && !".".realFolder.hasPrefix(folder)
+            guard outputs.contains(where: { $0 == folder || mustStayClear && $0.hasPrefix(folder) }) else {
+                continue
+            }
+            throw RunnerError.writing(to: home, into: input)
+        }
+    }
+
+    /// A manifest may name files in the folder that its suite's report would get.
+    func checkFiles(of plans: [ResolvedPlan]) throws {
+        for plan in plans where plan.plan.reportFolder != nil {
+            let report = reportFolder(of: plan.plan).path.realFolder
+            let folders = Set(plan.members.compactMap { ($0.image ?? $0.video)?.parentFolder })
+            if let input = folders.sorted().first(where: { $0.realFolder.hasPrefix(report) }) {
+                throw RunnerError.writing(to: home, into: input)
+            }
+        }
+    }
+}
+
+extension RunReport {
+    /// - Throws: `RunnerError.option` if the pictures of a report in this folder would become samples of the run's test set.
+    package func checkDestination(_ destination: URL) throws {
+        let images = Set(units.compactMap { $0.inputs?.imagePath?.parentFolder }).map {
+            store.absolute($0) + "/image"
+        }
+        guard !images.isEmpty else { return }
+        let testSet = Self.commonFolder(images).realFolder
+        let holdsProject = [".", store.path].contains { $0.realFolder.hasPrefix(testSet) }
+        if !holdsProject, destination.path.realFolder.hasPrefix(testSet) {
+            throw RunnerError.writing(to: destination, into: testSet)
+        }
+    }
+}
+
+extension RunnerError {
+    fileprivate static func writing(to folder: URL, into input: String) -> RunnerError {
+        .option(
+            "--out", expected: "a folder apart from the inputs", found: folder.relativePath,
+            advice: "Results would be written into \(input); choose another folder.")
+    }
+}
+
+extension String {
+    /// The full path without links, ending in a slash. Its last parts need not exist.
+    fileprivate var realFolder: String {
+        let url = URL(fileURLWithPath: self).standardizedFileURL
+        guard url.path != "/" else { return "/" }
+        if PathKind(at: url.path) != nil { return url.resolvingSymlinksInPath().path + "/" }
+        return url.path.parentFolder.realFolder + url.lastPathComponent + "/"
+    }
+}

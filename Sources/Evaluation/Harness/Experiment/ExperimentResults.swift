@@ -1,0 +1,155 @@
+import Foundation
+import Reports
+import Store
+
+/// The suites and runs of an experiment, or one of them. Every command reads results through this type.
+package struct ExperimentResults: Sendable {
+    package struct Run: Sendable {
+        package let store: Store
+        package let id: Int64
+        /// What its suite is called.
+        package let name: String
+        /// Whether it is a suite of a sweep.
+        package let isOfSweep: Bool
+        /// A run that was asked for by its number is current once it has ended.
+        package var status: SuiteStatus
+        /// Whether the last experiment shows it in place of the results that its plan asks for.
+        package let isOutdated: Bool
+        /// The folder of its suite's report, which has the input images.
+        package var home: URL
+        /// The folder of its own report: `home`, unless that shows another run.
+        package var destination: URL
+
+        package func report() throws -> RunReport {
+            var report = try RunReport(store: store, run: id)
+            if status != .current { report.status = status }
+            return report
+        }
+    }
+
+    package struct Suite: Sendable {
+        package var name: String
+        /// nil if it has not been run yet.
+        package var run: Run?
+
+        package var status: SuiteStatus { run?.status ?? .notRun }
+    }
+
+    package let store: Store
+    /// The results folder.
+    package let folder: URL
+    /// nil for a single suite or run.
+    package private(set) var experiment: ExperimentRecord?
+    /// In the order of the plan. At least one has a run.
+    package var suites: [Suite] = []
+    private let last: ExperimentRecord?
+
+    private static let history = "history"
+
+    private init(_ store: Store, _ folder: URL?) throws {
+        self.store = store
+        self.folder = folder ?? URL(fileURLWithPath: store.path).deletingLastPathComponent()
+        last = try store.lastExperiment()
+    }
+
+    /// - Parameters:
+    ///   - folder: nil for that of the store.
+    ///   - experiment: nil for the last one.
+    /// - Throws: `RunnerError.option` for a store without results.
+    package init(in store: Store, folder: URL? = nil, experiment: ExperimentRecord? = nil) throws {
+        try self.init(store, folder)
+        guard let experiment = experiment ?? last, experiment.suites.contains(where: { $0.run != nil }) else {
+            throw RunnerError.option(
+                "run", expected: "a database that contains a run", found: store.path,
+                advice: "Create one with `i2vbench run` or `i2vbench score`.")
+        }
+        self.experiment = experiment
+        suites = try experiment.suites.map { suite in
+            var run = try suite.run.map { try self.run($0, status: suite.status) }
+            run?.destination = Self.folder(ofSuite: suite.name, in: destination)
+            return Suite(name: suite.name ?? run?.name ?? "", run: run)
+        }
+    }
+
+    /// A single run. Throws: `StoreError.noSuchRun`.
+    package init(in store: Store, folder: URL? = nil, run id: Int64) throws {
+        try self.init(store, folder)
+        let run = try run(id, status: nil)
+        suites = [Suite(name: run.name, run: run)]
+    }
+
+    /// The suite whose report is in a subfolder; nil if there has never been one. A suite that the plan has lost is outdated.
+    package init?(in store: Store, folder: URL, subfolder: String) throws {
+        try self.init(store, folder)
+        let known = try store.lastRunsOfSuites()
+        guard
+            let name = known.keys.first(where: {
+                [$0, SweepDocument.folder(ofSuite: $0)].contains(subfolder)
+            })
+        else {
+            return nil
+        }
+        let entry = last?.suites.first { $0.name == name && $0.run != nil }
+        let run = try (entry?.run ?? known[name]).map { try self.run($0, status: entry?.status ?? .outdated) }
+        suites = [Suite(name: name, run: run)]
+    }
+
+    private func run(_ id: Int64, status: SuiteStatus?) throws -> Run {
+        let record = try store.run(id)
+        let plan = try record.decodedPlan()
+        let home = Self.folder(ofSuite: plan.reportFolder, in: folder)
+        let hasEnded = [.finished, .partial].contains(record.state)
+        let shown = last?.suites.first { $0.run == id }
+        return Run(
+            store: store, id: id, name: plan.suiteName, isOfSweep: plan.reportFolder != nil,
+            status: status ?? (hasEnded ? .current : .unfinished), isOutdated: shown?.status == .outdated,
+            home: home,
+            destination: shown != nil ? home : Self.folder(ofEarlierRun: id, in: folder))
+    }
+
+    /// - Parameter name: nil outside of a sweep.
+    package static func folder(ofSuite name: String?, in results: URL) -> URL {
+        guard let name else { return results }
+        return results.appendingPathComponent(SweepDocument.folder(ofSuite: name), isDirectory: true)
+    }
+
+    package static func folder(ofEarlierRun id: Int64, in results: URL) -> URL {
+        results.appendingPathComponent("\(history)/run-\(id)", isDirectory: true)
+    }
+}
+
+extension ExperimentResults {
+    package var runs: [Run] { suites.compactMap(\.run) }
+    package var missingSuites: [String] { suites.filter { $0.run == nil }.map(\.name) }
+
+    package var isSweep: Bool { experiment?.isSweep == true }
+    package var isOneSuiteOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
+    package var isLastExperiment: Bool { experiment != nil && experiment?.id == last?.id }
+
+    /// The run that stands for a sweep where only one can: that of the suite that the last command ended with.
+    package var leadingRun: Run {
+        let worked = suites[...(experiment?.lastSuite ?? 0)].compactMap(\.run)
+        return worked.last { $0.status != .outdated } ?? runs[0]
+    }
+
+    /// The folder of the experiment's report.
+    package var destination: URL {
+        guard let experiment, !isLastExperiment else { return folder }
+        return folder.appendingPathComponent("\(Self.history)/experiment-\(experiment.id)", isDirectory: true)
+    }
+
+    /// Sweeps of some earlier versions do not have the plan's name. Their folder usually has it.
+    package var title: String { "Sweep \(experiment?.name ?? folder.standardizedFileURL.lastPathComponent)" }
+
+    /// `A (current), B (outdated)`
+    package var statusText: String {
+        suites.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
+    }
+
+    /// The page for all suites of a sweep.
+    package func document(pages: (Run) throws -> ReportPages) rethrows -> SweepDocument {
+        SweepDocument(
+            title: title, command: experiment?.command,
+            try suites.map { .init($0.name, try $0.run.map(pages)) })
+    }
+}

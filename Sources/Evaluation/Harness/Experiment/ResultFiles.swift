@@ -1,0 +1,171 @@
+import Foundation
+import Hashing
+import Reports
+import Store
+
+/// Keeps the reports in a results folder in agreement with the last experiment of its database.
+package final class ResultFiles {
+    private typealias Group = ReportFolder.Group
+
+    private let store: Store
+    private let home: URL
+    private let withPublished: Bool
+    private let observer: any RunObserver
+    /// The pages that this command has built, by their subjects.
+    private var pages: [String: ReportPages] = [:]
+
+    private static let tableMark =
+        "Outdated: the experiment of this folder has changed since this table was written."
+
+    package init(
+        of store: Store, in home: URL, withPublished: Bool = false,
+        observer: any RunObserver = SilentObserver()
+    ) {
+        self.store = store
+        self.home = home
+        self.withPublished = withPublished
+        self.observer = observer
+    }
+
+    /// Where a results folder keeps a copy of a plan file.
+    package static func copy(ofPlan text: String, in folder: URL) -> URL {
+        folder.appendingPathComponent("plans/plan-\(SHA256.hex(of: text.utf8).prefix(12)).yaml")
+    }
+
+    /// A report whose folder records another subject is superseded.
+    static func subject(of run: RunRecord, _ status: SuiteStatus?) -> String {
+        "run \(run.id) \(run.planHash) \(status?.rawValue ?? "earlier")"
+    }
+
+    private func subject(of run: ExperimentResults.Run) throws -> String {
+        Self.subject(of: try store.run(run.id), run.status)
+    }
+
+    private func subject(of results: ExperimentResults) throws -> String {
+        try results.suites.map { try "\($0.name): \($0.run.map(subject) ?? "not run")" }.joined(
+            separator: ", ")
+    }
+
+    /// Removes or marks all that is superseded. This comes before the work, because a killed process cannot do it afterwards.
+    ///
+    /// - Parameter pending: the suites whose reports the command will write when their work is done.
+    func retire(pending: [String?]) throws {
+        let results = try ExperimentResults(in: store, folder: home)
+        try removeLeftovers(beside: results)
+        if results.isSweep { try retire(home, unless: subject(of: results), results.statusText) }
+
+        for run in results.runs {
+            if !results.isSweep || pending.contains(run.name) {
+                let subject = run.status == .current ? try subject(of: run) : nil
+                try retire(run.home, unless: subject, "\(run.name) (\(run.status.label))")
+            } else {
+                try renew(run)
+            }
+        }
+    }
+
+    /// Removes the reports of suites that the experiment does not have, and the tables of a single run from a sweep's folder.
+    package func removeLeftovers(beside results: ExperimentResults) throws {
+        let used = results.runs.filter(\.isOfSweep).map { SweepDocument.folder(ofSuite: $0.name) }
+        let known = try store.lastRunsOfSuites().keys.flatMap { [$0, SweepDocument.folder(ofSuite: $0)] }
+        for name in Set(known).subtracting(used) {
+            let folder = home.appendingPathComponent(name, isDirectory: true)
+            // It may have become the results folder of another command.
+            guard !FileManager.default.fileExists(atPath: folder.path + "/store.sqlite") else { continue }
+            try remove(Set(Group.allCases), from: folder)
+        }
+        guard results.isSweep else { return }
+        try remove(
+            Set(Group.allCases).subtracting([.markdown, .html, .charts, .paperTables, .plan]), from: home)
+    }
+
+    private func remove(_ groups: Set<Group>, from url: URL) throws {
+        let folder = ReportFolder(url)
+        guard groups.contains(where: { !folder.paths(in: $0).isEmpty }) else { return }
+        try ReportFolder.update(url, replacing: groups, note: observer.note) { _ in }
+    }
+
+    /// Replaces a report with a page that says why there is none. Its pictures stay, for the next report to reuse.
+    private func retire(_ url: URL, unless subject: String?, _ status: String) throws {
+        let existing = ReportFolder(url)
+        guard existing.hasReport, subject == nil || existing.subject != subject else { return }
+
+        let page = Document([
+            .heading(1, "No report yet"), .paragraph([.text("Suites: \(status).")]),
+            .paragraph([
+                "The experiment is running or was interrupted; its command resumes it. ",
+                .code("i2vbench report"),
+                " writes the results so far, and ", .code("i2vbench runs"), " lists earlier ones.",
+            ]),
+        ])
+        let groups = Set(Group.allCases).subtracting(Group.pictures).subtracting([.paperTables])
+        try ReportFolder.update(url, replacing: groups, note: observer.note) { folder in
+            try folder.write(page, formats: [.markdown, .html])
+            for path in folder.paths(in: .paperTables) {
+                let text = try String(contentsOf: folder.file(path), encoding: .utf8)
+                guard !text.contains(Self.tableMark) else { continue }
+                let mark = path.hasSuffix(".tex") ? "% \(Self.tableMark)" : "> **\(Self.tableMark)**"
+                try folder.write(mark + "\n\n" + text, as: path, in: .paperTables)
+            }
+        }
+    }
+
+    /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
+    private func renew(_ run: ExperimentResults.Run) throws {
+        let folder = ReportFolder(run.home)
+        guard try folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
+        _ = try write(run.report(), to: run.home)
+    }
+
+    /// The report in a folder, if writing it again would give the same files.
+    func unchangedReport(_ run: RunReport, in folder: URL) throws -> Report? {
+        guard let report = try run.written(in: folder, withPublished: withPublished) else { return nil }
+        pages[Self.subject(of: run.record, run.status)] = Self.pages(of: report, in: folder)
+        return report
+    }
+
+    /// Writes the standard formats, and the exports that were asked for in this folder before.
+    func write(_ run: RunReport, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report {
+        observer.begin(.report, total: 1, done: 0)
+        defer { observer.end(.report) }
+
+        var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
+        // The other formats have no place to say that they are outdated.
+        if run.status == .outdated { writer.formats = [.markdown, .html, .json, .latex] }
+        let subject = Self.subject(of: run.record, run.status)
+        writer.subject = subject
+        writer.note = observer.note
+        let written = try writer.write(
+            JoinedReport(run, home: folder, withPublished: withPublished), to: folder, inputs: inputs)
+        RunReport.markWhole(folder)
+
+        pages[subject] = written
+        observer.advance(.report, done: 1)
+        return written.report
+    }
+
+    /// Writes the page for all suites of a sweep. Returns the report of each suite by its name.
+    func writeOverview(of results: ExperimentResults) throws -> [String: Report] {
+        var reports: [String: Report] = [:]
+        let document = try results.document { run in
+            try renew(run)
+            let built =
+                try pages[subject(of: run)]
+                ?? Self.pages(of: run.report().report(withPublished: withPublished), in: run.home)
+            reports[run.name] = built.report
+            return built
+        }
+        try ReportFolder.update(
+            home, replacing: [.markdown, .html, .charts], subject: subject(of: results), note: observer.note
+        ) {
+            try document.write(to: $0)
+        }
+        return reports
+    }
+
+    private static func pages(of report: Report, in folder: URL) -> ReportPages {
+        let pages = ReportPages(report)
+        pages.animationPath = ReportFolder(folder).paths(in: .animation).first
+        return pages
+    }
+}

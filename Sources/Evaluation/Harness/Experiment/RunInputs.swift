@@ -1,0 +1,281 @@
+import Benchmarks
+import Checkpoints
+import Foundation
+import Reports
+import Store
+
+/// The plan and the inputs of a run, to tell what has changed since another one.
+package struct RunInputs {
+    private struct Video: Hashable {
+        var system: String
+        var sample: String
+        var number: Int
+    }
+
+    private var plan: RunPlan
+    private var samples: [SampleRecord]
+    /// SHA-256 of the videos that came finished.
+    private var videos: [Video: String] = [:]
+    /// The file names of the custom models; empty if they are unknown.
+    private var scripts: [String] = []
+
+    package init(run: Int64, in store: Store) throws {
+        plan = try store.run(run).decodedPlan()
+        samples = try store.samples(run: run)
+        guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
+        for unit in try store.units(run: run) where plan.systems[unit.system].kind == .imported {
+            videos[Video(system: plan.systems[unit.system].id, sample: unit.sample, number: unit.seed)] =
+                unit.file?.sha256
+        }
+    }
+
+    init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) {
+        plan = resolved.plan
+        samples = resolved.members
+        scripts = configuration.generators.filter { $0.bundled == nil }.map { Self.fileName($0.id) }.uniqued()
+        for (system, source) in zip(plan.systems, resolved.sources) {
+            guard case .files(let files) = source.producer else { continue }
+            for video in files.readable(of: plan.selection) {
+                videos[Video(system: system.id, sample: video.sample, number: video.index)] = video.sha256
+            }
+        }
+    }
+
+    /// Without what another plan lacks because it has only some of the metrics, or selects variants.
+    func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
+        var inputs = self
+        if selectsVariants {
+            inputs.plan.systems.removeAll { !part.plan.systems.map(\.id).contains($0.id) }
+            inputs.plan.frames = part.plan.frames
+            inputs.plan.ownInputsHash = part.plan.ownInputsHash
+            if part.plan.systems.allSatisfy({ $0.kind == .imported }) {
+                inputs.plan.seeds = part.plan.seeds
+                inputs.plan.encoding = part.plan.encoding
+                inputs.plan.arithmetic = part.plan.arithmetic
+            }
+        }
+        let metrics = Set(part.plan.metrics.map(\.id))
+        if metrics.isStrictSubset(of: plan.metrics.map(\.id)) {
+            inputs.plan.metrics.removeAll { !metrics.contains($0.id) }
+            inputs.samples.removeAll { metrics.isSubset(of: plan.suite.omits?[$0.category] ?? []) }
+            inputs.plan.frames = part.plan.frames
+            inputs.plan.ownInputsHash = part.plan.ownInputsHash
+        }
+        return inputs
+    }
+
+    package func changes(since old: RunInputs) -> [PlanChange] {
+        variantChanges(since: old) + sampleChanges(since: old) + metricChanges(since: old.plan)
+            + optionChanges(since: old.plan)
+    }
+
+    /// The names that one of two lists lacks.
+    static func changes(in kind: PlanChange.Kind, from old: [String], to new: [String]) -> [PlanChange] {
+        let common = Set(old).intersection(new)
+        let added = new.filter { !common.contains($0) }
+        let removed = old.filter { !common.contains($0) }
+
+        var changes: [PlanChange] = []
+        if !added.isEmpty {
+            changes.append(
+                PlanChange(kind, "\(kind.rawValue) added: \(PlanWarnings.listed(added))", isAddition: true))
+        }
+        if !removed.isEmpty {
+            changes.append(PlanChange(kind, "\(kind.rawValue) removed: \(PlanWarnings.listed(removed))"))
+        }
+        return changes
+    }
+
+    private static func change(_ kind: PlanChange.Kind, _ name: String, _ old: String?, _ new: String?)
+        -> [PlanChange]
+    {
+        old == new ? [] : [PlanChange(kind, "\(name) \(old ?? "none") → \(new ?? "none")")]
+    }
+
+    private static func fileName(_ path: String) -> String { (path as NSString).lastPathComponent }
+}
+
+// Variants.
+extension RunInputs {
+    private struct Pair {
+        var old: System
+        var new: System
+    }
+
+    private func variantChanges(since old: RunInputs) -> [PlanChange] {
+        var removed = old.plan.systems
+        var added = plan.systems
+        var pairs: [Pair] = []
+        func pair(where belongTogether: (System, System) -> Bool) {
+            added = added.filter { system in
+                guard let index = removed.firstIndex(where: { belongTogether($0, system) }) else {
+                    return true
+                }
+                pairs.append(Pair(old: removed.remove(at: index), new: system))
+                return false
+            }
+        }
+        pair { $0.id == $1.id }
+        pair { $0.kind == .generated && $0.generator == $1.generator }
+        if added.count == 1, removed.count == 1 {
+            pair { $0.kind == .generated && $0.generator?.id == $1.generator?.id }
+        }
+
+        // A change that several variants share is said once.
+        let generated = pairs.filter { $0.new.kind == .generated }
+        let found = generated.map(generatorChanges)
+        var changes = found.flatMap(\.self).uniqued().map { change in
+            let names = zip(generated, found).filter { $1.contains(change) }.map(\.0.new.id)
+            guard names.count < generated.count(where: \.new.competes) else { return change }
+            return PlanChange(change.kind, "\(change.text) in \(PlanWarnings.listed(names))")
+        }
+        changes += Self.changes(in: .variants, from: removed.map(\.id), to: added.map(\.id))
+
+        let renamed = pairs.filter { $0.old.id != $0.new.id }.map { "\($0.old.id) → \($0.new.id)" }
+        if !renamed.isEmpty {
+            changes.append(PlanChange(.variants, "renamed: \(PlanWarnings.listed(renamed))"))
+        }
+        return changes
+    }
+
+    private func generatorChanges(in pair: Pair) -> [PlanChange] {
+        guard let old = pair.old.generator, let new = pair.new.generator, old != new else { return [] }
+        guard old.id == new.id else { return Self.change(.variants, "generator", old.id, new.id) }
+
+        var changes = Self.change(.version, "version of \(new.id)", "\(old.version)", "\(new.version)")
+        changes += Self.weightChanges(of: new.id, old.weights, new.weights)
+        if new.id == GeneratorIdentity.customID {
+            let model = new.settings["name"] ?? pair.new.id
+            if old.settings["program"] != new.settings["program"] {
+                let file = scripts.isEmpty ? "" : " (\(scripts.joined(separator: " or ")))"
+                changes.append(PlanChange(.weights, "the script of \(model)\(file) has changed"))
+            }
+            for key in ["version", "weights"] {
+                changes += Self.change(.weights, "\(key) of \(model)", old.settings[key], new.settings[key])
+            }
+        }
+
+        let before = old.optionValues
+        let after = new.optionValues
+        for name in (before + after).map(\.name).uniqued() {
+            changes += Self.settingChanges(name, before.value(of: name), after.value(of: name), in: pair)
+        }
+        return changes
+    }
+
+    private static func settingChanges(_ key: String, _ old: String?, _ new: String?, in pair: Pair)
+        -> [PlanChange]
+    {
+        guard old != new else { return [] }
+        let name = String(key.trimmingPrefix("option "))
+        // An option that names a file is identified by the file's contents.
+        let areFiles = [old, new].map { $0?.hasPrefix("sha256:") == true }
+        guard areFiles.contains(true) else { return change(.settings, name, old, new) }
+
+        let oldFile = (pair.old.settings?.value(of: name) ?? (areFiles[0] ? nil : old)).map(fileName)
+        let newFile = (pair.new.settings?.value(of: name) ?? (areFiles[1] ? nil : new)).map(fileName)
+        if oldFile != nil, oldFile != newFile { return change(.weights, name, oldFile, newFile) }
+        // Before the format `11-keys`, only the path was recorded.
+        guard areFiles[0] || pair.old.settings != nil else { return [] }
+        return [
+            PlanChange(
+                .weights, "\(newFile ?? "the file") (\(name)) \(areFiles[1] ? "has changed" : "is missing")")
+        ]
+    }
+
+    private static func weightChanges(of owner: String, _ old: [WeightIdentity], _ new: [WeightIdentity])
+        -> [PlanChange]
+    {
+        func names(_ weights: [WeightIdentity], notIn others: [WeightIdentity]) -> String {
+            let hashes = others.map(\.current.sha256)
+            return PlanWarnings.listed(
+                weights.filter { !hashes.contains($0.current.sha256) }.map(\.name).uniqued())
+        }
+        let removed = names(old, notIn: new)
+        let added = names(new, notIn: old)
+        guard !removed.isEmpty, !added.isEmpty else { return [] }
+        if removed == added { return [PlanChange(.weights, "\(added) of \(owner) has changed")] }
+        return change(.weights, "weights of \(owner)", removed, added)
+    }
+}
+
+// Samples, metrics and options.
+extension RunInputs {
+    private func sampleChanges(since old: RunInputs) -> [PlanChange] {
+        var changes = Self.changes(in: .samples, from: old.samples.map(\.id), to: samples.map(\.id))
+        let earlier = Dictionary(old.samples.map { ($0.id, $0) }) { first, _ in first }
+        func compare(_ what: String, _ differ: (_ old: SampleRecord, _ new: SampleRecord) -> Bool) {
+            let ids = samples.filter { sample in earlier[sample.id].map { differ($0, sample) } ?? false }.map(
+                \.id)
+            if !ids.isEmpty {
+                changes.append(PlanChange(.samples, "another \(what) for \(PlanWarnings.listed(ids))"))
+            }
+        }
+        func bothDiffer(_ old: String?, _ new: String?) -> Bool { old != nil && new != nil && old != new }
+
+        compare("prompt") { $0.prompt != $1.prompt }
+        compare("input image") { bothDiffer($0.imageHash, $1.imageHash) }
+        compare("category") { $0.category != $1.category }
+        compare("label") { $0.objects != $1.objects || $0.scene != $1.scene }
+        compare("reference video") {
+            bothDiffer(old.plan.realClips?[$0.id], plan.realClips?[$1.id])
+                || videos.isEmpty && $0.videoHash != $1.videoHash
+        }
+        if changes.isEmpty, plan.systems.map(\.id) == old.plan.systems.map(\.id),
+            bothDiffer(old.plan.ownInputsHash, plan.ownInputsHash)
+        {
+            changes.append(PlanChange(.samples, "other prompts or images for single videos"))
+        }
+
+        let replaced = videos.filter { bothDiffer(old.videos[$0.key], $0.value) }.keys
+        let names = Set(replaced.map { plan.systems.count > 1 ? "\($0.system)/\($0.sample)" : $0.sample })
+            .sorted()
+        if !names.isEmpty {
+            changes.append(PlanChange(.videos, "another video for \(PlanWarnings.listed(names))"))
+        }
+
+        if old.plan.reference?.hash ?? "" != plan.reference?.hash ?? "" {
+            changes.append(PlanChange(.samples, "another reference set: \(plan.reference?.title ?? "none")"))
+        }
+        return changes
+    }
+
+    private func metricChanges(since old: RunPlan) -> [PlanChange] {
+        var changes = Self.changes(in: .metrics, from: old.metrics.map(\.id), to: plan.metrics.map(\.id))
+        for metric in plan.metrics {
+            guard let earlier = old.metrics.first(where: { $0.id == metric.id }) else { continue }
+            changes += Self.change(
+                .version, "version of \(metric.id)", "\(earlier.version)", "\(metric.version)")
+            if metric.unavailable != nil, earlier.unavailable == nil {
+                changes.append(PlanChange(.weights, "the weights of \(metric.id) are missing"))
+            }
+            let before = (earlier.components ?? []).map(\.weights)
+            guard before != [metric.formerComponent?.component.weights].compactMap(\.self) else { continue }
+            changes += Self.weightChanges(of: metric.id, before, (metric.components ?? []).map(\.weights))
+        }
+        return changes
+    }
+
+    private func optionChanges(since old: RunPlan) -> [PlanChange] {
+        var changes = Self.change(
+            .seeds, "seeds", SeedList.describe(old.seeds), SeedList.describe(plan.seeds))
+        changes += Self.change(
+            .samples, "suite", "\(old.suite.id) \(old.suite.version)",
+            "\(plan.suite.id) \(plan.suite.version)")
+        changes += Self.change(.settings, "encoding", old.encoding, plan.encoding)
+        changes += Self.change(.settings, "arithmetic", old.arithmetic, plan.arithmetic)
+        changes += Self.change(
+            .settings, "until-decided", old.stopping?.metrics.joined(separator: ","),
+            plan.stopping?.metrics.joined(separator: ","))
+        changes += Self.change(
+            .settings, "margin", old.reportSettings?.margins?.text, plan.reportSettings?.margins?.text)
+
+        let selections = [old, plan].map { Set($0.frames?.systems ?? []).subtracting([FrameSelection()]) }
+        if selections[0] != selections[1] { changes.append(PlanChange(.settings, "other frame options")) }
+        return changes
+    }
+}
+
+extension [VariantSetting] {
+    fileprivate func value(of name: String) -> String? { first { $0.name == name }?.value }
+}

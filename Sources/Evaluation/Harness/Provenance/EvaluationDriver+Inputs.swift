@@ -1,0 +1,40 @@
+import Reports
+import Store
+import Tensor
+
+/// A run cannot be repeated, because its inputs are no longer those that it had.
+struct ChangedInputs: UserFacingError {
+    var suite: String
+    var run: Int64
+    var changes: [PlanChange]
+
+    var exitCode: Int32 { 65 }
+
+    var description: String {
+        "run \(run) (\(suite)) cannot be reproduced, because its inputs have changed:\n"
+            + changes.map { "  \($0.text)\n" }.joined()
+            + "Restore them. To evaluate today's inputs instead, use the command that is printed without --execute."
+    }
+}
+
+extension EvaluationDriver {
+    /// Compares the first request with a recorded run. No video is generated or scored.
+    ///
+    /// - Throws: `ChangedInputs`, and the errors of resolving a plan.
+    package func checkInputs(against run: Int64, in store: Store, observer: any RunObserver) throws {
+        let configuration = requests[0].configuration
+        let resolved = try context.withSettings(compute, isScoring: false) {
+            try plans(observer, Interruption())[0]
+        }
+        let today = RunInputs(resolved, configuration)
+        let recorded = try RunInputs(run: run, in: store).restricted(
+            to: today, selectsVariants: !configuration.onlySystems.isEmpty)
+        let changes = today.changes(since: recorded)
+
+        // Further samples leave the recorded scores as they are, and another version is what a user may want to test.
+        guard changes.allSatisfy({ $0.isAddition || $0.kind == .version }) else {
+            throw ChangedInputs(suite: resolved.plan.suiteName, run: run, changes: changes)
+        }
+        if !changes.isEmpty { observer.note("note: since run \(run): \(changes.summary)") }
+    }
+}

@@ -1,0 +1,48 @@
+import Files
+import Foundation
+import Store
+
+/// Where the command of a run has to be given today. Its project may have been moved or copied, with or without the results.
+struct ProjectFolder: Sendable {
+    let path: String
+    private let recorded: String
+
+    /// nil for a run that did not record its working directory.
+    init?(of plan: RunPlan, in store: Store) {
+        guard let recorded = plan.directory else { return nil }
+        self.recorded = recorded
+
+        let results = URL(fileURLWithPath: store.path).standardizedFileURL.path.parentFolder
+        let enclosing = sequence(first: results.parentFolder) { $0 == "/" ? nil : $0.parentFolder }
+        let moved = store.placesAfterMove(of: recorded)
+        let workingDirectory = FileManager.default.currentDirectoryPath
+        let candidates = (moved + [recorded] + enclosing + [workingDirectory]).filter {
+            PathKind(at: $0) == .folder
+        }
+
+        // The folder that has most of the files that the command names. `reproduce` checks their contents before any work.
+        let names = Self.relativeNames(in: plan, below: recorded)
+        let counts = candidates.map { folder in names.count { PathKind(at: "\(folder)/\($0)") != nil } }
+        if let most = counts.max(), most > 0, let index = counts.firstIndex(of: most) {
+            path = candidates[index]
+        } else {
+            path = ([recorded] + moved).first(where: candidates.contains) ?? workingDirectory
+        }
+    }
+
+    /// The words of the command and its plan file that may be paths in the project.
+    private static func relativeNames(in plan: RunPlan, below folder: String) -> Set<String> {
+        var command = ShellWords(
+            Array((plan.words ?? ShellWords(parsing: plan.command)?.words ?? []).dropFirst(2)))
+        for option in ["--out", "--store", "--suite", "--weights"] { command.remove(option) }
+        let ofCommand = command.words.flatMap { $0.split(whereSeparator: ",=".contains) }
+        let ofPlan = (plan.planText ?? "").split { $0.isWhitespace || "[]{},\"'".contains($0) }
+        let names = (ofCommand + ofPlan).map { String($0.trimmingPrefix(folder + "/")) }
+        return Set(names.filter { !$0.hasPrefix("/") && $0 != "." })
+    }
+
+    /// A word or a plan with today's full paths for the files in the project.
+    func following(_ text: String) -> String {
+        path == recorded || recorded == "/" ? text : text.replacing(recorded + "/", with: path + "/")
+    }
+}

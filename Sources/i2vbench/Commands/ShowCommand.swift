@@ -1,0 +1,94 @@
+import ArgumentParser
+import Files
+import Foundation
+import I2VBenchKit
+import Store
+
+struct ShowCommand: ExampleCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Print the results of a run, or of all suites of a sweep.",
+        discussion: "`i2vbench runs` lists all runs.")
+
+    static let examples = """
+        i2vbench demo render --count 1 --out my-videos
+        i2vbench score my-videos --weights demo --metrics clipsim
+        i2vbench show runs/my-videos
+        i2vbench show runs/my-videos --per-video
+        """
+
+    @Argument(help: .value("run", RunReference.help))
+    var reference: RunReference
+
+    @Option(help: .value("file", "Results database to use when the run is given by number."))
+    var store: String?
+
+    @Flag(help: "Print the result as JSON, in the format of report.json.")
+    var json = false
+
+    @Flag(help: "Print JSON in the format of `score --json` and `run --json`, with the run's name and state.")
+    var summary = false
+
+    @Flag(help: "Also print the scores of every video.")
+    var perVideo = false
+
+    @Flag(help: "Print only the per-frame values of all metrics, as CSV.")
+    var perFrame = false
+
+    func validate() throws {
+        if perFrame, json || summary || perVideo {
+            throw ValidationError("--per-frame prints CSV, so it takes no --json, --summary or --per-video.")
+        }
+    }
+
+    func run() throws {
+        let results = try reference.openAll(store: store, withShards: true)
+        if perFrame { return try printFrames(of: results) }
+        if json || summary { return try printJSON(of: results) }
+        var texts = try results.runs.map { found in
+            var screen = ResultScreen(try found.report().report(), isWhole: true, keepsUsualDecimals: true)
+            screen.perVideo = perVideo
+            return (results.isSweep ? found.name.withoutControlCharacters + "\n\n" : "") + screen.text
+        }
+        texts += results.missingSuites.map { "\($0.withoutControlCharacters): not run yet" }
+        if results.isSweep, results.isLastExperiment {
+            texts.append("suites: \(results.statusText.withoutControlCharacters)")
+        }
+        print(texts.joined(separator: "\n\n"))
+    }
+
+    private func printFrames(of results: ExperimentResults) throws {
+        print(results.suites.count > 1 ? FramesCSV.headerWithSuite : FramesCSV.header, terminator: "")
+        for found in results.runs {
+            found.noteStatus()
+            try found.report().writeFrameRows(suite: results.suites.count > 1 ? found.name : nil) {
+                print($0, terminator: "")
+            }
+        }
+    }
+
+    /// Programs rely on the keys of a single run. So a sweep has those of its last requested suite, and all under `suites`.
+    private func printJSON(of results: ExperimentResults) throws {
+        let reports = try results.runs.map { try $0.report().report() }
+        guard summary || results.suites.count > 1 else { return print(try JSONRenderer().render(reports[0])) }
+        // Unmerged shards are read from a temporary store.
+        let file =
+            PathKind(at: results.store.path) == nil
+            ? results.folder.relativePath + "/store.sqlite" : results.store.path
+        let records = try zip(results.runs, reports).map { found, report in
+            var result = JSONResult(report, folder: found.destination, perVideo: perVideo || !summary)
+            if !summary { result.summary = [:] }
+            result.summary["run"] = "\(file):\(found.id)"
+            result.summary["state"] = try found.store.run(found.id).state.rawValue
+            result.summary["suite_name"] = found.name
+            result.summary["suite_status"] = report.content.provenance.suiteStatus
+            return result
+        }
+        var record = records[results.runs.firstIndex { $0.id == results.leadingRun.id } ?? 0]
+        if results.suites.count > 1 {
+            record.summary["suites"] = records
+            record.summary["missing_suites"] = results.missingSuites
+            record.summary["suite_statuses"] = results.statusRecords
+        }
+        print(try jsonText(record))
+    }
+}

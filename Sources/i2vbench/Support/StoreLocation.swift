@@ -1,0 +1,91 @@
+import Files
+import Foundation
+import I2VBenchKit
+import Store
+
+/// The database behind a path: its own, that of the sweep whose suite it is, or the one that its report was made from.
+struct StoreLocation {
+    /// It need not exist.
+    private(set) var file: String
+    /// The folder of a suite, below that of the database.
+    private(set) var subfolder: String?
+    /// A report whose database is elsewhere, and the run that it shows.
+    private(set) var reportFolder: URL?
+    private(set) var reportedRun: Int64?
+
+    var folder: URL { URL(fileURLWithPath: file).deletingLastPathComponent() }
+
+    /// - Parameter given: the database that the user has named for a report.
+    /// - Throws: `ReportError.incomparable` if the database of a report has been replaced with another one.
+    init(of path: String, given: String? = nil) throws {
+        let kind = PathKind(at: path)
+        file = kind == .folder ? path + "/store.sqlite" : path
+        guard PathKind(at: file) == nil else { return }
+
+        let url = URL(fileURLWithPath: path, isDirectory: true)
+        let real = url.standardizedFileURL.resolvingSymlinksInPath()
+        let isPlain =
+            url.lastPathComponent == real.lastPathComponent && !path.parentFolder.isEmpty
+            && url.path == real.path
+        let above = (isPlain ? path : real.path).parentFolder + "/store.sqlite"
+        if given == nil, try Self.hasSuite(real.lastPathComponent, in: above) {
+            file = above
+            subfolder = real.lastPathComponent
+            return
+        }
+
+        guard let provenance = WrittenReport.read(in: url)?.provenance,
+            let reference = provenance.reference.flatMap(RunReference.init(argument:)),
+            let named = reference.path
+        else { return }
+        reportFolder = url
+        reportedRun = reference.number
+        file = try given ?? Self.store(named: named, of: provenance, around: real)
+    }
+
+    private static func hasSuite(_ subfolder: String, in file: String) throws -> Bool {
+        guard PathKind(at: file) != nil else { return false }
+        let store = try Store(path: file, access: .readOnly)
+        if try ExperimentResults(
+            in: store, folder: URL(fileURLWithPath: file.parentFolder), subfolder: subfolder) != nil
+        {
+            return true
+        }
+        guard try store.lastExperiment()?.suites.contains(where: { $0.name == subfolder }) == true else {
+            return false
+        }
+        throw ReportError.incomparable(
+            what: "the suite \(subfolder)", expected: "results", found: "that it is not run yet",
+            advice: "Run the whole plan.")
+    }
+
+    /// A report names its database from the folder that the run was started in, which is one of those around its own. That
+    /// name may belong to another database by now, so only one with the report's run is accepted.
+    private static func store(named name: String, of provenance: ReportContent.Provenance, around report: URL)
+        throws -> String
+    {
+        let folders = sequence(first: report.path) { $0 == "/" ? nil : $0.parentFolder }
+        let places = folders.map { name.hasPrefix("/") ? name : "\($0)/\(name)" }
+        let named = places.map { PathKind(at: $0) == .folder ? $0 + "/store.sqlite" : $0 }.filter {
+            PathKind(at: $0) != nil
+        }
+        let enclosing = folders.map { $0 + "/store.sqlite" }.filter { PathKind(at: $0) != nil }
+
+        for file in (enclosing + named).uniqued() {
+            let runs = try Store(path: file, access: .readOnly).runs()
+            guard let run = runs.first(where: { "\($0.id)" == provenance.run }) else { continue }
+            // Reports of earlier versions have only the date.
+            let isSame =
+                provenance.planHash.map { $0 == run.planHash }
+                ?? [run.started, run.finished].contains(provenance.date)
+            if isSame { return file }
+        }
+        guard let other = named.first else {
+            return name.hasSuffix(".sqlite") ? name : name + "/store.sqlite"
+        }
+        throw ReportError.incomparable(
+            what: report.path, expected: "the database that this report was made from",
+            found: "other results in \(other)",
+            advice: "Name the results folder itself, or its database with --store.")
+    }
+}

@@ -1,0 +1,79 @@
+import Foundation
+import Store
+import TestSupport
+import Testing
+
+/// `Fixtures/stores-bc124dff.tar.gz` holds a project in the store format `14-settings`, made by commit bc124dff. `plan.yaml` has the
+/// test sets `A` and `B`, and a custom model with the option `noise` and two levels of `tag`.
+///
+/// - `edited`: swept with `noise: 1`, then with today's `noise: 8`.
+/// - `stale`: the same, but the second time only `--suite A`.
+/// - `rows`: finished with one `--row` after the other.
+/// - `interrupted`: stopped by a signal in its first suite.
+/// - `shards`: two shards, not merged.
+/// - `stopped`: `score calm noisy --until-decided flicker`, which stopped early.
+/// - `scored`: `score calm noisy --limit 2`, then with `--limit 3`.
+@Suite("Stores in the format 14-settings", .slow)
+struct SettingsFormatTests {
+    private let project: Project
+
+    init() throws {
+        project = try Project()
+        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-bc124dff.tar.gz").path
+        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
+        try #require(unpacked.status == 0)
+    }
+
+    @discardableResult
+    private func run(_ command: String, status: Int32 = 0) throws -> ChildProcess {
+        try project.run(command.components(separatedBy: " "), status: status)
+    }
+
+    private func experiments(in folder: String) throws -> String {
+        try Store(path: project.path("\(folder)/store.sqlite"), access: .readOnly).experiments().map {
+            experiment in
+            experiment.suites.map { "\($0.name ?? "")\($0.run ?? 0) \($0.status.rawValue)" }.joined(
+                separator: ", ")
+        }.joined(separator: "; ")
+    }
+
+    @Test func experimentsAreInferredOnce() throws {
+        #expect(try experiments(in: "edited") == "A3 current, B4 current")
+        #expect(try experiments(in: "stale") == "A3 current, B2 outdated")
+        #expect(try experiments(in: "rows") == "A4 current, B6 current")
+        #expect(try experiments(in: "interrupted") == "A1 unfinished, B0 not run")
+        #expect(try experiments(in: "stopped") == "1 current")
+        #expect(try experiments(in: "scored") == "1 current; 2 current")
+    }
+
+    @Test(arguments: ["edited/B", "rows/A", "stopped", "scored"])
+    func reportsKeepTheirScores(folder: String) throws {
+        let before = try project.text("\(folder)/scores.csv")
+        #expect(try run("report \(folder)").errors.isEmpty)
+        #expect(try project.text("\(folder)/scores.csv") == before)
+    }
+
+    @Test(arguments: [("edited", 0), ("rows", 0), ("stale", 4), ("shards", 0)])
+    func sweepsContinue(folder: String, videos: Int) throws {
+        try run("sweep plan.yaml --out \(folder)")
+        #expect(project.takeCalls() == videos)
+        #expect(try experiments(in: folder).contains(#/A\d current, B\d current$/#))
+    }
+
+    @Test func aSelectionContinuesTheMigratedExperiment() throws {
+        try run("sweep plan.yaml --out edited --suite A")
+        #expect(try experiments(in: "edited") == "A3 current, B4 current")
+    }
+
+    @Test func shardsAreShownAndMerged() throws {
+        #expect(try run("show shards").errors.contains("2 shards before the merge"))
+        try run("merge plan.yaml --out shards")
+        #expect(try project.text("shards/B/scores.csv") == project.text("edited/B/scores.csv"))
+        #expect(try experiments(in: "shards") == "A1 current, B2 current")
+    }
+
+    @Test func aPlanThatWasNotRecordedIsChecked() throws {
+        #expect(try run("reproduce edited:1 --execute", status: 65).errors.contains("noise 1 → 8"))
+        #expect(project.takeCalls() == 0)
+    }
+}
