@@ -30,7 +30,7 @@ struct I2VBench: AsyncParsableCommand {
                 name: "Results",
                 subcommands: [
                     ReportCommand.self, ExplainCommand.self, ReproduceCommand.self, RunsCommand.self,
-                    ShowCommand.self, ViewCommand.self,
+                    ShowCommand.self, ViewCommand.self, PruneCommand.self,
                 ]),
             CommandGroup(
                 name: "Weights and data",

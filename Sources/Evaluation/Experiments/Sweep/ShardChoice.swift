@@ -38,7 +38,7 @@ struct ShardChoice {
             chosen = results.shardFolders.filter(division.map(\.folder).contains)
         }
         folders = chosen
-        leftovers = results.shardFolders.filter { !chosen.contains($0) }
+        leftovers = candidates.filter { $0.shard != nil }.map(\.folder).filter { !chosen.contains($0) }
     }
 
     private static func candidate(_ path: String, _ hashes: Set<String>) throws -> Candidate {

@@ -100,6 +100,9 @@ public struct SweepEvaluation: Sendable {
         context.jobs = jobs
         context.retriesCrashed = retriesCrashed
         context.role = role
+        context.spareFolders = [folder, backup?.folder].compactMap { $0?.whole }.flatMap {
+            [$0.path] + $0.shardFolders
+        }
         if part == .whole { context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() } }
         var driver = EvaluationDriver(plan.requests(filter), context: context)
         driver.part = part

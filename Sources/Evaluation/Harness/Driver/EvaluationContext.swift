@@ -26,6 +26,8 @@ package struct EvaluationContext: Sendable {
     package var role = ProcessRole.alone
     /// What a dry run reads instead of the store, where shards have results that the store lacks.
     package var overview: (@Sendable () throws -> Store?)?
+    /// The folders of shards and of a backup, for a dry run to find copies of deleted videos.
+    package var spareFolders: [String] = []
     /// Networks of an earlier evaluation with the same weights, which may be loaded already.
     var networks: FeatureExtractors?
     private let programs = ExternalPrograms()

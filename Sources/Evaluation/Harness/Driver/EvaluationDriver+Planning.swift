@@ -104,9 +104,10 @@ extension EvaluationDriver {
         }
         let awaited = draft.downloads.metrics
         resolver.hasStandInGenerators = draft.hasStandInGenerator
-        let complete =
+        var complete =
             awaited.isEmpty
             ? draft.resolved : try request.resolve(withStandIns(request.configuration), resolver)
+        complete.spareFolders = context.spareFolders
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
             let effect = draft.hasStandInGenerator ? "the run would fail" : "they would not be used"
@@ -126,7 +127,10 @@ extension EvaluationDriver {
             sharedVideos: shared.units.count, downloads: draft.downloads,
             hasStandInGenerator: draft.hasStandInGenerator, warnings: warnings,
             firstRequests: outline == nil ? GeneratorInputs(draft.resolved, decoder: nil).firstRequests : [],
-            samples: complete.members, finishedVideos: stored.filter { $0.status == .finished })
+            samples: complete.members,
+            finishedVideos: try stored.filter {
+                try $0.status == .finished && !complete.hasLost($0, in: store)
+            })
     }
 
     /// Finds what generating would find when it loads the networks, on the CPU.

@@ -62,23 +62,26 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         scores = videos * resolved.metrics.count
         memory = Self.memory(resolved)
         let request = try resolved.request(RunEnvironment())
-        let overwritten = Set(try OverwrittenVideos(of: resolved, in: store).units.map(\.video))
-        if overwritten.isEmpty, try store?.hasFinished(request) == true {
+        let finishedRun = try store?.hasFinished(request) == true ? store?.run(of: request) : nil
+        var stored = try finishedRun.flatMap { try store?.units(run: $0) } ?? store?.units(of: request) ?? []
+        let lost = try stored.indices.filter { try resolved.hasLost(stored[$0], in: store) }
+        if lost.isEmpty, finishedRun != nil {
             (missingVideos, missingScores, disk, generationSeconds, scoringSeconds) = (0, 0, 0, 0, 0)
             return
         }
-        var stored = try store?.units(of: request) ?? []
-        for index in stored.indices where overwritten.contains(stored[index].video) {
-            stored[index].status = .planned
-        }
+        for index in lost { stored[index].status = .planned }
         let finished = stored.filter { $0.status == .finished }
         let reusable = try store.map { try Self.reusable(resolved, $0, besides: finished) } ?? []
         let known = (finished + reusable + shared.units + stored).uniqued(by: VideoAddress.init)
-        missingVideos = videos - known.count { $0.status == .finished }
-        let open = try Self.unscored(resolved, known, store, shared)
+        // A finished run that has stopped early needs only its own videos again, and has their scores.
+        let lacking = known.filter { $0.status != .finished && !$0.isAbsent }
+        missingVideos = finishedRun == nil ? videos - known.count { $0.status == .finished } : lacking.count
+        let open = finishedRun != nil ? [:] : try Self.unscored(resolved, known, store, shared)
         missingScores = open.values.reduce(0, +)
         let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
-        let unmade = Self.unmade(plan, known)
+        let unmade: Unmade =
+            finishedRun == nil
+            ? Self.unmade(plan, known) : lacking.grouped(by: \.system).map { ($0[0].system, $0.count) }
         let features = missingVideos * Self.featureBytes(resolved, frames: scoring.frames)
         disk = Self.videoBytes(resolved, unmade) + features
         guard triesDevice, Compute.current.hasDevice else { return }

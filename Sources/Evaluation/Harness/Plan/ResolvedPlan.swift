@@ -180,6 +180,8 @@ public struct ResolvedPlan: Sendable {
     var relatedStores: [String] = []
     /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
     var firstNames: [String: String] = [:]
+    /// Other folders of the same results, from which the command restores deleted videos.
+    var spareFolders: [String] = []
     package var role = ExperimentRole.alone
     /// Positions of the systems that the command works on and answers for; nil for all.
     var selectedSystems: Set<Int>?
@@ -216,6 +218,14 @@ extension ResolvedPlan {
             return unit.file.map { store.absolute($0.path) } ?? ""
         }
         return try videos.path(sample: unit.sample, number: unit.seed)
+    }
+
+    /// Whether a video was generated, and has to be generated again.
+    func hasLost(_ unit: RunUnit, in store: Store?) throws -> Bool {
+        guard plan.systems[unit.system].kind != .imported, let file = unit.file,
+            try store?.lacksFile(of: unit) == true
+        else { return false }
+        return !spareFolders.contains { (try? FileHash.of("\($0)/\(file.path)")) == file.sha256 }
     }
 
     /// SHA-256 of a video's file, as far as it is known without reading it.

@@ -38,7 +38,7 @@ struct VideoMaker {
 
     /// The videos that the store lacks.
     func missing() throws -> [RunUnit] {
-        try run.units().filter { try !run.isImported($0) && lacksFile($0) }
+        try run.units().filter { try !run.isImported($0) && store.lacksFile(of: $0) }
     }
 
     /// How many videos the generator of a system makes together.
@@ -59,7 +59,7 @@ struct VideoMaker {
                 guard let system = left.first?.system, !streaks.hasStopped(system) else { return 1 }
                 return min(try batchSize(of: system), left.prefix { $0.system == system }.count)
             },
-            remaining: { try !streaks.hasStopped($0.system) && lacksFile($0) ? () : nil },
+            remaining: { try !streaks.hasStopped($0.system) && store.lacksFile(of: $0) ? () : nil },
             attempt: { open in
                 try make(open.map(\.unit), with: loaded.generator(of: open[0].unit.system))
             })
@@ -72,13 +72,6 @@ struct VideoMaker {
     func makeRoomForScoring() {
         let mayNeedGPU = Compute.current.device != .cpu || resolved.metrics.contains { $0 is ExternalJudge }
         if mayNeedGPU, loaded.isProgram { loaded.rest() }
-    }
-
-    /// A finished video counts as missing if its file was deleted, or overwritten with another video.
-    private func lacksFile(_ unit: RunUnit) throws -> Bool {
-        guard unit.status == .finished, let file = unit.file else { return true }
-        return try !FileManager.default.fileExists(atPath: store.absolute(file.path))
-            || store.isOverwritten(file)
     }
 
     /// Makes videos of one system.

@@ -1,0 +1,134 @@
+import Files
+import Foundation
+import Harness
+import Media
+import Store
+
+/// The generated videos and merged shards of a results folder that its last experiment does not use.
+///
+/// Only files that a store has recorded count, and only while they have the recorded contents.
+package struct UnusedFiles {
+    package struct Item: Encodable {
+        package enum Kind: String, Encodable { case videos, shard }
+
+        package var kind: Kind
+        /// Relative to the results folder, like `files`.
+        package var folder: String
+        package var videos: Int
+        package var files: [String]
+        /// The space that removing them frees. A hard link of a file that stays frees none.
+        package var bytes = 0
+    }
+
+    package private(set) var items: [Item] = []
+    /// Says what is kept although it may look unused.
+    package private(set) var notes: [String] = []
+    private let root: SweepFolder
+
+    /// - Throws: `RunnerError.shards` while shards are not merged, because they may need any video.
+    package init(in path: String) throws {
+        root = SweepFolder(path)
+        guard try UnmergedShards(in: path) == nil else {
+            throw RunnerError.shards(
+                "the shards in \(path) are not merged yet", advice: "Run `i2vbench merge PLAN` first.")
+        }
+        let store = try Store(path: root.store, access: .readOnly)
+        defer { try? store.close() }
+
+        let videos = try store.ownVideos()
+        let unused = intact(videos.filter { !$0.isUsed }, in: root)
+        for group in unused.grouped(by: { $0.split(separator: "/").prefix(2) }) {
+            let folder = group[0].split(separator: "/").prefix(2).joined(separator: "/")
+            items.append(
+                Item(
+                    kind: .videos, folder: folder, videos: group.count, files: Self.files(of: group, in: root)
+                ))
+        }
+        try addShards(mergedInto: store, used: videos.filter(\.isUsed))
+        measure()
+    }
+
+    private mutating func addShards(mergedInto store: Store, used: [Store.OwnVideo]) throws {
+        let folders = root.shardFolders.map(SweepFolder.init).filter { $0.lastSaved != nil }
+        guard !folders.isEmpty else { return }
+        let merged = try store.finishedResults()
+        let lost = Set(used.filter { (try? FileHash.of(store.absolute($0.path))) != $0.sha256 }.map(\.sha256))
+
+        for folder in folders {
+            let name = "shards/" + (folder.path as NSString).lastPathComponent
+            let shard = try Store(path: folder.store, access: .readOnly)
+            defer { try? shard.close() }
+            let videos = try shard.ownVideos()
+            guard try shard.shard() != nil, try shard.finishedResults().isSubset(of: merged) else {
+                notes.append("\(name) is kept: it has results that were never merged")
+                continue
+            }
+            guard lost.isDisjoint(with: videos.map(\.sha256)) else {
+                notes.append("\(name) is kept: it has videos that the results folder has lost")
+                continue
+            }
+
+            let paths = intact(videos, in: folder)
+            // The store goes last, so that an interrupted removal can be repeated.
+            let stores = ["store.sqlite-claims", "store.sqlite"].filter {
+                PathKind(at: "\(folder.path)/\($0)") != nil
+            }
+            let files = (Self.files(of: paths, in: folder) + stores).map { "\(name)/\($0)" }
+            items.append(Item(kind: .shard, folder: name, videos: paths.count, files: files))
+        }
+    }
+
+    /// The paths of the videos whose files are still what was generated.
+    private mutating func intact(_ videos: [Store.OwnVideo], in folder: SweepFolder) -> [String] {
+        var paths: [String] = []
+        for versions in videos.grouped(by: \.path) {
+            let file = "\(folder.path)/\(versions[0].path)"
+            guard PathKind(at: file) != nil else { continue }
+            let isLink = (try? FileManager.default.destinationOfSymbolicLink(atPath: file)) != nil
+            if !isLink, let hash = try? FileHash.of(file), versions.map(\.sha256).contains(hash) {
+                paths.append(versions[0].path)
+            } else {
+                notes.append("\(file) is kept: it is not the file that was generated")
+            }
+        }
+        return paths
+    }
+
+    private static func files(of videos: [String], in folder: SweepFolder) -> [String] {
+        // The hash of a folder of frames covers neither hidden files nor subfolders.
+        folder.videoFiles(of: videos).map { "videos/\($0)" }.filter {
+            !$0.contains("/.") && PathKind(at: "\(folder.path)/\($0)") == .file
+        }
+    }
+
+    private mutating func measure() {
+        var links: [[UInt64]: Int] = [:]
+        for index in items.indices {
+            for file in items[index].files {
+                var status = stat()
+                guard lstat("\(root.path)/\(file)", &status) == 0 else { continue }
+                let inode = [UInt64(status.st_dev), UInt64(status.st_ino)]
+                links[inode, default: 0] += 1
+                if links[inode] == Int(status.st_nlink) { items[index].bytes += Int(status.st_size) }
+            }
+        }
+    }
+
+    /// Removes the files, and the folders that become empty. The results folder's store is not changed.
+    package func remove() throws {
+        let stores = ([root] + root.shardFolders.map(SweepFolder.init)).map(\.store)
+        if let busy = stores.first(where: Store.isInUse) {
+            throw RunnerError.shards(
+                "another process is working with \(busy)", advice: "Try again when it has ended.")
+        }
+
+        for file in items.flatMap(\.files) {
+            guard unlink("\(root.path)/\(file)") == 0 || errno == ENOENT else {
+                throw RunnerError.unwritable(
+                    path: "\(root.path)/\(file)", found: String(cString: strerror(errno)))
+            }
+            var folder = file.parentFolder
+            while !folder.isEmpty, rmdir("\(root.path)/\(folder)") == 0 { folder = folder.parentFolder }
+        }
+    }
+}

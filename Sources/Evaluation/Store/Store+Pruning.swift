@@ -1,0 +1,51 @@
+internal import GRDB
+
+// What decides whether the file of a video can be removed.
+extension Store {
+    /// A file that i2vbench has written below the store's folder.
+    package struct OwnVideo: Sendable, Hashable {
+        /// Relative to the store's folder.
+        package var path: String
+        package var sha256: String
+        /// Whether the last experiment needs it, or a run has read it as one of the user's videos.
+        package var isUsed: Bool
+    }
+
+    package func ownVideos() throws -> [OwnVideo] {
+        try fetch(
+            """
+            WITH entry AS MATERIALIZED (
+                SELECT * FROM (\(Schema.suitesWithStatus)) WHERE experiment = \(Schema.lastExperiment)
+            ), used AS MATERIALIZED (
+                SELECT path FROM entry JOIN run_video USING (run) JOIN video ON video.id = run_video.video
+                UNION
+                -- A suite with work to do may reuse any video of its generators.
+                SELECT video.path FROM video JOIN generator ON generator.id = video.generator
+                WHERE generator.name = 'external' OR generator.hash IN (
+                    SELECT value FROM entry, json_each(generators) WHERE entry.status <> 'current')
+                UNION
+                SELECT path FROM run_reference
+            )
+            SELECT DISTINCT path, sha256, coalesce(path IN used, 0) AS is_used
+            FROM video JOIN generator ON generator.id = video.generator
+            WHERE generator.name <> 'external' AND path GLOB 'videos/*' AND path NOT GLOB '*/../*' ORDER BY path
+            """
+        ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
+    }
+
+    /// A text for every finished video and score, which is the same in each store that has it.
+    package func finishedResults() throws -> Set<String> {
+        let results: [String] = try fetch(
+            """
+            SELECT sha256 FROM video WHERE sha256 IS NOT NULL
+            UNION
+            SELECT coalesce(sha256, '') || ' ' || metric || ' ' || version || ' ' || weights || ' ' || value
+            FROM score JOIN video ON video.id = score.video WHERE value IS NOT NULL
+            """
+        ) { $0[0] }
+        return Set(results)
+    }
+
+    /// Whether another process is writing to a store. This process must not have it open for writing.
+    package static func isInUse(at path: String) -> Bool { ClaimFile.isInUse(store: path) }
+}

@@ -1,0 +1,50 @@
+import ArgumentParser
+import Downloads
+import I2VBenchKit
+
+struct PruneCommand: ExampleCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "prune", abstract: "List or delete generated videos and shards that are no longer used.",
+        discussion: """
+            Frees the disk space of generated videos that the folder's last experiment does not use, and of merged \
+            shards. All scores are kept, and your own videos are never touched. If a later plan needs a deleted video, \
+            it is generated again. For cached features, see `i2vbench cache`.
+            """)
+
+    static let examples = """
+        i2vbench run demo --limit 1 --steps 1 --metrics flicker
+        i2vbench run demo --limit 1 --steps 2 --metrics flicker
+        i2vbench prune runs/demo
+        i2vbench prune runs/demo --delete
+        """
+
+    @Argument(help: .value("folder", "Results folder."))
+    var folder: String
+
+    @Flag(help: "Delete the files. Without this, they are only listed.")
+    var delete = false
+
+    @Flag(help: "Print the result as JSON, with every file.")
+    var json = false
+
+    func run() throws {
+        let unused = try UnusedFiles(in: folder)
+        if delete { try unused.remove() }
+
+        let bytes = unused.items.map(\.bytes).reduce(0, +)
+        let record: JSONObject = [
+            "items": unused.items, "bytes": bytes, "deleted": delete, "notes": unused.notes,
+        ]
+        if json { return print(try jsonText(record)) }
+
+        for note in unused.notes { printToStandardError("note: \(note)") }
+        guard !unused.items.isEmpty else { return print("nothing to delete") }
+        var table = ConsoleTable(["unused in"], numbers: ["videos", "size"])
+        table.rows = unused.items.map { [$0.folder, "\($0.videos)", ByteText.text($0.bytes)] }
+        print(table.text)
+        print(
+            delete
+                ? "freed \(ByteText.text(bytes))"
+                : "--delete frees \(ByteText.text(bytes)) and keeps all scores")
+    }
+}

@@ -1,0 +1,176 @@
+import Foundation
+import Statistics
+import TestSupport
+import Testing
+
+/// After any history, each suite equals a fresh run or is labelled, and SQL, `runs`, `show` and the report's files agree.
+@Suite("Random histories of experiments", .slow)
+struct ExperimentHistoryTests {
+    @Test func oneHistory() throws { try History(seed: 1).play() }
+
+    @Test(.exhaustive) func anotherHistory() throws { try History(seed: 2).play() }
+}
+
+private final class History {
+    enum Edit: CaseIterable {
+        case retrain, editScript, changePrompt, addSeed, addSuite, removeSuite
+        case moveProject, renameResults, oldReport, prune
+    }
+
+    enum Command: CaseIterable { case whole, oneSuite, oneRow, interrupted, killed }
+
+    private let sweep: TwoSuites
+    private var random: SplitMix64
+    private var suites = ["A", "B"]
+    private var seeds = [0]
+    private var results = "out"
+    private var steps: [String] = []
+    /// The scores of today's plan in an empty folder, by suite; empty after an edit of the inputs.
+    private var fresh: [String: [Double]] = [:]
+
+    private var context: Comment { Comment(rawValue: steps.joined(separator: ", ")) }
+
+    init(seed: UInt64) throws {
+        sweep = try TwoSuites()
+        random = SplitMix64(seed: seed)
+        try sweep.project.put("C/0.png", 99)
+    }
+
+    func play() throws {
+        try run(.whole)
+        let commands = (Command.allCases + Command.allCases).shuffled(using: &random)
+        for (edit, command) in zip(Edit.allCases.shuffled(using: &random), commands) {
+            steps.append("\(edit)")
+            try apply(edit)
+            if !fresh.isEmpty { try check() }
+            try run(command)
+        }
+        try run(.whole)
+    }
+
+    private func apply(_ edit: Edit) throws {
+        switch edit {
+        case .retrain: try sweep.retrain()
+        case .editScript:
+            try sweep.project.write(
+                TwoSuites.model.replacing("Random(f\"", with: "Random(f\"2"), to: "model.py")
+        case .changePrompt: try sweep.project.write("another prompt", to: "B/0.txt")
+        case .addSeed: seeds.append(1)
+        case .addSuite: suites.append("C")
+        case .removeSuite: suites.removeFirst()
+        case .moveProject: return try sweep.project.relocate()
+        case .renameResults:
+            try sweep.project.move(results, to: "renamed")
+            results = "renamed"
+            return
+        case .oldReport:
+            for reference in [":1", "@1"] { try sweep.run("report \(results)\(reference)") }
+            return
+        case .prune:
+            try sweep.run("prune \(results) --delete")
+            return
+        }
+        fresh = [:]
+    }
+
+    private func run(_ command: Command) throws {
+        steps.append("\(command)")
+        try sweep.plan(suites: suites, more: "seeds: \(seeds)", withControl: true)
+        let wereCurrent =
+            try fresh.isEmpty ? [] : sweep.statuses(in: results).filter { $0.value == "current" }.map(\.key)
+        let line = "sweep plan.yaml --out \(results)"
+
+        var finished: [String] = []
+        switch command {
+        case .whole:
+            finished = suites
+            try sweep.run(line)
+        case .oneSuite:
+            finished = [suites[Int.random(in: suites.indices, using: &random)]]
+            try sweep.run("\(line) --suite \(finished[0])")
+        case .oneRow: try sweep.run("\(line) --row \(Bool.random(using: &random) ? "still" : "Model")")
+        case .interrupted: try sweep.stop(line, with: SIGTERM)
+        case .killed: try sweep.stop(line, with: SIGKILL)
+        }
+
+        let statuses = try sweep.statuses(in: results)
+        for suite in wereCurrent + finished { #expect(statuses[suite] == "current", context) }
+        try check()
+    }
+
+    private func scores(of suite: String, in folder: String) throws -> [Double] {
+        try sweep.numbers(
+            "SELECT value FROM current_scores WHERE suite = '\(suite)' AND value IS NOT NULL ORDER BY 1",
+            in: folder)
+    }
+
+    /// What `show --json` prints and `report.json` holds.
+    private struct Record: Decodable {
+        struct Content: Decodable {
+            var scores: [Project.Printed.Score]
+            var provenance: Provenance
+        }
+
+        struct Provenance: Decodable { var suiteStatus: String? }
+
+        var content: Content
+        var scores: [Double] { content.scores.compactMap(\.value).sorted() }
+        var status: String? { content.provenance.suiteStatus }
+
+        init(_ text: String) throws {
+            let decoder = JSONDecoder()
+            decoder.keyDecodingStrategy = .convertFromSnakeCase
+            self = try decoder.decode(Self.self, from: Data(text.utf8))
+        }
+    }
+
+    private func check() throws {
+        if fresh.isEmpty {
+            let folder = "fresh/\(steps.count)/out"
+            try sweep.run("sweep plan.yaml --out \(folder)")
+            for suite in suites { fresh[suite] = try scores(of: suite, in: folder) }
+        }
+        let statuses = try sweep.statuses(in: results)
+        #expect(statuses.keys.sorted() == suites, context)
+
+        let runs = try sweep.list("runs \(results) --json")
+        let current = runs.filter { $0["current"] as? Bool == true }.compactMap { $0["run"] as? Int }
+        #expect(
+            try current.map(Double.init)
+                == sweep.numbers("SELECT run FROM runs WHERE is_current ORDER BY 1", in: results), context)
+
+        let page = try sweep.project.text("\(results)/report.md")
+        for (suite, status) in statuses {
+            let listed = runs.filter { $0["name"] as? String == suite }.compactMap {
+                $0["suite_status"] as? String
+            }
+            #expect(listed == (status == "not run" ? [] : [status]), context)
+            if status != "current" { #expect(page.lowercased().contains(status), context) }
+            if status != "not run" { try check(suite, status) }
+        }
+        if !suites.contains("A") { #expect(!sweep.exists("\(results)/A/report.md"), context) }
+    }
+
+    private func check(_ suite: String, _ expected: String) throws {
+        let stored = try scores(of: suite, in: results)
+        let shown = try Record(sweep.run("show \(results)/\(suite) --json").output)
+        #expect(shown.status == expected, context)
+        #expect(Set(stored).isSubset(of: fresh[suite] ?? []), context)
+        #expect(stored == (expected == "outdated" ? [] : shown.scores), context)
+        if expected == "current" {
+            #expect(stored == fresh[suite], context)
+            let paths = try sweep.column(
+                "SELECT path FROM current_scores WHERE suite = '\(suite)'", in: results)
+            #expect(paths.allSatisfy { sweep.exists("\(results)/\($0)") }, context)
+        }
+
+        guard let text = try? sweep.project.text("\(results)/\(suite)/report.json") else {
+            #expect(expected != "current", context)
+            #expect(!sweep.exists("\(results)/\(suite)/scores.csv"), context)
+            return
+        }
+        let written = try Record(text)
+        #expect(written.status == expected, context)
+        #expect(written.scores == shown.scores, context)
+    }
+}

@@ -1,0 +1,63 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Freeing disk space", .slow)
+struct PruneTests {
+    private let sweep: TwoSuites
+
+    init() throws { sweep = try TwoSuites() }
+
+    private func expectWork(_ videos: Int, _ options: String = "") throws {
+        let estimates = try sweep.list("sweep plan.yaml --dry-run --json" + options)
+        #expect(estimates.compactMap { $0["missing_videos"] as? Int }.reduce(0, +) == videos)
+        _ = sweep.project.takeCalls()
+        try sweep.run("sweep plan.yaml" + options)
+        #expect(sweep.project.takeCalls() == videos)
+    }
+
+    @Test func onlyUnusedGeneratedVideosAreDeleted() throws {
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores ORDER BY suite")
+        try sweep.retrain()
+        try sweep.run("sweep plan.yaml --suite A")
+        try sweep.project.write("replaced by the user", to: old[0])
+        try sweep.project.write("mine", to: old[1] + ".mine.mp4")
+        let scores = try sweep.column("SELECT value FROM video_scores")
+
+        let size = try Data(contentsOf: URL(fileURLWithPath: sweep.project.path(old[1]))).count
+        #expect(try sweep.object("prune runs/plan --json")["bytes"] as? Int == size)
+        #expect(old.allSatisfy(sweep.exists))
+        try sweep.run("prune runs/plan --delete")
+        // The outdated suite is still shown.
+        #expect(old.map(sweep.exists) == [true, false, true, true])
+        #expect(sweep.exists(old[1] + ".mine.mp4"))
+        #expect(try sweep.column("SELECT value FROM video_scores") == scores)
+        try sweep.run("report runs/plan@1")
+        try expectWork(2)
+    }
+
+    @Test func shardsAreDeletedOnceTheyAreMerged() throws {
+        for shard in 1...2 { try sweep.run("sweep plan.yaml --shard \(shard)/2") }
+        try sweep.run("prune runs/plan --delete", status: 65)
+        try sweep.run("merge plan.yaml")
+
+        try sweep.remove("runs/plan/videos")
+        #expect(try sweep.run("prune runs/plan --delete").output == "nothing to delete\n")
+        try expectWork(0)
+        try sweep.run("prune runs/plan --delete")
+        #expect(!sweep.exists("runs/plan/shards/1-of-2/store.sqlite"))
+        #expect(!sweep.exists("runs/plan/shards/1-of-2/videos"))
+        try expectWork(0)
+
+        try sweep.remove("runs/plan/videos")
+        try expectWork(4)
+    }
+
+    @Test func scoredVideosInTheResultsFolderStay() throws {
+        for name in ["out/videos/a.npy", "other/b.npy"] { try sweep.project.put(name, name.count) }
+        for folder in ["out/videos", "other"] { try sweep.run("score \(folder) --metrics flicker --out out") }
+        try sweep.run("prune out --delete")
+        #expect(sweep.exists("out/videos/a.npy"))
+    }
+}
