@@ -10,7 +10,6 @@ import Testing
             var steps: Int
             var betaEnd: Double
             var guidance: Double
-            var guidanceInterval: [Int]?
             var timesteps: [Int]
             var trajectory: [[Float]]
         }
@@ -34,14 +33,12 @@ import Testing
         }
     }
 
-    @Test(.needsThirdPartyFiles) func trajectoriesAreThoseOfDiffusers() throws {
+    @Test func trajectoriesAreThoseOfDiffusers() throws {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        let data = try Data(contentsOf: URL(fileURLWithPath: SharedParity.path("parity/samplers.json")))
-        let goldens = try decoder.decode(Goldens.self, from: data)
-        let cases = goldens.cases.filter { $0.guidanceInterval == nil }
-        #expect(cases.count == 8)
-        for golden in cases {
+        let goldens = try decoder.decode(Goldens.self, from: Parity.data("dpm_solver.json"))
+        #expect(goldens.cases.count == 8)
+        for golden in goldens.cases {
             var config = DDIMSchedulerConfig()
             config.betaEnd = golden.betaEnd
             let schedule = try DDIMSchedule(config)
