@@ -13,8 +13,10 @@ if "$program" weights fetch clip_vit_b32 dino_vitb16 vgg16 consisti2v_vae >&2; t
         printf 'skipped: aesthetic quality with published weights, because its weights cannot be had\n' >&2
     "$program" weights fetch dinov2_vitb14 >&2 ||
         printf 'skipped: the long protocol with published weights, because DINOv2 cannot be had\n' >&2
-    Tests/trained-i3d.sh "$folder/trained" >&2 ||
+    Tests/trained-copies.sh real-i3d "$folder/trained/i3d_k400.safetensors" >&2 ||
         printf 'skipped: FVD with the trained I3D, because its weights cannot be had\n' >&2
+    Tests/trained-copies.sh real-networks "$folder/trained/copies" >&2 ||
+        printf 'skipped: the trained Inception, RAFT and AlexNet, because their weights cannot be had\n' >&2
     # The inputs of the checks come with them. The tests judge the results.
     "$program" weights check --quick >&2 || true
     echo "$folder"

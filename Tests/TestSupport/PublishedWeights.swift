@@ -19,12 +19,18 @@ public enum PublishedWeights {
         environment: environment ?? [:], home: URL(fileURLWithPath: "/nonexistent", isDirectory: true))
 
     /// Path of a third party's copy of the trained I3D, which is for tests only; nil if the folder lacks it.
-    public static let trainedI3D: String? = {
-        guard let folder = environment?["I2VBENCH_CACHE"] else { return nil }
-        let path = folder + "/trained/i3d_k400.safetensors"
-        return FileManager.default.fileExists(atPath: path) ? path : nil
-    }()
+    public static let trainedI3D = trained("i3d_k400.safetensors")
+    /// The same for a folder with Inception v3 without its classifier, RAFT's Sintel checkpoint, and AlexNet.
+    public static let trainedCopies = trained("copies")
 
+    private static func trained(_ name: String) -> String? {
+        guard let folder = environment?["I2VBENCH_CACHE"] else { return nil }
+        let path = folder + "/trained/" + name
+        return FileManager.default.fileExists(atPath: path) ? path : nil
+    }
+
+    public static let trainedCopiesReason: Comment =
+        "needs the trained Inception, RAFT and AlexNet; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
     public static let trainedI3DReason: Comment =
         "needs the trained I3D; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
 

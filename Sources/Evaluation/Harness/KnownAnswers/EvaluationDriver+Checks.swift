@@ -121,13 +121,13 @@ extension EvaluationDriver {
         let skipped = results.filter { $0.verdict == .notChecked }
         if let first = skipped.first {
             observer.note(
-                "warning: could not check \(skipped.map(\.network).joined(separator: ", ")). For \(first.network), \(first.problem). "
+                "warning: could not check \(skipped.map(\.network).uniqued().joined(separator: ", ")). For \(first.network), \(first.problem). "
                     + "`i2vbench weights check --quick` downloads the inputs on a machine with internet access."
             )
         }
         let passed = results.filter { $0.verdict == .passed }
         if !passed.isEmpty {
-            observer.note("checks passed: \(passed.map(\.network).joined(separator: ", "))")
+            observer.note("checks passed: \(passed.map(\.network).uniqued().joined(separator: ", "))")
         }
     }
 

@@ -23,6 +23,7 @@ extension KnownAnswer {
 
     private static let side = 256
 
+    /// It has passed only with RAFT's Sintel checkpoint. The official one is another, so a difference must not stop a run.
     private static let flow = KnownAnswer(
         name: "shift", subject: .metric(.raftFlow8), source: "physical: a photograph moved by (5, −3) pixels",
         inputs: [CheckInputs.elephant],

@@ -15,7 +15,7 @@ extension KnownAnswer {
         vbench("motion_smoothness", .amtMidpoints, 0.989725, within: 0.0002),
         vbench("imaging_quality", .musiqScores, 0.664459, within: 0.01),
         vbench("overall_consistency", .viclipVideo8, 0.310585, within: 0.01, isQuick: true),
-        lpipsAlex, musiq, inception, i3d, cmmd,
+        lpipsAlex, musiq, inceptionFID, inceptionScore, i3d, cmmd,
     ]
 
     private static let clipExample = KnownAnswer(
@@ -96,7 +96,7 @@ extension KnownAnswer {
     }
 
     private static let lpipsAlex = KnownAnswer(
-        name: "calibration", subject: .metric(.pairedLPIPSAlex), source: calibration,
+        name: "calibration", subject: .metric(.pairedLPIPSAlex), hasPassed: true, source: calibration,
         inputs: CheckInputs.distorted + CheckInputs.undistorted,
         expected: each("LPIPS", [0.7237, 0.2572, 0.0508, 0.0521, 0.4253], within: 0.0003)
     ) { try lpips(.pairedLPIPSAlex, count: 5, on: $0) }
@@ -109,30 +109,36 @@ extension KnownAnswer {
         try bench.feature(.musiqScores, of: CheckInputs.distorted.map(bench.image)).doubles
     }
 
-    private static let inception = KnownAnswer(
-        name: "calibration", subject: .metric(.inceptionPool3), source: calibration,
+    private static let inceptionFID = KnownAnswer(
+        name: "calibration", subject: .metric(.inceptionPool3), hasPassed: true, source: calibration,
         inputs: CheckInputs.distorted + CheckInputs.undistorted,
         expected: [
             .init("FID (pytorch-fid)", .near(225.3678, within: 0.1)),
             .init("FID (clean-fid)", .near(220.5819, within: 0.1)),
-            .init("Inception Score", .near(2.83, within: 0.002)),
         ]
     ) { bench in
         let keys: [FeatureKey] = [.inceptionPyTorchFID, .inceptionCleanFID]
-        let distorted = try bench.features(
-            keys + [.inceptionLogits], of: CheckInputs.distorted.map(bench.image))
+        let distorted = try bench.features(keys, of: CheckInputs.distorted.map(bench.image))
         let undistorted = try bench.features(keys, of: CheckInputs.undistorted.map(bench.image))
-        func matrix(_ clip: ClipFeatures, _ key: FeatureKey) throws -> FeatureMatrix {
-            let rows = try clip.frames(key)
-            return FeatureMatrix(
-                name: key.preprocessing, rows: rows.rows, columns: rows.width, values: rows.values)
-        }
-        let distances = try keys.map {
+        return try keys.map {
             try FrechetDistance(matrix(distorted, $0), matrix(undistorted, $0), divisor: .countMinusOne).value
         }
-        let score = try InceptionScore(
-            logits: matrix(distorted, .inceptionLogits), form: InceptionScoreForm(splits: 1))
-        return distances + [score.mean]
+    }
+
+    /// A check of its own, because the copy of the weights with which FID has passed lacks the classifier.
+    private static let inceptionScore = KnownAnswer(
+        name: "classifier", subject: .metric(.inceptionLogits), source: calibration,
+        inputs: CheckInputs.distorted, expected: [.init("Inception Score", .near(2.83, within: 0.002))]
+    ) { bench in
+        let images = try bench.features([.inceptionLogits], of: CheckInputs.distorted.map(bench.image))
+        let logits = try matrix(images, .inceptionLogits)
+        return [try InceptionScore(logits: logits, form: InceptionScoreForm(splits: 1)).mean]
+    }
+
+    private static func matrix(_ clip: ClipFeatures, _ key: FeatureKey) throws -> FeatureMatrix {
+        let rows = try clip.frames(key)
+        return FeatureMatrix(
+            name: key.preprocessing, rows: rows.rows, columns: rows.width, values: rows.values)
     }
 
     private static let i3d = KnownAnswer(
