@@ -89,19 +89,29 @@ public struct PairedPermutationTest: Sendable, Hashable, Codable {
         return Double(hits) / Double(patterns)
     }
 
+    /// Draws are summed side by side, each in the order of the clusters. A random bit flips the sign bit, because a branch
+    /// on it would be mispredicted half of the time.
     private func drawn(_ sums: [Double]) -> Double {
+        typealias Bits = SIMD8<UInt64>
         let threshold = Self.threshold(sums)
         var random = SplitMix64(seed: seed)
+        var words = [Bits](repeating: .zero, count: (sums.count + 63) / 64)
         var hits = 0
-        for _ in 0..<draws {
-            var total = 0.0
-            var bits: UInt64 = 0
-            for (place, sum) in sums.enumerated() {
-                if place % 64 == 0 { bits = random.next() }
-                total += bits & 1 == 0 ? sum : -sum
-                bits >>= 1
+        for first in stride(from: 0, to: draws, by: Bits.scalarCount) {
+            let lanes = 0..<min(Bits.scalarCount, draws - first)
+            for lane in lanes {
+                for index in words.indices { words[index][lane] = random.next() }
             }
-            if abs(total) >= threshold { hits += 1 }
+            var totals = SIMD8<Double>.zero
+            for index in words.indices {
+                var bits = words[index]
+                for cluster in 64 * index..<min(64 * index + 64, sums.count) {
+                    let signs: Bits = bits &<< 63
+                    totals += unsafeBitCast(signs ^ sums[cluster].bitPattern, to: SIMD8<Double>.self)
+                    bits &>>= 1
+                }
+            }
+            for lane in lanes where abs(totals[lane]) >= threshold { hits += 1 }
         }
         let estimate = Double(1 + hits) / Double(1 + draws)
         return hits == 0 ? min(estimate, Self.upperBound(sums)) : estimate
