@@ -5,7 +5,11 @@ import Tensor
 /// The description of a metric, with the features and inputs that it needs.
 @dynamicMemberLookup
 public struct MetricDescriptor: Sendable, Hashable {
-    public var info: MetricInfo
+    public var info: MetricInfo {
+        get { boxedInfo }
+        set { boxedInfo = newValue }
+    }
+    @Boxed private var boxedInfo: MetricInfo
     /// Values outside this range are errors.
     public var range: ClosedRange<Double>
     public var inputs: [MetricInput]
@@ -14,7 +18,7 @@ public struct MetricDescriptor: Sendable, Hashable {
     /// Features that it needs of the input image only.
     public var imageFeatures: [FeatureKey]
     /// nil for a metric without a drift curve.
-    package private(set) var curve: FrameCurve?
+    @Boxed package private(set) var curve: FrameCurve?
 
     /// - Parameter file: the metric's source; its card lies beside it.
     public init(
@@ -25,7 +29,7 @@ public struct MetricDescriptor: Sendable, Hashable {
         terms: String? = nil,
         file: String = #filePath
     ) {
-        info = MetricInfo(
+        boxedInfo = MetricInfo(
             id: id, version: version, title: title, unit: unit, direction: direction, scale: scale,
             decimals: decimals, source: source, range: ValueRange(range),
             card: file.split(separator: "/").dropLast().last.map(String.init), isRate: isRate, terms: terms,

@@ -4,37 +4,43 @@ import Statistics
 
 /// A report: its content, what follows from it, and the files it is written to.
 public struct Report: Sendable {
-    public private(set) var content: ReportContent
-    public let aggregates: Aggregates
+    public private(set) var content: ReportContent {
+        get { boxedContent }
+        set { boxedContent = newValue }
+    }
+    public var aggregates: Aggregates { analysis.aggregates }
     public var comparisons: Comparisons { ranking?.comparisons ?? Comparisons() }
-    public let curves: [MeanCurve]
+    public var curves: [MeanCurve] { analysis.curves }
     /// Makes the intervals.
-    public let bootstrap: ClusterBootstrap
+    public var bootstrap: ClusterBootstrap { analysis.bootstrap }
     /// What the systems differ in.
-    package let design: Design
+    package var design: Design { analysis.design }
     /// nil for a single system.
-    package let ranking: Ranking?
-    package let totals: [VBenchTotals]
-    package let vbenchScores: [VBenchScores]
+    package var ranking: Ranking? { analysis.ranking }
+    package var totals: [VBenchTotals] { analysis.totals }
+    package var vbenchScores: [VBenchScores] { analysis.vbenchScores }
     /// nil for a report without videos.
-    package let events: EventSummary?
-    package let drifts: [Drift]
-    let frameMeasures: [FrameMeasure]
-    let worstCases: WorstCases
+    package var events: EventSummary? { analysis.events }
+    package var drifts: [Drift] { analysis.drifts.value }
+    var frameMeasures: [FrameMeasure] { analysis.frameMeasures }
+    var worstCases: WorstCases { analysis.worstCases.value }
     /// The videos and frames to look at first.
     package var worstVideos: [WorstCase] { worstCases.cases }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
-    let seedScatter: [SeedScatter]
-    let correlations: [MetricCorrelation]
+    var seedScatter: [SeedScatter] { analysis.seedScatter }
+    var correlations: [MetricCorrelation] { analysis.correlations.value }
     /// Ids of the systems whose videos are behind the correlations.
-    let pooled: [String]
+    var pooled: [String] { analysis.pooled }
     /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
     private(set) var videoDecimals: [String: Int] = [:]
     /// Whether values have at least the usual decimals of their metric, however wide their intervals are.
     package var keepsUsualDecimals = false
     /// Which numbers are bold.
     public var bold = Bold.best
+
+    @Boxed private var boxedContent: ReportContent
+    private let analysis: ReportAnalysis
 
     /// Which numbers of a column are bold.
     public enum Bold: String, Sendable, CaseIterable {
@@ -58,22 +64,8 @@ public struct Report: Sendable {
         try content.validate()
         var content = content
         content.systems = content.systems.withCheckpointsInOrder(\.self)
-        self.content = content
-        self.bootstrap = bootstrap
-        design = Design(content.systems)
-        ranking = isRanked ? Ranking(content, design, bootstrap) : nil
-        // A system that is alone stands against no other: its means are over all that it has.
-        aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
-        curves = MeanCurve.all(in: content)
-        events = EventSummary(content)
-        frameMeasures = FrameMeasure.all(in: content)
-        drifts = DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)
-        worstCases = WorstCases(content, design, measures: frameMeasures)
-        totals = VBenchTotals.all(in: content, aggregates)
-        vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
-        seedScatter = SeedScatter.all(in: content, aggregates)
-        pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
-        correlations = MetricCorrelation.all(in: content, pooled: pooled)
+        analysis = ReportAnalysis(content, bootstrap, isRanked: isRanked)
+        boxedContent = content
     }
 
     /// Ids of the ranked systems.

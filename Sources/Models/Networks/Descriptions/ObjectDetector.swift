@@ -5,7 +5,7 @@ import Tensor
 ///
 /// Source: VBench, `object_class` dimension. Images whose smaller side exceeds 768 pixels are resized to a smaller side
 /// of 720 (bilinear with antialiasing, not rounded). Others are used as they are.
-package struct ObjectDetector: Sendable {
+package final class ObjectDetector: Sendable {
     package let network: GRiT
     package let tokenizer: WordPieceTokenizer
 
@@ -23,7 +23,7 @@ package struct ObjectDetector: Sendable {
         (self.network, self.tokenizer) = (network, tokenizer)
     }
 
-    package init(network: GRiT) throws {
+    package convenience init(network: GRiT) throws {
         try self.init(
             network: network, tokenizer: WordPieceTokenizer(vocabulary: .embedded(), additional: []))
     }

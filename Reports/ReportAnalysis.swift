@@ -1,0 +1,60 @@
+import Statistics
+import Synchronization
+
+/// All that follows from the content of a report. The copies of a ``Report`` share it.
+final class ReportAnalysis: Sendable {
+    let bootstrap: ClusterBootstrap
+    let design: Design
+    let ranking: Ranking?
+    let aggregates: Aggregates
+    let curves: [MeanCurve]
+    let totals: [VBenchTotals]
+    let vbenchScores: [VBenchScores]
+    let events: EventSummary?
+    let frameMeasures: [FrameMeasure]
+    let seedScatter: [SeedScatter]
+    let pooled: [String]
+    // These go over all videos, and the terminal shows none of them.
+    let drifts: Deferred<[Drift]>
+    let worstCases: Deferred<WorstCases>
+    let correlations: Deferred<[MetricCorrelation]>
+
+    init(_ content: ReportContent, _ bootstrap: ClusterBootstrap, isRanked: Bool) {
+        self.bootstrap = bootstrap
+        design = Design(content.systems)
+        ranking = isRanked ? Ranking(content, design, bootstrap) : nil
+        // A system that is alone stands against no other: its means are over all that it has.
+        aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
+        curves = MeanCurve.all(in: content)
+        events = EventSummary(content)
+        frameMeasures = FrameMeasure.all(in: content)
+        totals = VBenchTotals.all(in: content, aggregates)
+        vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
+        seedScatter = SeedScatter.all(in: content, aggregates)
+        pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
+        drifts = Deferred { [aggregates, frameMeasures] in
+            DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)
+        }
+        worstCases = Deferred { [design, frameMeasures] in
+            WorstCases(content, design, measures: frameMeasures)
+        }
+        correlations = Deferred { [pooled] in MetricCorrelation.all(in: content, pooled: pooled) }
+    }
+}
+
+/// A value that is computed on first use. Unlike a `lazy` property, several threads may read it.
+final class Deferred<Value: Sendable>: Sendable {
+    private let compute: @Sendable () -> Value
+    private let result = Mutex<Value?>(nil)
+
+    init(_ compute: @escaping @Sendable () -> Value) { self.compute = compute }
+
+    var value: Value {
+        result.withLock { result in
+            if let result { return result }
+            let value = compute()
+            result = value
+            return value
+        }
+    }
+}
