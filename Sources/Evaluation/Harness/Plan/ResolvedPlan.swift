@@ -157,7 +157,11 @@ extension System {
 /// A plan with everything needed to run it.
 public struct ResolvedPlan: Sendable {
     /// What the store keeps. Its metrics include those without weights.
-    public var plan: RunPlan
+    public var plan: RunPlan {
+        get { boxedPlan }
+        set { boxedPlan = newValue }
+    }
+    @Boxed private var boxedPlan: RunPlan
     public var suite: any Suite
     package var members: [SampleRecord]
     package var sources: [PlannedSystem]
@@ -192,7 +196,8 @@ public struct ResolvedPlan: Sendable {
         reference: ReferenceSource = .none
     ) {
         precondition(sources.count == plan.systems.count, "every system has one source of videos")
-        (self.plan, self.suite, self.members, self.sources) = (plan, suite, members, sources)
+        boxedPlan = plan
+        (self.suite, self.members, self.sources) = (suite, members, sources)
         (self.metrics, self.features, self.encoding) = (metrics, features, encoding)
         self.reference = reference
     }
