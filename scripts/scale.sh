@@ -1,76 +1,88 @@
 #!/usr/bin/env bash
-# Shows how a sweep grows with its videos: makes tiny videos, imports them as a system's, scores them, and prints
-# seconds (wall, and of the processors), highest resident memory and store size for every number of videos; then the
-# same of the report as Markdown and as HTML with its gallery, each rendered from the store alone.
+# Shows how `sweep`, `show`, `report` and `compare` grow with the numbers of videos and variants. A model without a network
+# draws tiny videos in 16 categories. Each cell has the CPU seconds and, in brackets, the highest resident memory in MiB.
 #
-# Usage: scripts/scale.sh I2VBENCH [COUNT...]   (default: 300 3000 30000)
+# Usage: scripts/scale.sh I2VBENCH [SAMPLESxVARIANTS…]   (default: 425x4 4250x4 2x50 2x150 2x500)
+# With SCALE_FOLDER, the runs are kept there, so that another build can be timed on them.
 set -euo pipefail
 
-tool="$(realpath "$1")"
+tool="$(realpath "${1:?usage: scripts/scale.sh I2VBENCH [SAMPLESxVARIANTS…]}")"
 readonly tool
 shift
-counts=("$@")
-((${#counts[@]})) || counts=(300 3000 30000)
-work="$(mktemp -d)"
-readonly work
-trap 'rm -rf "$work"' EXIT
-cd "$work"
-export LC_ALL=C
+sizes=("$@")
+((${#sizes[@]})) || sizes=(425x4 4250x4 2x50 2x150 2x500)
+scratch="$(mktemp -d)"
+trap 'rm -rf "$scratch"' EXIT
+work="$(realpath "${SCALE_FOLDER:-$scratch}")"
 
-# Runs a command; sets `wall` and `busy`, in seconds, and `peak`, the highest resident memory in MiB.
+# Runs the program and prints a cell.
 measure() {
-    read -r wall busy peak < <(python3 - "$@" <<'PYTHON'
-import resource, subprocess, sys, time
+    python3 - "$tool" "$@" <<'PYTHON'
+import resource, subprocess, sys
 
-start = time.perf_counter()
 result = subprocess.run(sys.argv[1:], capture_output=True, text=True)
 used = resource.getrusage(resource.RUSAGE_CHILDREN)
 if result.returncode:
-    sys.exit(result.stderr)
-print(f"{time.perf_counter() - start:.1f} {used.ru_utime + used.ru_stime:.1f} {used.ru_maxrss // 1024}")
+    sys.exit(f"{sys.argv[2]} ended with status {result.returncode}\n{result.stderr}")
+print(f" {used.ru_utime + used.ru_stime:.1f} ({used.ru_maxrss // 1024}) |", end="")
 PYTHON
-    )
 }
 
-# Four frames of 32×32 random pixels a video, as NumPy files, and a manifest with eight categories.
-make_videos() {
+# Usage: write_experiment SAMPLES VARIANTS
+write_experiment() {
     python3 - "$1" <<'PYTHON'
-import os, sys
+import os, random, struct, sys, zlib
 
-description = "{'descr': '|u1', 'fortran_order': False, 'shape': (4, 32, 32, 3), }"
-header = b"\x93NUMPY\x01\x00\x76\x00" + f"{description:117}\n".encode()
-os.makedirs("clips")
-with open("manifest.csv", "w") as manifest:
-    print("id,category,prompt,video", file=manifest)
-    for number in range(int(sys.argv[1])):
-        name = f"clip-{number:05}"
-        with open(f"clips/{name}.npy", "wb") as file:
-            file.write(header + os.urandom(4 * 32 * 32 * 3))
-        print(f"{name},category {number % 8},random pixels {number},clips/{name}.npy", file=manifest)
+def chunk(name, body):
+    return struct.pack(">I", len(body)) + name + body + struct.pack(">I", zlib.crc32(name + body))
+
+random.seed(0)
+for number in range(int(sys.argv[1])):
+    folder = f"images/category-{number % 16}"
+    os.makedirs(folder, exist_ok=True)
+    rows = b"".join(b"\0" + random.randbytes(32 * 3) for _ in range(32))
+    with open(f"{folder}/{number:05}.png", "wb") as file:
+        file.write(b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", struct.pack(">IIBBBBB", 32, 32, 8, 2, 0, 0, 0)))
+        file.write(chunk(b"IDAT", zlib.compress(rows)) + chunk(b"IEND", b""))
 PYTHON
-}
+    cat >model.py <<'PYTHON'
+import random
 
-printf '| videos | sweep, s | ms per video | peak MiB | store, bytes per video | the same plan again, s | Markdown, s | peak MiB | HTML, s | peak MiB |\n'
-printf '|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n'
-for count in "${counts[@]}"; do
-    rm -rf clips runs rendered
-    make_videos "$count"
-    "$tool" import tiny clips --suite folder --data manifest.csv --out runs --match id --quiet >output.txt
+from i2vbench_worker import serve
+
+DESCRIPTION = "{'descr': '|u1', 'fortran_order': False, 'shape': (8, 32, 32, 3), }"
+
+def generate(request):
+    with open(request["image"], "rb") as image:
+        random.seed(image.read() + str(request["options"]["level"]).encode())
+    with open(request["output"] + ".npy", "wb") as file:
+        file.write(b"\x93NUMPY\x01\x00\x76\x00" + f"{DESCRIPTION:117}\n".encode() + random.randbytes(8 * 32 * 32 * 3))
+    return file.name
+
+serve(generate, name="Noise", fps=8, options={"level": {"type": "number", "default": 1}})
+PYTHON
     cat >plan.yaml <<PLAN
-name: scale
-suites: [{ suite: folder, data: manifest.csv }]
-systems: runs/systems/tiny.json
+suites: [images]
+systems: [{ system: model.py, options: { level: [$(seq --separator=, "$2")] } }]
 metrics: temporal_flickering
 PLAN
-    measure "$tool" sweep plan.yaml --quiet
-    row="| $count | $wall ($busy) | $(awk -v w="$wall" -v b="$busy" -v n="$count" \
-        'BEGIN { printf "%.1f (%.1f)", 1000 * w / n, 1000 * b / n }') | $peak"
-    row+=" | $(($(stat --format %s runs/scale/store.sqlite) / count))"
-    measure "$tool" sweep plan.yaml --quiet
-    row+=" | $wall ($busy)"
-    for format in markdown html; do
-        measure "$tool" report 1 --store runs/scale/store.sqlite --formats "$format" --out "rendered/$format"
-        row+=" | $wall ($busy) | $peak"
-    done
-    printf '%s |\n' "$row"
+}
+
+printf '| videos | variants | sweep | the same again | show | report | compare | database, bytes per video |\n'
+printf '|---:|---:|---:|---:|---:|---:|---:|---:|\n'
+for size in "${sizes[@]}"; do
+    # A plain number counts videos.
+    [[ $size == *x* ]] || size="$((size / 2))x2"
+    samples="${size%x*}"
+    variants="${size#*x}"
+    mkdir -p "$work/$size"
+    cd "$work/$size"
+    [[ -f plan.yaml ]] || write_experiment "$samples" "$variants"
+    printf '| %d | %d |' "$((samples * variants))" "$variants"
+    measure sweep plan.yaml --quiet
+    measure sweep plan.yaml --quiet
+    measure show runs/plan
+    measure report runs/plan --out "$scratch/report-$size"
+    measure compare runs/plan --system 2 --baseline 1
+    printf ' %d |\n' "$(($(stat --format %s runs/plan/store.sqlite) / (samples * variants)))"
 done

@@ -13,6 +13,7 @@ public struct Aggregates: Sendable {
     private var places: [Place: Aggregate] = [:]
     /// Those with a value, by system and metric, sorted by video.
     private let scores: [Place: [ReportContent.Score]]
+    private let sets: [Place: ReportContent.SetValue]
     /// Where those of each category are among them: every video may have a category of its own.
     private let categories: [Place: [String: [Int]]]
     /// How many videos no run has scored yet.
@@ -42,10 +43,13 @@ public struct Aggregates: Sendable {
             counts[Place(system: score.video.system, metric: score.metric), default: 0] += 1
         }
         categories = scores.mapValues { all in Dictionary(grouping: all.indices) { all[$0].video.category } }
+        sets = Dictionary(content.setValues.map { (Place(system: $0.system, metric: $0.metric), $0) }) {
+            first, _ in first
+        }
         for system in content.systems {
             for metric in content.metrics {
                 // A metric of sets has one value, which stands for the mean.
-                if let value = content.set(system.id, metric.id), var summary = Summary([value.value]) {
+                if let value = set(system.id, metric.id), var summary = Summary([value.value]) {
                     summary.count = value.videos
                     all.append(
                         Aggregate(
@@ -116,11 +120,16 @@ public struct Aggregates: Sendable {
         unscored[Place(system: system, metric: metric)].map { $0 >= all(system, metric).count } ?? false
     }
 
+    /// The value of a distribution metric, without a search through those of all systems.
+    func set(_ system: String, _ metric: String) -> ReportContent.SetValue? {
+        sets[Place(system: system, metric: metric)]
+    }
+
     /// The scores behind a mean.
     func compared(_ system: String, _ metric: String, category: String? = nil) -> [ReportContent.Score] {
-        all(system, metric, category: category).filter {
-            common[metric]?.includes($0.video, category: category) != false
-        }
+        let all = all(system, metric, category: category)
+        guard let common = common[metric], common.limits(system) else { return all }
+        return all.filter { common.includes($0.video, category: category) }
     }
 
     /// All scores with a value, sorted by video.
@@ -226,10 +235,9 @@ public struct MeanCurve: Sendable, Codable, Equatable {
 
     /// All mean curves of a report, in order of first appearance.
     public static func all(in content: ReportContent) -> [MeanCurve] {
-        content.curves.map(\.id).uniqued().flatMap { id in
-            content.systems.compactMap { system in
-                mean(of: content.curves.filter { $0.id == id && $0.video.system == system.id })
-            }
+        content.curves.grouped(by: \.id).flatMap { curves in
+            let bySystem = Dictionary(grouping: curves, by: \.video.system)
+            return content.systems.compactMap { mean(of: bySystem[$0.id] ?? []) }
         }
     }
 

@@ -73,7 +73,8 @@ public struct Comparisons: Sendable {
             var columns: [String: ScoreColumn] = [:]
             for system in content.systems {
                 let scores = aggregates.all(system.id, metric.id, category: category)
-                columns[system.id] = ScoreColumn(system.id, metric, in: content, scores: scores)
+                columns[system.id] = ScoreColumn(
+                    system.id, metric, in: content, scores: scores, set: aggregates.set(system.id, metric.id))
             }
             // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
             let groups = [pairs.filter(isRanked), category == nil ? pairs.filter { !isRanked($0) } : []]

@@ -32,9 +32,8 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
         // Of a system with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
-        let counted = alike.filter { id in
-            scored[id] != nil || !content.setValues.contains { $0.system == id }
-        }
+        let withSets = Set(content.setValues.map(\.system))
+        let counted = alike.filter { scored[$0] != nil || !withSets.contains($0) }
         let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
         let short = content.stopping == nil ? Shortage.all(samples) : [:]
         let ranked = alike.filter { short[$0] == nil }

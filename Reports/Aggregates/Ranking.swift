@@ -4,16 +4,16 @@ import Statistics
 package struct Ranking: Sendable {
     package let systems: RankedSystems
     /// Means over the samples that the ranked systems share.
-    let aggregates: Aggregates
-    let comparisons: Comparisons
+    @Boxed private(set) var aggregates: Aggregates
+    @Boxed private(set) var comparisons: Comparisons
     /// By metric: the best systems, and why there are none.
     package private(set) var leaders: [String: Leaders] = [:]
     /// By metric: why it cannot rank the systems, where that is particular to the metric.
     package private(set) var unranked: [String: String] = [:]
     /// What to do where samples are too few for a leader in any metric.
     package private(set) var shortage: String?
-    private let content: ReportContent
-    private let design: Design
+    @Boxed private var content: ReportContent
+    @Boxed private var design: Design
     private let bootstrap: ClusterBootstrap
 
     /// - Returns: nil where there is nothing to compare.
@@ -23,7 +23,9 @@ package struct Ranking: Sendable {
         self.design = design
         self.bootstrap = bootstrap
         systems = RankedSystems(content)
-        aggregates = Aggregates(content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
+        let aggregates = Aggregates(
+            content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
+        self.aggregates = aggregates
         comparisons = Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
         for metric in content.metrics {
             leaders[metric.id] = Leaders(metric, in: nil, content, aggregates, comparisons)
@@ -88,11 +90,13 @@ package struct Leaders: Sendable {
 
     /// Ids of the systems that are marked, the best one first.
     private(set) var systems: [String] = []
+    /// Their positions, by id.
+    private var places: [String: Int] = [:]
     /// How many of them have the best mean.
     private var best = 0
     private(set) var undecided: Undecided?
     /// Ids of the systems that could not be tested against the best one.
-    private(set) var untested: [String] = []
+    private(set) var untested: Set<String> = []
 
     /// - Parameter category: nil for all videos; the comparisons are of the same videos.
     fileprivate init(
@@ -107,7 +111,7 @@ package struct Leaders: Sendable {
         }
         guard groups.count > 1 else { return }
         let tests = comparisons.assessments(among: common.systems, in: metric.id)
-        let sets = groups.compactMap { content.set($0.system, metric.id) }
+        let sets = groups.compactMap { aggregates.set($0.system, metric.id) }
         let sign = metric.direction == .higher ? 1.0 : -1.0
         let order = groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
         let leads = order.dropFirst().compactMap {
@@ -136,7 +140,8 @@ package struct Leaders: Sendable {
         // Only a test can earn the mark for "not significantly worse".
         let marked = max(best, 1 + leads.prefix { $0.isTested && $0.lead == 0 }.count)
         systems = order[..<marked].map(\.system)
-        untested = zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system)
+        places = Dictionary(uniqueKeysWithValues: zip(systems, 0...))
+        untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system))
     }
 
     var isNoise: Bool { if case .noise = undecided { true } else { false } }
@@ -147,7 +152,7 @@ package struct Leaders: Sendable {
     package func emphasis(
         _ system: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
     ) -> Table.Emphasis {
-        guard let place = systems.firstIndex(of: system) else { return .none }
+        guard let place = places[system] else { return .none }
         return place < best || bold == .ties || printed(system) == printed(systems[0]) ? .best : .second
     }
 }

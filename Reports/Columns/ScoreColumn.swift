@@ -2,10 +2,10 @@ import Statistics
 
 /// The values of one model in one metric, with all that decides how they may be tested.
 struct ScoreColumn {
-    var metric: MetricInfo
+    @Boxed var metric: MetricInfo
     /// Those with a value; none for a distribution metric.
     var scores: [ReportContent.Score]
-    var set: ReportContent.SetValue?
+    @Boxed var set: ReportContent.SetValue?
     /// Number of samples in the test set.
     var samples: Int
     /// nil if the number of samples was fixed in advance.
@@ -15,8 +15,15 @@ struct ScoreColumn {
 extension ScoreColumn {
     /// - Parameter metric: as the content has it.
     init(_ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score]) {
+        self.init(system, metric, in: content, scores: scores, set: content.set(system, metric.id))
+    }
+
+    init(
+        _ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score],
+        set: ReportContent.SetValue?
+    ) {
         self.init(
-            metric: metric, scores: scores, set: content.set(system, metric.id).map(content.withReference),
+            metric: metric, scores: scores, set: set.map(content.withReference),
             samples: content.suite.samples, sequence: content.sequence(of: system, metric.id))
     }
 }

@@ -44,6 +44,7 @@ package struct Design: Sendable {
     private let places: [String: Int]
     /// Ids of the variants that take part in a planned comparison.
     private var compared: Set<String> = []
+    private var stepsByPair: [Comparisons.Pair: Step] = [:]
 
     package init(_ systems: [System]) {
         let competing = systems.filter(\.competes)
@@ -55,6 +56,12 @@ package struct Design: Sendable {
         families = PlannedComparisons(variants, factors, factorials: factorials).families
         steps = Array(families.joined())
         compared = Set(steps.flatMap { [$0.baseline, $0.variant] })
+        stepsByPair = Dictionary(steps.map { (Comparisons.Pair($0), $0) }) { first, _ in first }
+    }
+
+    /// The planned comparison of two variants in this direction, if there is one.
+    func step(from baseline: String, to variant: String) -> Step? {
+        stepsByPair[Comparisons.Pair(system: variant, baseline: baseline)]
     }
 
     package func variant(_ id: String) -> Variant? { places[id].map { variants[$0] } }

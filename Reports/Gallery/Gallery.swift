@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// The videos of a run, side by side.
@@ -69,8 +70,10 @@ extension Gallery {
         let isMixed = Set(kinds).count > 1
         let timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
         let measures = metrics.map { metric in report.frameMeasures.first { $0.metric.id == metric.id } }
+        let positions = Dictionary(zip(systems.map(\.id), 0...)) { first, _ in first }
+        let worstCases = report.worstCases
         func entry(_ clip: Clip, of item: Item) -> JSONObject? {
-            guard let place = systems.firstIndex(where: { $0.id == clip.system }) else { return nil }
+            guard let place = positions[clip.system] else { return nil }
             let video = ReportContent.VideoKey(
                 sample: item.sample, category: item.category, system: clip.system, seed: clip.seed)
             let own = scores[video] ?? []
@@ -81,7 +84,7 @@ extension Gallery {
                 "marks": metrics.map {
                     isMixed ? Provenance.warning([systems[place].weights, $0.weights])?.mark ?? "" : ""
                 },
-                "loss": report.worstCases.losses[video].map { ($0.deviations * 1000).rounded() / 1000 },
+                "loss": worstCases.losses[video].map { ($0.deviations * 1000).rounded() / 1000 },
                 "timeline": timelines[video].map { GalleryTimeline($0, measures: measures) },
             ]
         }
@@ -105,7 +108,7 @@ extension Gallery {
         let runs = content.runs.map(ShellText.quoted).joined(separator: " ")
         let record: JSONObject = [
             "systems": systems.map { system -> JSONObject in
-                let baseline = systems.firstIndex { $0.id == report.worstCases.baselines[system.id] }
+                let baseline = worstCases.baselines[system.id].flatMap { positions[$0] }
                 return ["title": system.title, "baseline": baseline]
             },
             "comparable": systems.indices.filter { ranked.contains(systems[$0].id) }, "metrics": columns,
@@ -115,6 +118,6 @@ extension Gallery {
         let encoder = CanonicalJSON.encoder()
         let text = String(decoding: try encoder.encode(record), as: UTF8.self)
         return try JSONPieces.filling("items", with: entries, in: text, depth: nil, by: encoder)
-            .split(separator: "<", omittingEmptySubsequences: false).joined(separator: "\\u003c")
+            .replacingASCII("<", with: "\\u003c")
     }
 }

@@ -373,7 +373,8 @@ extension EffectFindings {
     private func sharedLead(_ standings: [Standing], along factor: Factor) -> Finding {
         let first = standings[0]
         let metric = first.metric
-        let tied = first.rivals.filter { !first.worse.contains($0) }
+        let worse = Set(first.worse)
+        let tied = first.rivals.filter { !worse.contains($0) }
         let shownTies = tied.filter(suite.variants.contains).map { name(of: $0, along: factor) }
         let ties = Array(shownTies.prefix(tied.count > 2 ? 1 : 2))
         let close = Phrase.list(

@@ -31,6 +31,9 @@ package struct MainTable {
     package let labels: VariantLabels
     private let layout: Layout
     private let allSystems: Int
+    private let hasOneVariant: Bool
+    /// Every cell asks whether its measure is among them, and finding out takes all variants.
+    private var untestedMeasures: Set<Measure> = []
 
     /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
     private static let width = 890.0
@@ -53,6 +56,9 @@ package struct MainTable {
                 columns: systems, labels: labels)
         }
         allSystems = Set(sources.flatMap { $0.sections.content.systems.map(\.id) }).count
+        hasOneVariant = systems.count(where: \.competes) == 1
+        untestedMeasures = Set(
+            measures.filter { measure in Set(systems.compactMap { mark(measure, $0) }) == [.untested] })
     }
 
     /// With every metric and variant, however wide it gets.
@@ -158,18 +164,15 @@ extension MainTable {
     package func mark(_ measure: Measure, _ system: System) -> Mark? {
         let suite = suites[measure.source]
         let metric = measure.metric
-        guard suite.variants.count > 1, suite.variants.contains(system.id),
+        guard suite.variants.count > 1, suite.hasVariant(system.id),
             suite.mean(system.id, metric) != nil
         else { return nil }
         if let change = suite.change(to: system.id, in: metric) { return Mark(suite.test(change, metric)) }
-        return suite.reference == .best && suite.sections.best(in: metric) == nil ? .untested : nil
+        return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
     }
 
     /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
-    package func isUntested(_ measure: Measure) -> Bool {
-        let marks = systems.compactMap { mark(measure, $0) }
-        return !marks.isEmpty && marks.allSatisfy { $0 == .untested }
-    }
+    package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
 
     package func group(_ measure: Measure, _ system: System) -> Aggregate? {
         suites[measure.source].sections.group(system, measure.metric)
@@ -181,13 +184,13 @@ extension MainTable {
     package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
         let suite = suites[measure.source]
         // Nothing is missing where a suite does not run a variant.
-        guard let own = suite.systems.first(where: { $0.id == system.id }) else { return Table.Cell("") }
+        guard let own = suite.sections.systemsByID[system.id] else { return Table.Cell("") }
         var cell = suite.sections.cell(measure.metric, own)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
         cell.remarks.saturation = nil
         cell.remarks.isUntested = false
-        if systems.count(where: \.competes) == 1 {
+        if hasOneVariant {
             cell.remarks.margin = suite.sections.margin(measure.metric, own)
         }
         // The page begins with this N.
@@ -347,7 +350,7 @@ extension MainTable {
     private var unranked: [String] {
         let apart = suites.flatMap { suite in
             let all = suite.variants.count > 1 ? suite.sections.report.ranking?.systems.apart ?? [] : []
-            return all.filter { suite.variants.contains($0.system) }.map {
+            return all.filter { suite.hasVariant($0.system) }.map {
                 "\(labels[$0.system]) (\($0.reason))"
             }
         }.uniqued()

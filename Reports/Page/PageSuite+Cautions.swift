@@ -51,7 +51,8 @@ extension PageSuite {
                 : Finding(
                     kind: .failures, title: "\(names(sets).withCapital) could not be computed.", text: "")
         }
-        let owners = content.systems.filter { system in videos.contains { $0.system == system.id } }
+        let failed = Set(videos.map(\.system))
+        let owners = content.systems.filter { failed.contains($0.id) }
         let owner = owners.count == 1 && content.systems.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }

@@ -107,8 +107,8 @@ extension PageSuite {
     ///
     /// - Parameter leading: the values that order the samples.
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
-        let videos = Dictionary(grouping: content.timelines.map(\.video).sorted(), by: \.system)
-            .mapValues { Dictionary($0.map { ($0.sample, $0) }) { first, _ in first } }
+        let videos = Dictionary(grouping: content.timelines.map(\.video), by: \.system)
+            .mapValues { Dictionary($0.map { ($0.sample, $0) }, uniquingKeysWith: min) }
         let available = systems.filter { videos[$0.id] != nil }
         let wanted =
             [sections.baseline, leading?.change?.baseline, leading?.system].compactMap(\.self)

@@ -37,6 +37,10 @@ struct PageSuite {
     let reference: Reference
     /// Ids of the systems that compete.
     let variants: [String]
+    /// Their positions, by id.
+    private let places: [String: Int]
+    /// By metric: the id of the variant with the best mean.
+    private let bestVariants: [String: String]
 
     /// - Parameter columns: the systems of the main table, some of which may belong to other suites.
     init(
@@ -47,11 +51,14 @@ struct PageSuite {
         self.sections = sections
         self.metrics = metrics
         self.labels = labels
-        systems = columns.compactMap { column in sections.content.systems.first { $0.id == column.id } }
+        systems = columns.compactMap { sections.systemsByID[$0.id] }
         variants = systems.filter(\.competes).map(\.id)
+        let places = Dictionary(zip(variants, 0...)) { first, _ in first }
+        self.places = places
+        bestVariants = sections.content.metrics.reduce(into: [:]) { $0[$1.id] = sections.best(in: $1) }
         let removals = Set(
             sections.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
-        let positions = variants.compactMap { id in columns.firstIndex { $0.id == id } }
+        let positions = columns.indices.filter { places[columns[$0].id] != nil }
         let isChain =
             zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
@@ -90,21 +97,23 @@ struct PageSuite {
         sections.comparisons.assessment(of: change.variant, against: change.baseline, in: metric.id)
     }
 
-    func shows(_ change: Change) -> Bool {
-        variants.contains(change.baseline) && variants.contains(change.variant)
-    }
+    func hasVariant(_ id: String) -> Bool { places[id] != nil }
+
+    func hasBest(in metric: MetricInfo) -> Bool { bestVariants[metric.id] != nil }
+
+    func shows(_ change: Change) -> Bool { hasVariant(change.baseline) && hasVariant(change.variant) }
 
     /// The comparison behind the mark of a cell; nil for the reference itself.
     func change(to variant: String, in metric: MetricInfo) -> Change? {
-        guard let position = variants.firstIndex(of: variant) else { return nil }
+        guard let position = places[variant] else { return nil }
         let baseline: String? =
             switch reference {
             case .previous: position > 0 ? variants[position - 1] : nil
             case .baseline(let id): id
-            case .best: sections.best(in: metric)
+            case .best: bestVariants[metric.id]
             }
         guard let baseline, baseline != variant else { return nil }
-        let step = design.steps.first { $0.baseline == baseline && $0.variant == variant }
+        let step = design.step(from: baseline, to: variant)
         return Change(from: baseline, to: variant, step: reference == .best ? nil : step)
     }
 

@@ -1,3 +1,4 @@
+import Files
 import Statistics
 
 /// `scores.csv`: one row per video, metric, seed and system (RFC 4180).
@@ -21,7 +22,9 @@ package struct CSVRenderer: Sendable {
                 score.video.seed ?? 0, score.video.category
             )
         }
-        let rows = content.scores.sorted { place($0) < place($1) }.map { score in
+        let places = content.scores.map(place)
+        let rows = places.indices.sorted { places[$0] < places[$1] }.map { index -> [String] in
+            let score = content.scores[index]
             let system = content.systems[systems[score.video.system] ?? 0]
             let metric = content.metrics[metrics[score.metric] ?? 0]
             return [
@@ -78,7 +81,7 @@ package struct TablesCSV: Sendable {
             "standard_error",
         ]
         let rows = report.aggregates.all.map { group in
-            let set = report.content.set(group.system, group.metric)
+            let set = report.aggregates.set(group.system, group.metric)
             return [
                 group.system, group.metric, group.category ?? "", "\(group.summary.count)",
                 "\(group.expectedVideos)", "\(group.samples)",
@@ -110,14 +113,14 @@ enum CSVText {
     /// by which they stay text.
     private static func field(_ text: String) -> String {
         let text = isFormula(text) ? "'" + text : text
-        let needsQuotes = text.unicodeScalars.contains { "\",\r\n".unicodeScalars.contains($0) }
+        let needsQuotes = text.containsASCII(anyOf: "\",\r\n")
         return needsQuotes || text.hasPrefix(" ") || text.hasSuffix(" ")
             ? "\"" + text.replacing("\"", with: "\"\"") + "\"" : text
     }
 
     /// `=1+1`, `@SUM(A1)`, `-cat`, `-2+3`, but not `-0.5` or `+0.5 n.s.`
     private static func isFormula(_ text: String) -> Bool {
-        guard let first = text.first, "+-".contains(first) else {
+        guard text.hasPrefix("+") || text.hasPrefix("-") else {
             return text.hasPrefix("=") || text.hasPrefix("@")
         }
         // Most cells are plain numbers, and a regular expression is slow.

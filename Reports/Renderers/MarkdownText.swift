@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// Makes any text harmless in Markdown.
@@ -59,14 +60,18 @@ enum MarkdownText {
         return fence + "text\n" + text + "\n" + fence
     }
 
+    private static let pathCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/"
+    private static let plainInPaths = CharacterSet(charactersIn: pathCharacters)
+    private static let plainInAddresses = CharacterSet(charactersIn: pathCharacters + ":?&=#%@+")
+
     /// An address, a relative path or a place in the page as a link destination: percent-encoded but for what those
     /// are made of. Only web addresses keep a scheme.
     static func destination(_ path: String) -> String {
         let scheme = ["https://", "http://", "#"].first { path.hasPrefix($0) } ?? ""
-        let letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._/"
-        let plain = CharacterSet(charactersIn: letters + (scheme.isEmpty ? "" : ":?&=#%@+"))
-        // A section of another page of the report.
-        let section = path.firstMatch(of: #/\.(?:md|html)(#[a-z-]+)$/#)?.1 ?? ""
+        let plain = scheme.isEmpty ? plainInPaths : plainInAddresses
+        // A section of another page of the report. A gallery has thousands of paths, and a regular expression is slow.
+        let section =
+            path.containsASCII(anyOf: "#") ? path.firstMatch(of: #/\.(?:md|html)(#[a-z-]+)$/#)?.1 ?? "" : ""
         let rest = String(path.dropFirst(scheme.count).dropLast(section.count))
         return scheme + (rest.addingPercentEncoding(withAllowedCharacters: plain) ?? "") + section
     }

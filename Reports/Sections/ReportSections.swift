@@ -14,6 +14,7 @@ final class ReportSections {
     let comparesVariants: Bool
     /// By the ids of the systems.
     let titles: [String: String]
+    let systemsByID: [String: System]
     /// By system: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
     /// By the ids of the metrics.
@@ -45,6 +46,7 @@ final class ReportSections {
         let toggles = Set(report.content.systems.compactMap(\.toggles))
         comparesVariants = toggles.count > 1 || !report.design.variedSettings.isEmpty
         titles = Dictionary(report.content.systems.map { ($0.id, $0.title) }) { first, _ in first }
+        systemsByID = Dictionary(report.content.systems.map { ($0.id, $0) }) { first, _ in first }
         let scored = Dictionary(
             grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
         for system in content.systems {

@@ -38,6 +38,12 @@ struct DriftAnalysis {
         var value: Double
     }
 
+    /// What the windows of a video depend on.
+    private struct Format: Hashable {
+        var frames: Int
+        var framesPerSecond: Double
+    }
+
     private let content: ReportContent
     private let aggregates: Aggregates
     private let bootstrap: ClusterBootstrap
@@ -83,6 +89,7 @@ struct DriftAnalysis {
         var changes: [Observation] = []
         var points: [Int: [Observation]] = [:]
         var times: [Int: Double] = [:]
+        var windowsByFormat: [Format: [Int: Range<Int>]] = [:]
         for video in videos {
             guard let series = video.series[measure.metric.id], let first = series.values.first,
                 let last = series.values.last, series.values.count > 1
@@ -94,7 +101,10 @@ struct DriftAnalysis {
                 measure.mean(of: series, in: video.frames - length..<video.frames) ?? measure.converted(last)
             starts.append(start)
             changes.append(Observation(sample: video.video.sample, value: end - start))
-            for (index, window) in windows(of: video) {
+            let format = Format(frames: video.frames, framesPerSecond: video.framesPerSecond)
+            let windows = windowsByFormat[format] ?? windows(of: format)
+            windowsByFormat[format] = windows
+            for (index, window) in windows {
                 guard let value = measure.mean(of: series, in: window) else { continue }
                 points[index, default: []].append(Observation(sample: video.video.sample, value: value))
                 times[index, default: 0] +=
@@ -118,7 +128,7 @@ struct DriftAnalysis {
 
     /// The windows of a video by the point of the curve that they belong to. A last window that mostly overlaps its neighbour
     /// would be a second value for the same point, and takes its place.
-    private func windows(of video: ReportContent.Timeline) -> [Int: Range<Int>] {
+    private func windows(of video: Format) -> [Int: Range<Int>] {
         let length = max(1, Int((windowSeconds * video.framesPerSecond).rounded()))
         let all = TimeWindows.covering(frames: video.frames, length: length).map { window in
             (
@@ -136,9 +146,14 @@ struct DriftAnalysis {
     /// - Parameter effort: a factor on the number of resamples.
     private func estimate(_ observations: [Observation], effort: Int) -> Drift.Estimate {
         var clusters: [[Double]] = []
-        for (index, observation) in observations.enumerated() {
-            if index == 0 || observations[index - 1].sample != observation.sample { clusters.append([]) }
-            clusters[clusters.count - 1].append(observation.value)
+        var sample: String?
+        for observation in observations {
+            if observation.sample == sample {
+                clusters[clusters.count - 1].append(observation.value)
+            } else {
+                clusters.append([observation.value])
+            }
+            sample = observation.sample
         }
         var bootstrap = bootstrap
         bootstrap.resamples = min(bootstrap.resamples, effort * min(400, max(100, 20_000 / clusters.count)))

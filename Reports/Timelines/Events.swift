@@ -86,23 +86,22 @@ extension Report {
     /// A notice for each model with events. Together they are short enough for the first screen.
     package var eventNotices: [EventNotice] {
         let content = shown
-        let counts = Dictionary(grouping: events?.counts ?? [], by: \.variant)
-        let affected = content.systems.filter(\.competes).compactMap {
-            counts[$0.id]?.first { ($0.affected ?? 0) > 0 }
-        }
+        let counts = Dictionary((events?.counts ?? []).map { ($0.variant, $0) }) { first, _ in first }
+        let affected = content.systems.filter { $0.competes && counts[$0.id]?.affected ?? 0 > 0 }
         let withEvents = Dictionary(
             grouping: content.timelines.filter { $0.events?.isEmpty == false }, by: \.video.system)
         let limit = max(1, min(8, 12 / max(1, affected.count)))
-        return affected.map { count in
-            let timelines = withEvents[count.variant] ?? []
+        return affected.map { system in
+            let timelines = withEvents[system.id] ?? []
+            let inspected = counts[system.id]?.inspected ?? 0
             let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
-                "\(content.name(of: $0.video)) (\(($0.events ?? []).text))"
+                "\(system.name(of: $0.video)) (\(($0.events ?? []).text))"
             }
             let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
-            let model = content.systems.count > 1 ? " of \(content.title(of: count.variant))" : ""
+            let model = content.systems.count > 1 ? " of \(system.title)" : ""
             return EventNotice(
-                system: count.variant,
-                title: "Events in \(timelines.count) of \(CountText.text(count.inspected, "video"))\(model)",
+                system: system.id,
+                title: "Events in \(timelines.count) of \(CountText.text(inspected, "video"))\(model)",
                 videos: names.joined(separator: ", ") + rest)
         }
     }

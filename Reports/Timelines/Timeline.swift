@@ -32,7 +32,7 @@ extension ReportContent {
 
     /// The sample of a video, with its seed if the model has several.
     func name(of video: VideoKey) -> String {
-        systems.contains { $0.id == video.system && $0.seeds.count > 1 } ? video.name : video.sample
+        systems.first { $0.id == video.system }?.name(of: video) ?? video.sample
     }
 
     /// The series that `curves` lists, for each video. Metrics that share a curve give one.
@@ -60,6 +60,10 @@ extension ReportContent {
             }
         }
     }
+}
+
+extension System {
+    func name(of video: ReportContent.VideoKey) -> String { seeds.count > 1 ? video.name : video.sample }
 }
 
 /// The one series of a metric that curves and timelines show, and how to read it.
@@ -104,7 +108,6 @@ struct FrameMeasure: Sendable {
 
     /// The mean over a window of frames; nil if it has no value.
     func mean(of series: FrameSeries, in window: Range<Int>) -> Double? {
-        let values = series[curve.isOfPairs && window.count > 1 ? window.dropFirst() : window]
-        return values.isEmpty ? nil : converted(values.reduce(0, +) / Double(values.count))
+        series.mean(in: window, withoutFirst: curve.isOfPairs).map(converted)
     }
 }

@@ -22,6 +22,14 @@ package struct FrameSeries: Sendable, Hashable, Codable {
         values[position(of: range.lowerBound)..<position(of: range.upperBound)]
     }
 
+    /// The mean of the values in a window of frames; nil if it has none.
+    ///
+    /// - Parameter withoutFirst: whether the first frame is left out, unless it is the only one.
+    package func mean(in window: Range<Int>, withoutFirst: Bool) -> Double? {
+        let values = self[withoutFirst && window.count > 1 ? window.dropFirst() : window]
+        return values.isEmpty ? nil : values.reduce(0, +) / Double(values.count)
+    }
+
     /// The same series with only the frames in a range.
     package func restricted(to range: Range<Int>) -> FrameSeries {
         let kept = self[range]

@@ -1,0 +1,22 @@
+// Reports pass megabytes through these. Going over bytes in an optimised module is many times as fast as going over characters.
+extension String {
+    /// Whether the text has any of some ASCII characters.
+    package func containsASCII(anyOf characters: String) -> Bool {
+        var text = self
+        var characters = characters
+        return characters.withUTF8 { wanted in
+            text.withUTF8 { bytes in bytes.contains { wanted.contains($0) } }
+        }
+    }
+
+    /// Replaces an ASCII character everywhere, also before a combining mark.
+    package func replacingASCII(_ character: Unicode.Scalar, with replacement: String) -> String {
+        let wanted = UInt8(ascii: character)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(utf8.count)
+        for byte in utf8 {
+            if byte == wanted { bytes += replacement.utf8 } else { bytes.append(byte) }
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}
