@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Statistics
 
@@ -132,7 +133,7 @@ enum JSONPieces {
             // Without the brackets of the part, which have lines of their own in text of several.
             return depth == nil
                 ? String(encoded.dropFirst().dropLast())
-                : encoded.split(separator: "\n").dropFirst().dropLast().map { "\n\(indent)\($0)" }.joined()
+                : String(encoded.dropFirst().dropLast(2)).replacingASCII("\n", with: "\n" + indent)
         }
         return String(text[..<range.lowerBound]) + start + parts.joined(separator: ",") + end
             + text[range.upperBound...]

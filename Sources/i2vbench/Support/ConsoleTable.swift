@@ -33,7 +33,10 @@ struct ConsoleTable {
         isRuled = false
     }
 
-    var text: String { text(columns: Array(header.indices), headings) }
+    var text: String {
+        let headings = headings
+        return text(columns: Array(header.indices), headings, widths(headings))
+    }
 
     var fitsLine: Bool { width(of: Array(header.indices), widths(headings)) <= Self.lineWidth }
 
@@ -53,7 +56,7 @@ struct ConsoleTable {
             if !last.isEmpty, width(of: framed(last + [column]), widths) > Self.lineWidth { parts.append([]) }
             parts[parts.count - 1].append(column)
         }
-        return parts.map { text(columns: framed($0), headings) }.joined(separator: "\n\n")
+        return parts.map { text(columns: framed($0), headings, widths) }.joined(separator: "\n\n")
     }
 
     /// The lines of each heading. They are broken at every space that narrows their column if the table is too wide otherwise.
@@ -80,8 +83,7 @@ struct ConsoleTable {
         columns.reduce(-Self.gap.count) { $0 + Self.gap.count + widths[$1] }
     }
 
-    private func text(columns: [Int], _ headings: [[String]]) -> String {
-        let widths = widths(headings)
+    private func text(columns: [Int], _ headings: [[String]], _ widths: [Int]) -> String {
         func line(_ cell: (Int) -> String) -> String {
             let cells = columns.map { column in
                 let text = cell(column)
