@@ -38,9 +38,9 @@ setup-packages: setup
 	@Packaging/check-machine.sh
 
 build: setup-build
-	I2VBENCH_QUICK=0 scripts/swift.sh build $(CONFIGURATION)
+	scripts/swift.sh build $(CONFIGURATION)
 
-# The program alone. It shares its build with the demo and the tests; scripts/swift.sh says what is optimised.
+# The program alone. All targets share one build; scripts/swift.sh says what is optimised.
 program: setup-build
 	scripts/swift.sh build $(CONFIGURATION) --product i2vbench >&2
 
@@ -92,4 +92,4 @@ benchmark: build
 
 clean:
 	swift package clean
-	rm -rf demo-report .build/fully-optimised
+	rm -rf demo-report

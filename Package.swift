@@ -10,8 +10,8 @@ let settings: [SwiftSetting] =
     [.enableUpcomingFeature("ExistentialAny"), .enableUpcomingFeature("MemberImportVisibility")]
     + (strict ? [.treatAllWarnings(as: .error)] : [])
 
-/// `make demo` and `make test` set `I2VBENCH_QUICK=1` and build everything with `-Onone`, dependencies included.
-/// Some modules then get further flags.
+/// scripts/swift.sh sets `I2VBENCH_QUICK=1` and builds everything with `-Onone`, dependencies included. Some modules then get
+/// further flags. Without the variable, as for a package that depends on this one, a release build optimises everything.
 func quick(_ flags: String...) -> [SwiftSetting] {
     Context.environment["I2VBENCH_QUICK"] == "1" ? [.unsafeFlags(flags, .when(configuration: .release))] : []
 }
@@ -20,7 +20,7 @@ func quick(_ flags: String...) -> [SwiftSetting] {
 let optimised =
     settings + quick("-Xfrontend", "-O") + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
 let modulesWithLoops: Set = [
-    "DemoClips", "Files", "KernelCases", "Media", "Statistics", "Tensor", "Tokenizers",
+    "DemoClips", "Files", "KernelCases", "Media", "Records", "Statistics", "Tensor", "Tokenizers",
 ]
 /// Modules that nothing else can be compiled beside are compiled in two halves.
 let halved = settings + quick("-no-whole-module-optimization", "-enable-batch-mode")
@@ -183,7 +183,7 @@ let package = Package(
             "Store",
             ["Records", "Files", "Hashing", "CProcess", .product(name: "GRDB", package: "GRDB.swift")]),
         module(
-            "Reports", path: "Reports", ["Records", "Statistics", "Files"],
+            "Reports", path: "Reports", ["Records", "Statistics", "Files", "Hashing"],
             resources: [
                 .copy("Published/published-results.json"), .copy("Gallery/gallery.js"),
                 .copy("Gallery/page.css"), .copy("Gallery/explain.js"), .copy("Gallery/timeline.js"),

@@ -34,14 +34,14 @@ if ((${#filters[@]} == 1)) && [[ ${filters[0]} =~ ^([A-Za-z]+Tests)(\.[^|]*)?$ &
 fi
 
 build_and_test() {
-    local options=()
+    local options=(--skip-build)
     # Tests use no testable imports; without them, the build and the tests share their products.
     [[ $configuration != release ]] || options+=(--disable-testable-imports)
-    # `swift test` would also build the programs, which only the tests of the command line start.
-    if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} != CommandLineTests ]]; then
-        scripts/swift.sh build "$configuration" --product i2vbenchPackageTests || return
-        options+=(--skip-build)
+    # `swift test` would build both programs. Only the tests of the command line start one of them.
+    if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} == CommandLineTests ]]; then
+        scripts/swift.sh build "$configuration" --product i2vbench || return
     fi
+    scripts/swift.sh build "$configuration" --product i2vbenchPackageTests || return
     scripts/swift.sh test "$configuration" "${options[@]}" "$@"
 }
 
@@ -53,7 +53,8 @@ if [[ -s $I2VBENCH_TEST_TIMES ]]; then
     LC_ALL=C awk -F '\t' '{ sum[$2] += $1 } END { for (name in sum) printf "%7.1f %s\n", sum[name], name }' \
         "$I2VBENCH_TEST_TIMES" | LC_ALL=C sort --numeric-sort --reverse | sed --quiet 1,15p
 fi
-build_seconds="$(sed --quiet -E 's/^Build .*complete! \(([0-9]+)[.0-9]*s\)$/\1/p' "$log" | tail -n 1)"
+build_seconds="$(sed --quiet -E 's/^Build .*complete! \(([0-9]+)[.0-9]*s\)$/\1/p' "$log" |
+    awk '{ sum += $1 } END { print sum }')"
 [[ -z $build_seconds ]] || printf '\nThe build took %d s and the tests %d s.\n' "$build_seconds" "$((SECONDS - build_seconds))"
 if ((status != 0)); then
     printf '\nWhat failed:\n'
