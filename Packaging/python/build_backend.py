@@ -19,7 +19,7 @@ def build_wheel(wheel_directory: str, config_settings: Any = None, metadata_dire
     build = os.environ.get("I2VBENCH_BUILD")
     if build is None:
         _run(["Packaging/check-machine.sh"])
-        _run(["scripts/swift.sh", "build", "release", "--product", "i2vbench"], I2VBENCH_QUICK="0")
+        _run(["scripts/swift.sh", "build", "release", "--product", "i2vbench"])
         build = ".build/release"
     # Packed only to be unpacked by pip.
     archive = _run(["Packaging/archive.sh", build, ".build/wheel"], ZSTD_CLEVEL="1")
