@@ -9,13 +9,7 @@ build=".build/${2:-release}"
 scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 
-# C modules that Swift modules import: those with system libraries, and those that were compiled.
-includes=(-I "$build/Modules")
-for map in Sources/System/*/module.modulemap; do includes+=(-I "$(dirname "$map")"); done
-for map in "$build"/*.build/module.modulemap .build/checkouts/{Yams,GRDB.swift}/Sources/*/{include/,}module.modulemap \
-    .build/checkouts/FlyingFox/*/include/module.modulemap; do
-    [[ ! -f "$map" ]] || includes+=(-Xcc "-fmodule-map-file=$map")
-done
+mapfile -t includes < <(scripts/module-flags.sh "$build")
 
 archives=()
 for catalog in Sources/*/*.docc Sources/*/*/*.docc Metrics/*.docc Benchmarks/*.docc Benchmarks/Demo/*.docc Reports/*.docc; do

@@ -1,27 +1,50 @@
 #!/usr/bin/env bash
-# Builds the example programs against a copy of this checkout that has two more metrics, added as `docs/architecture.md`
-# says. Prints the folder of the programs.
-# Usage: Tests/Example/build.sh
+# Builds the example programs against the modules of a finished build. Only `Metrics` is compiled again, with two more
+# metrics that are added as `docs/architecture.md` says. Prints the folder of the programs.
+# Usage: Tests/Example/build.sh [BUILD]   (default: .build/release)
 set -euo pipefail
 
 checkout="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+build="$(realpath "${1:-$checkout/.build/release}")"
+cd "$checkout"
+readonly folder="$checkout/.build/example"
 scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 # shellcheck source=Tests/private-home.sh
-source "$checkout/Tests/private-home.sh"
+source Tests/private-home.sh
 enter_private_home "$scratch/home"
+mkdir -p "$folder"
 
-copy="$checkout/.build/example/i2vbench"
-rm -rf "$copy"
-mkdir -p "$copy"
-(cd "$checkout" && cp -a Package.* Sources Metrics Benchmarks Reports Plugins Tests scripts "$copy")
-cp -r "$checkout/Tests/Example"/{FirstLastConsistency,MeanBrightness} "$copy/Metrics"
-sed -i '/let ofWholeVideos: .* = \[$/a \        FirstLastConsistency(), MeanBrightness(),' "$copy/Metrics/MetricRegistry.swift"
+# SwiftPM has to accept the library as a dependency, with its product, flags and plug-in. One small module shows that.
+env --unset I2VBENCH_QUICK swift build --package-path Tests/Example --scratch-path "$folder/package" \
+    -debug-info-format none --disable-index-store --target SourceCommit >&2
 
-# Modules with numerical loops are optimised, as in `make demo`.
-build() {
-    I2VBENCH_QUICK=1 swift build --package-path "$copy/Tests/Example" --scratch-path "$checkout/.build/example/build" \
-        -Xcc -O2 -debug-info-format none --disable-index-store "$@"
+mapfile -t includes < <(scripts/module-flags.sh "$build")
+compile() {
+    swiftc -swift-version 6 -whole-module-optimization -module-cache-path "$build/ModuleCache" -Xcc -fPIC \
+        "${includes[@]}" "$@" >&2
 }
-build >&2
-build --show-bin-path
+
+sed '/let ofWholeVideos: .* = \[$/a \        FirstLastConsistency(), MeanBrightness(),' Metrics/MetricRegistry.swift \
+    >"$scratch/MetricRegistry.swift"
+mapfile -t sources < <(find Metrics Tests/Example/{FirstLastConsistency,MeanBrightness} "$build/Metrics.build/DerivedSources" \
+    -name '*.swift' ! -name MetricRegistry.swift ! -path '*.docc/*')
+# SwiftPM derives the package's name from that of the checkout's folder.
+package="$(sed -E 's/.*/\L&/; s/\.git$//; s/^[0-9]|[^[:alnum:]]/_/g' <<<"${checkout##*/}")"
+compile -module-name Metrics -package-name "$package" -parse-as-library \
+    -enable-upcoming-feature ExistentialAny -enable-upcoming-feature MemberImportVisibility \
+    -c "${sources[@]}" "$scratch/MetricRegistry.swift" -o "$scratch/Metrics.o"
+
+grep --invert-match -E '/(i2vbench|Metrics|ArgumentParser[A-Za-z]*)\.build/' "$build/i2vbench.product/Objects.LinkFileList" \
+    >"$scratch/objects"
+read -r -a libraries < <(sed --quiet -E 's/.*pkgConfig: "([^"]+)".*/\1/p' Package.swift | xargs pkg-config --libs)
+for example in Tests/Example/Sources/*; do
+    name="${example##*/}"
+    options=()
+    [[ -f $example/main.swift ]] || options+=(-parse-as-library)
+    # Without the package's name, the examples see only what is public.
+    compile -module-name "$name" "${options[@]}" "$example"/*.swift "$scratch/Metrics.o" "@$scratch/objects" \
+        "${libraries[@]}" -o "$folder/$name"
+done
+ln --symbolic --force --target-directory "$folder" "$build"/*.resources
+printf '%s\n' "$folder"

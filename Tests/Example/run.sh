@@ -5,7 +5,7 @@ set -euo pipefail
 
 program="$(realpath "${1:?usage: Tests/Example/run.sh PROGRAM [BUILT]}")"
 checkout="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
-built="${2:-$("$checkout/Tests/Example/build.sh")}"
+built="${2:-$("$checkout/Tests/Example/build.sh" "$(dirname "$program")")}"
 scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 # shellcheck source=Tests/private-home.sh
