@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs a wheel into fresh environments of the oldest and the newest Python of this machine and uses it there; checks its
-# types, and runs the notebook.
+# Installs a wheel into a fresh environment of this machine's newest Python and uses it there; checks its types, and runs the
+# notebook. With I2VBENCH_TEST_OLDEST_PYTHON=1, the tests run with the oldest Python, too.
 # Usage: Packaging/test-wheel.sh WHEEL [PAGE]   (PAGE: where to keep the notebook's page)
 set -euo pipefail
 
@@ -18,6 +18,7 @@ mapfile -t pythons < <(
     done
 )
 ((${#pythons[@]} > 0)) || pythons=(python3)
+[[ ${I2VBENCH_TEST_OLDEST_PYTHON:-} == 1 ]] || pythons=("${pythons[-1]}")
 last=""
 for python in "${pythons[0]}" "${pythons[-1]}"; do
     [[ $python != "$last" ]] || continue

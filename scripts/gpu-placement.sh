@@ -10,9 +10,5 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # The oldest supported version, which is built for CUDA 12, and the newest tested one, for CUDA 13.
 for version in 1.26.0 1.32.0; do
     printf '==> ONNX Runtime %s\n' "$version"
-    folder="$(scripts/onnxruntime.sh gpu "$version")"
-    driver="$(scripts/cuda-stand-in.sh "$folder")"
-    # The tests of memory count what the whole process takes, so tests run one after another.
-    I2VBENCH_PLACEMENT=1 I2VBENCH_ONNXRUNTIME="$folder" LD_LIBRARY_PATH="$driver" STAND_IN_GPUS=3 \
-        scripts/test.sh "${1:-release}" --no-parallel --filter 'PlacementTests|MockGPUTests'
+    scripts/mock-gpus.sh "$version" "${1:-release}" --filter 'PlacementTests|MockGPUTests'
 done

@@ -28,6 +28,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
+          # The test of `pip install git+URL` clones this checkout.
+          fetch-depth: 0
           persist-credentials: false
       # In a container, the checkout belongs to another user.
       - run: git config --global --add safe.directory '*'
@@ -45,6 +47,8 @@ jobs:
           fi
       - run: Packaging/test-archive.sh .build/archive/i2vbench-*.tar.zst
       - run: Tests/Cases/run.sh .build/archive/i2vbench-*-x86_64/bin/i2vbench
+      - run: Packaging/test-image.sh .build/archive/i2vbench-*.oci.tar
+      - run: I2VBENCH_TEST_OLDEST_PYTHON=1 Packaging/test-wheel.sh .build/archive/i2vbench-*.whl
       - name: Collect the packages
         run: |
           mkdir packages

@@ -53,7 +53,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, library, manual, browser, adapters, slurm, packages, demo]
+        job: [tests gpu, library, manual, browser, adapters, slurm, packages, demo]
     runs-on: ubuntu-latest
     container:
       image: swift:6.3-bookworm
