@@ -128,26 +128,44 @@ struct PairedScores {
     /// Videos of one sample belong together where their seeds agree. A video without a seed, which came finished, is
     /// held against every seed of the other side.
     init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score]) {
-        let baseline = Dictionary(grouping: others.sorted { $0.video < $1.video }) {
-            [$0.video.sample, $0.video.category]
-        }
+        let baseline = Dictionary(grouping: others, by: Sample.init)
         var ownNames: [String] = []
         for score in scores.sorted(by: { $0.video < $1.video }) {
             let video = score.video
-            let candidates = baseline[[video.sample, video.category]] ?? []
-            // A seed of its own goes before a video without one.
-            let own = candidates.filter { $0.video.seed == video.seed }
-            let found = own.isEmpty ? candidates.filter { video.seed == nil || $0.video.seed == nil } : own
+            let found = Self.counterparts(ofSeed: video.seed, among: baseline[Sample(score)] ?? [])
             guard !found.isEmpty else { continue }
             if video.sample != clusters.last?.sample {
                 clusters.append(Cluster(sample: video.sample, category: video.category, pairs: []))
                 ownNames.append(
                     min(score.basis.ownSample ?? video.sample, found[0].basis.ownSample ?? video.sample))
             }
-            clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.value ?? 0) }
-            matches += found.map { Match(score: score, baseline: $0) }
+            for other in found {
+                clusters[clusters.count - 1].pairs.append((score.value ?? 0, other.value ?? 0))
+                matches.append(Match(score: score, baseline: other))
+            }
         }
+        guard ownNames != ownNames.sorted() else { return }
         clusters = zip(ownNames, clusters).sorted { $0.0 < $1.0 }.map(\.1)
+    }
+
+    private struct Sample: Hashable {
+        let name: String
+        let category: String
+
+        init(_ score: ReportContent.Score) {
+            name = score.video.sample
+            category = score.video.category
+        }
+    }
+
+    private static func counterparts(ofSeed seed: UInt64?, among candidates: [ReportContent.Score])
+        -> [ReportContent.Score]
+    {
+        if candidates.count == 1, candidates[0].video.seed == seed { return candidates }
+        // A seed of its own goes before a video without one.
+        let own = candidates.filter { $0.video.seed == seed }
+        let found = own.isEmpty ? candidates.filter { seed == nil || $0.video.seed == nil } : own
+        return found.sorted { $0.video < $1.video }
     }
 
     var differences: [[Double]] { clusters.map(\.differences) }

@@ -82,9 +82,11 @@ struct WorstCases: Sendable {
     /// The baseline's video of the same sample and seed, or its only one.
     private func counterpart(of video: VideoKey) -> VideoKey? {
         guard let baseline = baselines[video.system] else { return nil }
-        return [video.seed, nil, 0].lazy
-            .map { VideoKey(sample: video.sample, category: video.category, system: baseline, seed: $0) }
-            .first { timelines[$0] != nil && ($0.seed == video.seed || $0.seed == nil || video.seed == nil) }
+        var other = video
+        other.system = baseline
+        if timelines.keys.contains(other) { return other }
+        other.seed = video.seed == nil ? 0 : nil
+        return timelines.keys.contains(other) ? other : nil
     }
 
     private mutating func addLosses(in metric: MetricInfo, _ scores: [ReportContent.Score]) {
@@ -102,16 +104,13 @@ struct WorstCases: Sendable {
     }
 
     private func chosen(among all: [ReportContent.Timeline]) -> [WorstCase] {
-        func deviations(_ timeline: ReportContent.Timeline) -> Double {
-            losses[timeline.video]?.deviations ?? 0
-        }
-        func precedes(_ one: ReportContent.Timeline, _ other: ReportContent.Timeline) -> Bool {
-            let first: Double = deviations(one)
-            let second: Double = deviations(other)
-            return first == second ? one.video < other.video : first > second
-        }
         let notable: [ReportContent.Timeline] = all.filter { hasLost($0) || $0.events?.isEmpty == false }
-        let ordered = notable.sorted(by: precedes)
+        let deviations: [Double] = notable.map { losses[$0.video]?.deviations ?? 0 }
+        func precedes(_ one: Int, _ other: Int) -> Bool {
+            deviations[one] == deviations[other]
+                ? notable[one].video < notable[other].video : deviations[one] > deviations[other]
+        }
+        let ordered = notable.indices.sorted(by: precedes).map { notable[$0] }
         let byModel = ordered.filter(hasLost).grouped(by: \.video.system)
         let each = max(2, 6 / max(1, byModel.count))
         let candidates = Set(byModel.flatMap { $0.prefix(each).map(\.video) })

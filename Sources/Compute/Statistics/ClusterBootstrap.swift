@@ -95,23 +95,13 @@ public struct ClusterBootstrap: Sendable {
         var random = SplitMix64(seed: seed)
         let clusters = mean.clusters
         let correction = Double(clusters.count) / Double(clusters.count - 1)
+        let singles = clusters.allSatisfy { $0.count == 1 } ? clusters.map(\.deviation) : nil
         return (0..<resamples).compactMap { _ in
-            var deviations = 0.0
-            var counts = 0.0
-            var squaredDeviations = 0.0
-            var products = 0.0
-            var squaredCounts = 0.0
-            for _ in clusters.indices {
-                let drawn = clusters[random.index(below: clusters.count)]
-                deviations += drawn.deviation
-                counts += drawn.count
-                squaredDeviations += drawn.deviation * drawn.deviation
-                products += drawn.deviation * drawn.count
-                squaredCounts += drawn.count * drawn.count
-            }
-            let shift = deviations / counts
-            let squares = squaredDeviations - 2 * shift * products + shift * shift * squaredCounts
-            let error = (correction * max(0, squares)).squareRoot() / counts
+            let sums = singles.map { Resample(ofSingles: $0, &random) } ?? Resample(of: clusters, &random)
+            let shift = sums.deviations / sums.counts
+            let squares: Double =
+                sums.squaredDeviations - 2 * shift * sums.products + shift * shift * sums.squaredCounts
+            let error = (correction * max(0, squares)).squareRoot() / sums.counts
             return error > 1e-6 * mean.standardError ? shift / error : nil
         }
     }
@@ -122,6 +112,41 @@ public struct ClusterBootstrap: Sendable {
         guard lower + 1 < values.count else { return values[values.count - 1] }
         let fraction = position - Double(lower)
         return values[lower] + (values[lower + 1] - values[lower]) * fraction
+    }
+}
+
+/// Sums over clusters that are drawn with replacement.
+private struct Resample {
+    var deviations = 0.0
+    var counts = 0.0
+    var squaredDeviations = 0.0
+    var products = 0.0
+    var squaredCounts = 0.0
+
+    init(of clusters: [ClusteredMean.Cluster], _ random: inout SplitMix64) {
+        for _ in clusters.indices {
+            let drawn = clusters[random.index(below: clusters.count)]
+            deviations += drawn.deviation
+            counts += drawn.count
+            squaredDeviations += drawn.deviation * drawn.deviation
+            products += drawn.deviation * drawn.count
+            squaredCounts += drawn.count * drawn.count
+        }
+    }
+
+    /// The same bits for clusters of one value each, as in every run with one seed. Three of the sums need no loop then.
+    init(ofSingles singles: [Double], _ random: inout SplitMix64) {
+        // A local copy stays in a register.
+        var generator = random
+        for _ in singles.indices {
+            let drawn = singles[generator.index(below: singles.count)]
+            deviations += drawn
+            squaredDeviations += drawn * drawn
+        }
+        random = generator
+        counts = Double(singles.count)
+        products = deviations
+        squaredCounts = counts
     }
 }
 
