@@ -118,8 +118,10 @@ extension ReportContent {
         package var name: String { sample + (seed.map { " (seed \($0))" } ?? "") }
 
         public static func < (one: VideoKey, other: VideoKey) -> Bool {
-            (one.system, one.sample, one.category, one.seed ?? 0)
-                < (other.system, other.sample, other.category, other.seed ?? 0)
+            if one.system != other.system { return one.system < other.system }
+            if one.sample != other.sample { return one.sample < other.sample }
+            if one.category != other.category { return one.category < other.category }
+            return (one.seed ?? 0) < (other.seed ?? 0)
         }
     }
 

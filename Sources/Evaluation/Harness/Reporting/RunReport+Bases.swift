@@ -25,7 +25,7 @@ extension RunReport {
         // The rest of a clip's id says how it was fitted to the video.
         basis.values[.reference] = read.clip.map { String($0.prefix(16)) }
         basis.values[.length] = unit.file.map { "\($0.frames)" }
-        basis.run = reference
+        basis.run = referenceOfScores
         basis.ownSample = ownSample
         // A custom model may return fewer frames than it was asked for.
         let isBundled = system.kind == .generated && system.generator?.id != GeneratorIdentity.customID

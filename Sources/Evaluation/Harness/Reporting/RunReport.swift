@@ -17,6 +17,8 @@ package struct RunReport {
     /// What the plan itself calls its systems; a report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
+    /// `reference`, which every score names and which is slow to derive from the paths.
+    private(set) var referenceOfScores = ""
     /// With the prompts, images and labels of the rows that other runs have computed.
     var samples: [SampleRecord]
     private(set) var units: [RunUnit]
@@ -69,6 +71,7 @@ package struct RunReport {
             ($0, try CanonicalJSON.value(SetEvaluation.Details.self, $0.details))
         }
         setFailures = try store.setFailures(run: run)
+        referenceOfScores = reference
         // Previews and studies play a video at the rate that it was scored with.
         for index in units.indices {
             if let rate = plan.frameSelection(of: units[index]).rate {
