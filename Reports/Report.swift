@@ -68,6 +68,13 @@ public struct Report: Sendable {
         boxedContent = content
     }
 
+    /// The report with a part of its content. Its means and tests remain those of the whole.
+    func narrowed(to part: ReportContent) -> Report {
+        var report = self
+        report.content = part
+        return report
+    }
+
     /// Ids of the ranked systems.
     var ranked: [String] { ranking?.systems.ranked ?? [] }
 

@@ -37,10 +37,11 @@ struct CostTradeOff {
     /// nil unless some variant costs clearly less than the baseline.
     init?(_ report: Report, metrics: [MetricInfo]) {
         let systems = report.content.systems.filter(\.competes)
-        let costs = systems.compactMap { system in report.content.costs.first { $0.system == system.id } }
+        let bySystem = Dictionary(report.content.costs.map { ($0.system, $0) }) { first, _ in first }
+        let costs = systems.compactMap { bySystem[$0.id] }
         let measure: Measure = costs.allSatisfy { $0.operationsPerVideo != nil } ? .operations : .seconds
         let found = systems.compactMap { system in
-            let cost = costs.first { $0.system == system.id }
+            let cost = bySystem[system.id]
             let value =
                 measure == .operations ? cost?.operationsPerVideo.map { $0 / 1e12 } : cost?.generatingSeconds
             return value.map { Entry(system: system, cost: $0) }
@@ -55,13 +56,15 @@ struct CostTradeOff {
         self.baseline = baseline
         self.metrics = metrics.filter { $0.direction != .neither }
         guard entries.contains(where: isClearlyCheaper), !self.metrics.isEmpty else { return nil }
-        cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.system) }
+        let parts = ContentBySystem(report.content)
+        cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.system, parts) }
     }
 
     func isClearlyCheaper(_ entry: Entry) -> Bool { measure.isCheaper(entry.cost, than: baseline.cost) }
 
     /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
-    private func canReplaceBaseline(_ system: System) -> Bool {
+    private func canReplaceBaseline(_ system: System, _ parts: ContentBySystem) -> Bool {
+        let report = report.narrowed(to: parts.content(of: [baseline.system, system]))
         let pair = RunComparison.Pair(system: system.title, baseline: baseline.system.title)
         // Models with another protocol or kind of weights cannot be compared, and so are not shown to be as good.
         guard let comparison = try? RunComparison(report, with: report, pairs: [pair]) else { return false }
@@ -115,6 +118,31 @@ struct CostTradeOff {
             points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)
         }
         return Chart(path: path, svg: chart.svg, description: description, caption: "")
+    }
+}
+
+/// The gate searches all that it is given. Asked about each of many variants, it gets only the two that it compares.
+private struct ContentBySystem {
+    @Boxed private var whole: ReportContent
+    private let scores: [String: [ReportContent.Score]]
+    private let timelines: [String: [ReportContent.Timeline]]
+    private let setValues: [String: [ReportContent.SetValue]]
+
+    init(_ content: ReportContent) {
+        scores = Dictionary(grouping: content.scores, by: \.video.system)
+        timelines = Dictionary(grouping: content.timelines, by: \.video.system)
+        setValues = Dictionary(grouping: content.setValues, by: \.system)
+        whole = content
+    }
+
+    func content(of systems: [System]) -> ReportContent {
+        var part = whole
+        // Without stored sequences, a sequential test needs the positions of its systems among all.
+        if part.stopping == nil || !part.sequences.isEmpty { part.systems = systems }
+        part.scores = systems.flatMap { scores[$0.id] ?? [] }
+        part.timelines = systems.flatMap { timelines[$0.id] ?? [] }
+        part.setValues = systems.flatMap { setValues[$0.id] ?? [] }
+        return part
     }
 }
 
