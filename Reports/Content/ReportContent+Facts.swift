@@ -292,8 +292,11 @@ extension ReportContent {
             throw ReportError.unknown(kind: kind, id: id, referredBy: referredBy, known: known)
         }
         let knownCategories = Set(categories)
+        let knownSystems = Set(ids)
         func require(_ video: VideoKey, _ referredBy: String) throws {
-            try require("system", video.system, in: ids, referredBy)
+            if !knownSystems.contains(video.system) {
+                try require("system", video.system, in: ids, referredBy)
+            }
             guard !knownCategories.contains(video.category) else { return }
             try require("category", video.category, in: categories, referredBy)
         }
