@@ -2,7 +2,7 @@
 # Shows how `sweep`, `show`, `report` and `compare` grow with the numbers of videos and variants. A model without a network
 # draws tiny videos in 16 categories. Each cell has the CPU seconds and, in brackets, the highest resident memory in MiB.
 #
-# Usage: scripts/scale.sh I2VBENCH [SAMPLESxVARIANTS…]   (default: 425x4 4250x4 2x50 2x150 2x500)
+# Usage: scripts/scale.sh I2VBENCH [SAMPLESxVARIANTS…]   (default: 100x4 1000x4 2x50 2x150)
 # With SCALE_FOLDER, the runs are kept there, so that another build can be timed on them.
 set -euo pipefail
 
@@ -10,7 +10,7 @@ tool="$(realpath "${1:?usage: scripts/scale.sh I2VBENCH [SAMPLESxVARIANTS…]}")
 readonly tool
 shift
 sizes=("$@")
-((${#sizes[@]})) || sizes=(425x4 4250x4 2x50 2x150 2x500)
+((${#sizes[@]})) || sizes=(100x4 1000x4 2x50 2x150)
 scratch="$(mktemp -d)"
 trap 'rm -rf "$scratch"' EXIT
 work="$(realpath "${SCALE_FOLDER:-$scratch}")"
