@@ -160,6 +160,7 @@ extension SuiteComparisons {
         }
         let last = parts[parts.count - 1].comparison
         let totals = entries(\.comparison.totals)
+        let changes = entries(\.changes)
         let apart = entries(\.comparison.apart)
         let suites = parts.compactMap { part in
             part.suite.map { name -> JSONObject in
@@ -191,7 +192,7 @@ extension SuiteComparisons {
                 $0.comparison.unlikeScores + $0.comparison.unpairedModels + $0.comparison.notices
             }.uniqued(),
             "margins": last.margins, "gate": gate, "suites": suites.isEmpty ? nil : suites,
-            "uncompared_suites": suites.isEmpty ? nil : gaps, "changes": entries(\.changes),
+            "uncompared_suites": suites.isEmpty ? nil : gaps, "changes": changes.isEmpty ? nil : changes,
         ]
         return try CanonicalJSON.text(record, .readableSnakeCase) + "\n"
     }
