@@ -140,8 +140,10 @@ package final class Bench {
     @discardableResult
     package func run(interruption: Interruption = Interruption(), store: Store? = nil) throws -> RunOutcome {
         let decodes = decodes
+        // The clock is slow, so that a busy machine changes neither the rounds nor how often sets are evaluated.
         let environment = RunEnvironment(
-            decoder: MediaDecoder { _ in decodes.add() }, codeVersion: codeVersion)
+            decoder: MediaDecoder { _ in decodes.add() },
+            uptime: { ProcessInfo.processInfo.systemUptime / 1000 }, codeVersion: codeVersion)
         return try Runner(
             try plan(), store: try store ?? open(), videoRoot: folder + "/videos", part: part,
             jobs: jobs, interruption: interruption, environment: environment
