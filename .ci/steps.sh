@@ -39,6 +39,7 @@ step() (
     shift
     printf '\n==> %s  (%d s so far)\n' "$title" "$start" >&2
     trap 'record "$title" "$start" "$?"' EXIT
+    trap 'exit 130' INT TERM
     "$@"
 )
 
