@@ -24,6 +24,8 @@ struct ExperimentTests {
             #expect(try sweep.project.text("runs/plan/\(file)").contains("**Outdated:**"), "\(file)")
         }
 
+        #expect(try !sweep.run("show runs/plan@1").output.contains("outdated"))
+
         try sweep.run("sweep plan.yaml --suite B")
         try sweep.run(gate)
         #expect(

@@ -12,7 +12,7 @@ struct SuitePairing {
         /// Says which of the two is not current; nil if both are.
         var caution: String? {
             // An earlier run that is named by its number can be the baseline, but an outdated one never passes.
-            let status = run.isOutdated ? .outdated : run.status
+            let status = run.statusToday == .outdated ? .outdated : run.status
             if status != .current { return "the results of the first run are \(status.label)" }
             return baseline.status == .current
                 ? nil : "the results of the baseline are \(baseline.status.label)"

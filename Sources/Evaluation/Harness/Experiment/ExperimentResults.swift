@@ -13,8 +13,8 @@ package struct ExperimentResults: Sendable {
         package let isOfSweep: Bool
         /// A run that was asked for by its number is current once it has ended.
         package var status: SuiteStatus
-        /// Whether the last experiment shows it in place of the results that its plan asks for.
-        package let isOutdated: Bool
+        /// Its status in the folder's last experiment; nil if it is read as part of an earlier one.
+        package var statusToday: SuiteStatus?
         /// The folder of its suite's report, which has the input images.
         package var home: URL
         /// The folder of its own report: `home`, unless that shows another run.
@@ -22,7 +22,7 @@ package struct ExperimentResults: Sendable {
 
         package func report() throws -> RunReport {
             var report = try RunReport(store: store, run: id)
-            if status != .current { report.status = status }
+            report.status = status == .current ? statusToday : status
             return report
         }
     }
@@ -67,6 +67,7 @@ package struct ExperimentResults: Sendable {
         suites = try experiment.suites.map { suite in
             var run = try suite.run.map { try self.run($0, status: suite.status) }
             run?.destination = Self.folder(ofSuite: suite.name, in: destination)
+            if !isLastExperiment { run?.statusToday = nil }
             return Suite(name: suite.name ?? run?.name ?? "", run: run)
         }
     }
@@ -102,7 +103,7 @@ package struct ExperimentResults: Sendable {
         let shown = last?.suites.first { $0.run == id }
         return Run(
             store: store, id: id, name: plan.suiteName, isOfSweep: plan.reportFolder != nil,
-            status: status ?? (hasEnded ? .current : .unfinished), isOutdated: shown?.status == .outdated,
+            status: status ?? (hasEnded ? .current : .unfinished), statusToday: shown?.status,
             home: home,
             destination: shown != nil ? home : Self.folder(ofEarlierRun: id, in: folder))
     }
