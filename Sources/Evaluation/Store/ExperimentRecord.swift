@@ -27,6 +27,9 @@ package struct ExperimentRecord: Sendable {
     package var suites: [Suite]
 
     package var isSweep: Bool { suites[0].name != nil }
+
+    /// nil if none of its suites has the run.
+    package func status(of run: Int64) -> SuiteStatus? { suites.first { $0.run == run }?.status }
 }
 
 /// An experiment, ready to be recorded.

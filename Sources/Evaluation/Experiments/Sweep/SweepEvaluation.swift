@@ -165,7 +165,7 @@ public struct SweepEvaluation: Sendable {
     {
         let entries = try filter.narrowed(plan).suites
         let runs = allSuites.compactMap { entry in
-            results.shown[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
+            results.reportsBySuite[entry.name].map { PaperTables.Run(table: entry.table, report: $0) }
         }
         let home = URL(fileURLWithPath: folder.path, isDirectory: true)
         try PaperTables(runs)?.write(to: home, note: observer.note)
@@ -174,7 +174,8 @@ public struct SweepEvaluation: Sendable {
         let tables = PaperTables(runs.filter { entries.map(\.table).contains($0.table) })
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
-            paperTables: tables?.markdown, experiment: results.experiment, shown: results.shown)
+            paperTables: tables?.markdown, experiment: results.experiment,
+            reportsBySuite: results.reportsBySuite)
     }
 }
 
@@ -193,13 +194,13 @@ public struct SweepReport: Sendable {
     /// All suites of the folder, also those that this command did not work on.
     package let experiment: ExperimentResults?
     /// Their reports, by their names.
-    let shown: [String: Report]
+    let reportsBySuite: [String: Report]
 
     /// The first page for all suites; nil after an interruption, and for a shard.
     package var page: FirstPage? {
         guard let experiment else { return nil }
         let suites = experiment.suites.map {
-            SweepDocument.Suite($0.name, shown[$0.name].map(ReportPages.init))
+            SweepDocument.Suite($0.name, reportsBySuite[$0.name].map(ReportPages.init))
         }
         return SweepDocument(title: experiment.title, suites).page
     }

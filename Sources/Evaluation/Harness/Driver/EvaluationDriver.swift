@@ -34,7 +34,7 @@ package struct EvaluationDriver: Sendable {
         package var reports: [EvaluationReport] = []
         /// What the report of each suite of a sweep shows, by the suite's name. That includes suites and variants that
         /// the command did not work on.
-        package var shown: [String: Report] = [:]
+        package var reportsBySuite: [String: Report] = [:]
         /// All suites of the results folder; nil unless the run is a sweep.
         package var experiment: ExperimentResults?
 
@@ -174,7 +174,7 @@ package struct EvaluationDriver: Sendable {
         if part.isShard {
             try store.finishShard()
         } else if sweep != nil, case let last = try ExperimentResults(in: store, folder: home), last.isSweep {
-            results.shown = try files.writeOverview(of: last)
+            results.reportsBySuite = try files.writeOverview(of: last)
             results.experiment = last
         }
         store.discardCopyBeforeUpgrade()

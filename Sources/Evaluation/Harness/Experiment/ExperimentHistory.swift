@@ -27,16 +27,20 @@ package struct ExperimentHistory {
     package var steps: [Step] = []
 
     package init(of store: Store) throws {
-        for experiment in try store.experiments() {
-            var step = Step(
-                results: try ExperimentResults(in: store, experiment: experiment), number: experiment.id)
+        // Only the latest run of each suite is needed again.
+        var loaded: [Int64: RunInputs] = [:]
+        for (number, results) in try ExperimentResults.all(in: store) {
+            var step = Step(results: results, number: number)
             if let previous = steps.last?.results {
                 step.suiteChanges = RunInputs.changes(
                     in: .suites, from: previous.suites.map(\.name), to: step.results.suites.map(\.name))
                 for run in step.results.runs {
                     guard let old = previous.runs.first(where: { $0.name == run.name }), old.id != run.id
                     else { continue }
-                    step.changes[run.id] = try run.changes(since: old)
+                    let before = try loaded.removeValue(forKey: old.id) ?? RunInputs(run: old.id, in: store)
+                    let after = try RunInputs(run: run.id, in: store)
+                    loaded[run.id] = after
+                    step.changes[run.id] = after.changes(since: before)
                 }
             }
             steps.append(step)

@@ -7,6 +7,7 @@ package struct ExperimentResults: Sendable {
     package struct Run: Sendable {
         package let store: Store
         package let id: Int64
+        let planHash: String
         /// What its suite is called.
         package let name: String
         /// Whether it is a suite of a sweep.
@@ -14,6 +15,7 @@ package struct ExperimentResults: Sendable {
         /// A run that was asked for by its number is current once it has ended.
         package var status: SuiteStatus
         /// Its status in the folder's last experiment; nil if it is read as part of an earlier one.
+        /// An outdated run that is named by its number is a valid baseline, but must not pass the gate itself.
         package var statusToday: SuiteStatus?
         /// The folder of its suite's report, which has the input images.
         package var home: URL
@@ -21,9 +23,7 @@ package struct ExperimentResults: Sendable {
         package var destination: URL
 
         package func report() throws -> RunReport {
-            var report = try RunReport(store: store, run: id)
-            report.status = status == .current ? statusToday : status
-            return report
+            try RunReport(store: store, run: id, status: status == .current ? statusToday : status)
         }
     }
 
@@ -46,10 +46,10 @@ package struct ExperimentResults: Sendable {
 
     private static let history = "history"
 
-    private init(_ store: Store, _ folder: URL?) throws {
+    private init(_ store: Store, _ folder: URL?, last: ExperimentRecord?) {
         self.store = store
         self.folder = folder ?? URL(fileURLWithPath: store.path).deletingLastPathComponent()
-        last = try store.lastExperiment()
+        self.last = last
     }
 
     /// - Parameters:
@@ -57,7 +57,21 @@ package struct ExperimentResults: Sendable {
     ///   - experiment: nil for the last one.
     /// - Throws: `RunnerError.option` for a store without results.
     package init(in store: Store, folder: URL? = nil, experiment: ExperimentRecord? = nil) throws {
-        try self.init(store, folder)
+        self.init(store, folder, last: try store.lastExperiment())
+        try read(experiment)
+    }
+
+    /// Every experiment of a store with its number, oldest first.
+    static func all(in store: Store) throws -> [(number: Int64, results: ExperimentResults)] {
+        let empty = ExperimentResults(store, nil, last: try store.lastExperiment())
+        return try store.experiments().map { experiment in
+            var results = empty
+            try results.read(experiment)
+            return (experiment.id, results)
+        }
+    }
+
+    private mutating func read(_ experiment: ExperimentRecord?) throws {
         guard let experiment = experiment ?? last, experiment.suites.contains(where: { $0.run != nil }) else {
             throw RunnerError.option(
                 "run", expected: "a database that contains a run", found: store.path,
@@ -74,20 +88,16 @@ package struct ExperimentResults: Sendable {
 
     /// A single run. Throws: `StoreError.noSuchRun`.
     package init(in store: Store, folder: URL? = nil, run id: Int64) throws {
-        try self.init(store, folder)
+        self.init(store, folder, last: try store.lastExperiment())
         let run = try run(id, status: nil)
         suites = [Suite(name: run.name, run: run)]
     }
 
     /// The suite whose report is in a subfolder; nil if there has never been one. A suite that the plan has lost is outdated.
     package init?(in store: Store, folder: URL, subfolder: String) throws {
-        try self.init(store, folder)
+        self.init(store, folder, last: try store.lastExperiment())
         let known = try store.lastRunsOfSuites()
-        guard
-            let name = known.keys.first(where: {
-                [$0, SweepDocument.folder(ofSuite: $0)].contains(subfolder)
-            })
-        else {
+        guard let name = known.keys.filter({ Self.subfolders(ofSuite: $0).contains(subfolder) }).min() else {
             return nil
         }
         let entry = last?.suites.first { $0.name == name && $0.run != nil }
@@ -100,12 +110,13 @@ package struct ExperimentResults: Sendable {
         let plan = try record.decodedPlan()
         let home = Self.folder(ofSuite: plan.reportFolder, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
-        let shown = last?.suites.first { $0.run == id }
+        let statusToday = last?.status(of: id)
         return Run(
-            store: store, id: id, name: plan.suiteName, isOfSweep: plan.reportFolder != nil,
-            status: status ?? (hasEnded ? .current : .unfinished), statusToday: shown?.status,
+            store: store, id: id, planHash: record.planHash, name: plan.suiteName,
+            isOfSweep: plan.reportFolder != nil,
+            status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
             home: home,
-            destination: shown != nil ? home : Self.folder(ofEarlierRun: id, in: folder))
+            destination: statusToday != nil ? home : Self.folder(ofEarlierRun: id, in: folder))
     }
 
     /// - Parameter name: nil outside of a sweep.
@@ -113,6 +124,9 @@ package struct ExperimentResults: Sendable {
         guard let name else { return results }
         return results.appendingPathComponent(SweepDocument.folder(ofSuite: name), isDirectory: true)
     }
+
+    /// Where the report of a suite may be. Earlier versions used the suite's name as it is.
+    static func subfolders(ofSuite name: String) -> [String] { [name, SweepDocument.folder(ofSuite: name)] }
 
     package static func folder(ofEarlierRun id: Int64, in results: URL) -> URL {
         results.appendingPathComponent("\(history)/run-\(id)", isDirectory: true)

@@ -34,15 +34,19 @@ package final class ResultFiles {
 
     /// A report whose folder records another subject is superseded.
     static func subject(of run: RunRecord, _ status: SuiteStatus?) -> String {
-        "run \(run.id) \(run.planHash) \(status?.rawValue ?? "earlier")"
+        subject(run: run.id, planHash: run.planHash, status)
     }
 
-    private func subject(of run: ExperimentResults.Run) throws -> String {
-        Self.subject(of: try store.run(run.id), run.status)
+    private static func subject(run: Int64, planHash: String, _ status: SuiteStatus?) -> String {
+        "run \(run) \(planHash) \(status?.rawValue ?? "earlier")"
     }
 
-    private func subject(of results: ExperimentResults) throws -> String {
-        try results.suites.map { try "\($0.name): \($0.run.map(subject) ?? "not run")" }.joined(
+    private func subject(of run: ExperimentResults.Run) -> String {
+        Self.subject(run: run.id, planHash: run.planHash, run.status)
+    }
+
+    private func subject(of results: ExperimentResults) -> String {
+        results.suites.map { "\($0.name): \($0.run.map(subject) ?? "not run")" }.joined(
             separator: ", ")
     }
 
@@ -56,7 +60,7 @@ package final class ResultFiles {
 
         for run in results.runs {
             if !results.isSweep || pending.contains(run.name) {
-                let subject = run.status == .current ? try subject(of: run) : nil
+                let subject = run.status == .current ? subject(of: run) : nil
                 try retire(run.home, unless: subject, "\(run.name) (\(run.status.label))")
             } else {
                 try renew(run)
@@ -67,7 +71,7 @@ package final class ResultFiles {
     /// Removes the reports of suites that the experiment does not have, and the tables of a single run from a sweep's folder.
     package func removeLeftovers(beside results: ExperimentResults) throws {
         let used = results.runs.filter(\.isOfSweep).map { SweepDocument.folder(ofSuite: $0.name) }
-        let known = try store.lastRunsOfSuites().keys.flatMap { [$0, SweepDocument.folder(ofSuite: $0)] }
+        let known = try store.lastRunsOfSuites().keys.flatMap(ExperimentResults.subfolders)
         for name in Set(known).subtracting(used) {
             let folder = home.appendingPathComponent(name, isDirectory: true)
             // It may have become the results folder of another command.
@@ -113,7 +117,7 @@ package final class ResultFiles {
     /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
         let folder = ReportFolder(run.home)
-        guard try folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
+        guard folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
         _ = try write(run.report(), to: run.home)
     }
 

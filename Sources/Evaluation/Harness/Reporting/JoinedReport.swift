@@ -121,7 +121,7 @@ extension JoinedReport {
             let omitted = mixed.intersection(trials.map(\.metric.id))
             guard !omitted.isEmpty else { continue }
             runs[place] = try RunReport(
-                store: run.store, run: run.record.id, without: omitted)
+                store: run.store, run: run.record.id, status: run.status, without: omitted)
             notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }
         }
         return notes

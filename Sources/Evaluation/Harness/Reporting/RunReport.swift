@@ -13,7 +13,7 @@ package struct RunReport {
     package let record: RunRecord
     var plan: RunPlan
     /// nil for a run that is not part of its folder's last experiment.
-    var status: SuiteStatus?
+    private(set) var status: SuiteStatus?
     /// What the plan itself calls its systems; a report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
@@ -41,12 +41,18 @@ package struct RunReport {
 
     /// With the rows that it has carried over from earlier commands.
     ///
+    /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
     /// - Parameter omitted: carried metrics that are not shown.
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    package init(store: Store, run: Int64, without omitted: Set<String> = []) throws {
+    init(store: Store, run: Int64, status: SuiteStatus?, without omitted: Set<String> = []) throws {
         try self.init(alone: run, in: store)
-        status = try store.lastExperiment()?.suites.first { $0.run == run }?.status
+        self.status = status
         try showCarriedRows(without: omitted)
+    }
+
+    /// The same with the status that the run has in its folder's last experiment.
+    package init(store: Store, run: Int64) throws {
+        try self.init(store: store, run: run, status: store.lastExperiment()?.status(of: run))
     }
 
     /// With the run's own rows. Throws: as the other.
