@@ -21,6 +21,8 @@ public struct Aggregates: Sendable {
     /// Why values of sets have no interval.
     private var missingErrors: [Place: MissingEstimate] = [:]
     private let bootstrap: ClusterBootstrap
+    /// As in ``ReportContent/sampleGroups``.
+    let sampleGroups: [String: String]
 
     private struct Place: Hashable {
         var system: String
@@ -35,6 +37,7 @@ public struct Aggregates: Sendable {
 
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
         (self.common, self.bootstrap) = (common, bootstrap)
+        sampleGroups = content.sampleGroups
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
@@ -86,11 +89,10 @@ public struct Aggregates: Sendable {
     ) -> Aggregate? {
         let members = compared(system, metric.id, category: category)
         return Summary(members.compactMap(\.value)).map { summary in
-            let clusters = Self.clusters(of: members)
-            return Aggregate(
+            Aggregate(
                 system: system, metric: metric.id, category: category, expectedVideos: expected,
-                samples: clusters.count, summary: summary,
-                interval: category == nil ? interval(metric, clusters) : nil,
+                samples: Self.clusters(of: members).count, summary: summary,
+                interval: category == nil ? interval(metric, units(of: members)) : nil,
                 termWeightedMean: Self.termWeightedMean(members))
         }
     }
@@ -98,7 +100,7 @@ public struct Aggregates: Sendable {
     /// Computes the interval for one category, or all videos (nil). Most reports need only a few of them.
     public func interval(system: String, metric: MetricInfo, category: String?) -> Interval? {
         guard let category else { return group(system: system, metric: metric.id)?.interval }
-        return interval(metric, Self.clusters(of: compared(system, metric.id, category: category)))
+        return interval(metric, units(of: compared(system, metric.id, category: category)))
     }
 
     /// Why the value for all videos has no interval; nil if it has one, or if there is no value.
@@ -107,11 +109,11 @@ public struct Aggregates: Sendable {
         return missingErrors[Place(system: system, metric: metric)] ?? .singleSample
     }
 
-    /// Standard error of the mean over all videos, clustered by sample; nil for fewer than two samples.
+    /// Standard error of the mean over all videos, clustered by sample or group; nil for fewer than two of them.
     ///
     /// Formula: √(S/(S−1) · Σ_s (Σ_i (x_si − m))²) / N. With one video a sample it is the standard deviation over √N.
     public func standardError(system: String, metric: String) -> Double? {
-        let clusters = Self.clusters(of: compared(system, metric))
+        let clusters = units(of: compared(system, metric))
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
@@ -164,6 +166,12 @@ public struct Aggregates: Sendable {
         guard terms.count == scores.count, Set(terms).count > 1 else { return nil }
         let sum = scores.reduce(0.0) { $0 + ($1.value ?? 0) * Double($1.terms ?? 0) }
         return sum / Double(terms.reduce(0, +))
+    }
+
+    /// The scores of each independent unit: a group of samples, or a sample that is in none.
+    private func units(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
+        guard !sampleGroups.isEmpty else { return Self.clusters(of: scores) }
+        return scores.grouped { sampleGroups[$0.video.sample] ?? $0.video.sample }
     }
 
     /// Neighbouring scores with the same sample belong together; the scores come sorted by sample.

@@ -207,7 +207,7 @@ extension Assessment {
     init?(_ clusters: [PairedScores.Cluster], _ method: Method) {
         let pairs = clusters.flatMap(\.pairs)
         guard !pairs.isEmpty else { return nil }
-        let differences = clusters.map(\.differences)
+        let differences = clusters.differencesByGroup
         let outcome = method.test.outcome(ofDifferences: differences)
         mean = pairs.reduce(0) { $0 + $1.value } / Double(pairs.count)
         baselineMean = pairs.reduce(0) { $0 + $1.baseline } / Double(pairs.count)

@@ -75,9 +75,9 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         coverage = VBenchCoverage(of: system, mode, content, aggregates).map { coverage in
             Dictionary(uniqueKeysWithValues: coverage.dimensions.map { ($0.name, $0.count) })
         }
-        quality = Self.value(.quality, values, bootstrap)
-        semantic = Self.value(.semantic, values, bootstrap)
-        total = Self.value(.total, values, bootstrap)
+        quality = Self.value(.quality, values, content.sampleGroups, bootstrap)
+        semantic = Self.value(.semantic, values, content.sampleGroups, bootstrap)
+        total = Self.value(.total, values, content.sampleGroups, bootstrap)
     }
 
     /// - Parameter score: of a dimension, by its name, on the scale 0…1.
@@ -99,7 +99,10 @@ package struct VBenchScores: Sendable, Codable, Equatable {
 
     /// The interval is that of the mean of value + S·u_s over the S samples, where u_s is what sample s adds to the deviation
     /// in all dimensions together. There is none if a dimension has a single sample, whose spread is unknown.
-    private static func value(_ part: Part, _ values: [String: VBenchValues], _ bootstrap: ClusterBootstrap)
+    private static func value(
+        _ part: Part, _ values: [String: VBenchValues], _ groups: [String: String],
+        _ bootstrap: ClusterBootstrap
+    )
         -> VBenchTotals.Value?
     {
         guard dimensions(of: part).allSatisfy({ values[$0.name] != nil }) else { return nil }
@@ -117,7 +120,8 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         // The interval of a mean applies that factor for all samples itself.
         let scale = Double(sums.count) / besselFactor(sums.count)
         // In a fixed order, so that the resamples are always the same.
-        let terms = sums.sorted { $0.key < $1.key }.map { [value + scale * $0.value] }
+        let terms = sums.sorted { $0.key < $1.key }.grouped { groups[$0.key] ?? $0.key }
+            .map { $0.map { value + scale * $0.value } }
         return VBenchTotals.Value(value: value, interval: bootstrap.interval(ofMean: terms))
     }
 

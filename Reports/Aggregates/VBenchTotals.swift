@@ -109,9 +109,11 @@ private struct DimensionScores {
     private(set) var means: [String: Double] = [:]
     /// By metric and sample.
     private var deviations: [String: [String: Double]] = [:]
+    private let groups: [String: String]
 
     /// Videos weigh as many frames as they have where VBench does it so.
     init(_ system: String, _ aggregates: Aggregates) {
+        groups = aggregates.sampleGroups
         for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(system, metric) {
             guard let values = VBenchValues(aggregates.compared(system, metric)) else { continue }
             means[metric] = values.mean
@@ -131,8 +133,10 @@ private struct DimensionScores {
             sums.merge(theirs.mapValues { -$0 }, uniquingKeysWith: +)
         }
         let samples = Double(sums.count)
+        let groups = RelatedSamples.groups([groups, other?.groups ?? [:]])
         // In a fixed order, so that the resamples are always the same.
-        let terms = sums.sorted { $0.key < $1.key }.map { [value + samples * $0.value] }
+        let terms = sums.sorted { $0.key < $1.key }.grouped { groups[$0.key] ?? $0.key }
+            .map { $0.map { value + samples * $0.value } }
         return .init(value: value, interval: ClusterBootstrap().interval(ofMean: terms))
     }
 

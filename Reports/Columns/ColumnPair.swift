@@ -13,7 +13,10 @@ struct ColumnPair {
     init(_ model: ScoreColumn, _ baseline: ScoreColumn) {
         self.model = model
         self.baseline = baseline
-        paired = PairedScores(model.scores, baseline.scores)
+        let groups =
+            model.groups == baseline.groups
+            ? model.groups : RelatedSamples.groups([model.groups, baseline.groups])
+        paired = PairedScores(model.scores, baseline.scores, groups: groups)
         var found = Self.differences(between: model.metric, baseline.metric)
         if let set = model.set, let other = baseline.set {
             found += set.basis.unintendedDifferences(from: other.basis).map {
@@ -110,6 +113,8 @@ struct PairedScores {
         var sample = ""
         var category: String
         var pairs: [(value: Double, baseline: Double)]
+        /// nil for a sample that is independent of all others.
+        var group: String?
 
         var differences: [Double] { pairs.map { $0.value - $0.baseline } }
 
@@ -127,7 +132,7 @@ struct PairedScores {
 
     /// Videos of one sample belong together where their seeds agree. A video without a seed, which came finished, is
     /// held against every seed of the other side.
-    init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score]) {
+    init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score], groups: [String: String] = [:]) {
         let baseline = Dictionary(grouping: others, by: Sample.init)
         var ownNames: [String] = []
         for score in scores.sorted(by: { $0.video < $1.video }) {
@@ -135,7 +140,10 @@ struct PairedScores {
             let found = Self.counterparts(ofSeed: video.seed, among: baseline[Sample(score)] ?? [])
             guard !found.isEmpty else { continue }
             if video.sample != clusters.last?.sample {
-                clusters.append(Cluster(sample: video.sample, category: video.category, pairs: []))
+                clusters.append(
+                    Cluster(
+                        sample: video.sample, category: video.category, pairs: [], group: groups[video.sample]
+                    ))
                 ownNames.append(
                     min(score.basis.ownSample ?? video.sample, found[0].basis.ownSample ?? video.sample))
             }
@@ -169,6 +177,14 @@ struct PairedScores {
     }
 
     var differences: [[Double]] { clusters.map(\.differences) }
+}
+
+extension [PairedScores.Cluster] {
+    /// The differences of each independent unit: a group of samples, or a sample that is in none.
+    var differencesByGroup: [[Double]] {
+        guard contains(where: { $0.group != nil }) else { return map(\.differences) }
+        return grouped { $0.group ?? $0.sample }.map { $0.flatMap(\.differences) }
+    }
 }
 
 /// A pair of models whose scores were not computed alike.

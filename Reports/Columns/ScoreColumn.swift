@@ -10,6 +10,8 @@ struct ScoreColumn {
     var samples: Int
     /// nil if the number of samples was fixed in advance.
     var sequence: SampleSequence?
+    /// As in ``ReportContent/sampleGroups``.
+    var groups: [String: String] = [:]
 }
 
 extension ScoreColumn {
@@ -24,7 +26,8 @@ extension ScoreColumn {
     ) {
         self.init(
             metric: metric, scores: scores, set: set.map(content.withReference),
-            samples: content.suite.samples, sequence: content.sequence(of: system, metric.id))
+            samples: content.suite.samples, sequence: content.sequence(of: system, metric.id),
+            groups: content.sampleGroups)
     }
 }
 

@@ -54,7 +54,7 @@ extension RegressionGate {
                 : "Not checked for blank or frozen videos, because the run has no events: \(ReportSections.listed(uninspected)).",
             extraSamples, comparison.marginAdvice, correction,
         ]
-        return flaws + comparison.unlikeScores + open + others.compactMap(\.self)
+        return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)
     }
 
     private var extraSamples: String? {

@@ -40,7 +40,12 @@ extension RunComparison {
         let metrics = run.content.metrics.filter { metric in overall.contains { $0.metric == metric.id } }
         let legend = VerdictLegend(overall.map(\.assessment), margins: margins, metrics: metrics)
         return ["The verdict is about the first model, compared with the second."] + legend.sentences
-            + [marginAdvice].compactMap(\.self)
+            + groupingNotes + [marginAdvice].compactMap(\.self)
+    }
+
+    /// Sentences that say which samples were resampled together.
+    var groupingNotes: [String] {
+        (run.content.groupingNotes + baselineRun.content.groupingNotes).uniqued().map { $0.withCapital + "." }
     }
 
     private func section(_ pair: Pair) -> [Block] {

@@ -93,6 +93,8 @@ extension ReportContent {
         videoForms = contents.flatMap(\.videoForms).uniqued()
         provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
+        sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
+        groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
         systems = contents.flatMap(\.systems).uniqued(by: \.id)
         // A value goes before the lack of one, whichever run has it.
         var places = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.place, $0) })

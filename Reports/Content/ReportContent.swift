@@ -49,6 +49,10 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var mainMetrics: [String] = []
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
+    /// The group of each sample that shares its source with others. Intervals and tests keep a group together.
+    package var sampleGroups: [String: String] = [:]
+    /// Those of the notes that say how samples were grouped, or why they were not.
+    package var groupingNotes: [String] = []
     /// nil unless the run stops when its comparisons are decided.
     package var stopping: StoppingRule?
     /// The columns that come from runs that stopped early.

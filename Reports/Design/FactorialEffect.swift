@@ -97,7 +97,7 @@ extension ScoreColumn {
         }
         self.init(
             metric: sources[0].metric, scores: scores, set: Self.average(sources.compactMap(\.set)),
-            samples: sources[0].samples)
+            samples: sources[0].samples, groups: sources[0].groups)
     }
 
     private static func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }

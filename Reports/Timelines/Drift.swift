@@ -145,16 +145,8 @@ struct DriftAnalysis {
     ///
     /// - Parameter effort: a factor on the number of resamples.
     private func estimate(_ observations: [Observation], effort: Int) -> Drift.Estimate {
-        var clusters: [[Double]] = []
-        var sample: String?
-        for observation in observations {
-            if observation.sample == sample {
-                clusters[clusters.count - 1].append(observation.value)
-            } else {
-                clusters.append([observation.value])
-            }
-            sample = observation.sample
-        }
+        let groups = content.sampleGroups
+        let clusters = observations.grouped { groups[$0.sample] ?? $0.sample }.map { $0.map(\.value) }
         var bootstrap = bootstrap
         bootstrap.resamples = min(bootstrap.resamples, effort * min(400, max(100, 20_000 / clusters.count)))
         return Drift.Estimate(

@@ -34,8 +34,10 @@ public struct Sample: Sendable, Hashable, Codable {
     public var framesPerSecond: Double?
     /// The cells of a manifest that set something for the generator, such as a negative prompt or a seed, by column.
     package var generatorColumns: [String: String] = [:]
+    /// What a manifest calls the samples that come from one source. No video or score depends on it.
+    package var group: String?
 
-    /// Without the frame rate, which plans record only where it changes a score, and the generator's columns.
+    /// Without the frame rate, which plans record only where it changes a score, the generator's columns and the group.
     private enum CodingKeys: String, CodingKey {
         case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
             objects,

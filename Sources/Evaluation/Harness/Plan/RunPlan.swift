@@ -56,6 +56,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var promptSource: String?
     /// Why samples have no prompt although there is a file of prompts. Not part of the plan's hash.
     package var promptIssues: [String: String]?
+    /// The manifest's column `group`, by sample; nil without one. Not part of the plan's hash.
+    var declaredGroups: [String: String]?
     /// Camera movements that only the path of one of a sample's videos asks for: the store keeps samples without paths.
     var movementsInPaths: [String: CameraMovement]?
     /// Hash of the inputs that single videos have instead of their sample's; nil if none does.
@@ -102,7 +104,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, planText
+            omittedSetMetrics, planText, declaredGroups
     }
 
     public init(
@@ -139,6 +141,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
+        let groups = samples.compactMap { sample in sample.group.map { (sample.id, $0) } }
+        declaredGroups = groups.isEmpty ? nil : Dictionary(groups) { first, _ in first }
     }
 
     private mutating func complete() {

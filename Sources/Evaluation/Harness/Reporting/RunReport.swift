@@ -183,6 +183,10 @@ package struct RunReport {
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
+        let grouping = SampleGrouping(self)
+        content.sampleGroups = grouping.groups
+        content.groupingNotes = grouping.notes
+        content.notes += grouping.notes
         content.stopping = plan.stopping
         content.sequences = sequences
         content.timelines = try timelines()

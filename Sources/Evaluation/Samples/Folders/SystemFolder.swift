@@ -294,6 +294,7 @@ extension VideoSet {
             sample.reference = sample.reference ?? found.reference
             if sample.objects.isEmpty { sample.objects = found.objects }
             sample.scene = sample.scene ?? found.scene
+            sample.group = sample.group ?? found.group
             sample.labels = sample.labels?.completed(by: found.labels) ?? found.labels
             if sample.motion.isEmpty { sample.motion = found.motion }
         }

@@ -107,6 +107,8 @@ package struct Manifest: Sendable {
         sample.motion = try record.labels(ManifestColumns.motion)
         sample.framesPerSecond = try record.frameRate(of: sample.video)
         sample.generatorColumns = record.generatorColumns
+        // A dataset may have lists or records in a column of this name.
+        sample.group = try? record.label(ManifestColumns.group)
         return (sample, written == nil ? place.id : nil)
     }
 
@@ -204,6 +206,7 @@ package enum ManifestColumns {
     static let system = ["system", "model", "method"]
     static let objects = ["objects", "object"]
     static let scene = ["scene"]
+    static let group = ["group"]
     static let motion = ["motion"]
     package static let negativePrompt = ["negative_prompt", "n_prompt", "neg_prompt", "negative"]
     /// Columns that other programs read as the settings of single samples.

@@ -1,0 +1,68 @@
+import Reports
+import Statistics
+
+/// Decides which samples of a run are resampled together.
+struct SampleGrouping {
+    /// Something that samples can share.
+    private struct Source {
+        var name: String
+        /// By sample.
+        var groups: [String: String]
+
+        init(_ name: String, _ samples: [SampleRecord], label: (SampleRecord) -> String?) {
+            self.name = name
+            groups = RelatedSamples.groups([samples.reduce(into: [:]) { $0[$1.id] = label($1) }])
+        }
+    }
+
+    /// The group of each sample that is not alone.
+    private(set) var groups: [String: String] = [:]
+    /// What was decided, without full stops.
+    private(set) var notes: [String] = []
+
+    /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
+    /// further samples of the same groups.
+    init(_ run: RunReport) {
+        let samples = run.samples
+        let needed = PairedPermutationTest.minimumClusters()
+        guard samples.count >= needed else { return }
+        func count(_ groups: [String: String]) -> Int {
+            samples.count - groups.count + Set(groups.values).count
+        }
+
+        var used: [String] = []
+        for source in Self.sources(of: run) where !source.groups.isEmpty {
+            let joined = RelatedSamples.groups([groups, source.groups])
+            if count(joined) >= needed {
+                groups = joined
+                used.append(source.name)
+            } else {
+                notes.append(
+                    "by \(source.name), the \(samples.count) samples form only \(CountText.text(count(joined), "group")), "
+                        + "and a test needs \(needed); intervals and tests ignore this grouping, so they say nothing about other \(source.name)s"
+                )
+            }
+        }
+        guard !used.isEmpty else { return }
+
+        var note =
+            "samples with the same \(used.joined(separator: " or ")) are resampled together: "
+            + "\(samples.count) samples form \(count(groups)) independent groups"
+        if run.plan.metrics.contains(where: { $0.describesSets == true }) {
+            note += "; the errors of distribution metrics ignore the groups"
+        }
+        if !run.sequences.isEmpty {
+            note += "; early stopping ignores the groups, so its verdicts hold for this test set only"
+        }
+        notes.append(note)
+    }
+
+    private static func sources(of run: RunReport) -> [Source] {
+        let clipName = #/v_([A-Za-z]+_g[0-9]{2})_c[0-9]{2}/#
+        return [
+            Source("input image", run.samples) { run.samplesByID[$0.id]?.imageHash ?? $0.imageHash },
+            Source("UCF-101 group", run.samples) { $0.id.firstMatch(of: clipName).map { String($0.1) } },
+            Source("manifest group", run.samples) { run.plan.declaredGroups?[run.ownNames[$0.id] ?? $0.id] },
+        ]
+    }
+}
