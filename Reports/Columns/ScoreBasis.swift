@@ -14,13 +14,24 @@ package struct ScoreBasis: Sendable, Hashable {
     /// The ways in which two scores were not computed alike, without those that the user intended.
     func unintendedDifferences(from other: ScoreBasis) -> [BasisDifference.Kind] {
         guard values != other.values else { return [] }
-        return BasisDifference.Kind.allCases.filter { kind in
+        let kinds = BasisDifference.Kind.allCases.filter { kind in
             guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return false }
             switch kind {
             case .frames, .crop: return run == nil || run != other.run
             case .length: return !isLengthStated || !other.isLengthStated
+            case .rate: return Self.areDifferent(rates: own, theirs)
             default: return true
             }
+        }
+        // Another crop already says that the size differs.
+        return kinds.filter { $0 != .size || !kinds.contains(.crop) }
+    }
+
+    /// A set of videos has a list of rates. 29.97 and 30 count as the same.
+    private static func areDifferent(rates: String, _ others: String) -> Bool {
+        let lists = [rates, others].map { $0.split(separator: ", ").compactMap { Double($0) } }
+        return zip(lists, lists.reversed()).contains { own, theirs in
+            own.contains { rate in theirs.allSatisfy { FrameSelection.areDifferent(rate, $0) } }
         }
     }
 }
@@ -28,7 +39,7 @@ package struct ScoreBasis: Sendable, Hashable {
 /// One way in which the scores of two models were not computed alike. It may explain their difference.
 package struct BasisDifference: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable, CaseIterable {
-        case version, weights, frames, crop, images, prompts, labels, reference, length
+        case version, weights, frames, crop, images, prompts, labels, reference, length, size, rate
 
         var title: String {
             switch self {
@@ -37,6 +48,8 @@ package struct BasisDifference: Sendable, Hashable, Codable {
             case .images: "input images"
             case .reference: "reference videos"
             case .length: "video length"
+            case .size: "frame size"
+            case .rate: "frame rate"
             case .frames, .crop, .prompts, .labels: rawValue
             }
         }
@@ -64,7 +77,8 @@ package struct BasisDifference: Sendable, Hashable, Codable {
             case .weights: "\(value.prefix(12))… against \(baselineValue.prefix(12))…"
             case .length: "\(value) against \(baselineValue) frames"
             case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
-            case .version, .frames, .crop: "\(value) against \(baselineValue)"
+            case .rate: "\(value) against \(baselineValue) fps"
+            case .version, .frames, .crop, .size: "\(value) against \(baselineValue)"
             }
         let details = [values, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
         return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")

@@ -116,7 +116,7 @@ package final class RunComparison: Sendable {
         self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
         for (system, unlike) in candidates {
-            if let reason = Self.obstacle(system, one, unlike, other) {
+            if let reason = Self.obstacle(system, one, unlike, other, allowed) {
                 apart.append(Apart(system: system.title, baseline: unlike.title, reason: reason))
             } else {
                 works.append(
@@ -205,7 +205,8 @@ extension RunComparison {
 
     /// Why two rows must not be compared; nil where they may.
     private static func obstacle(
-        _ system: System, _ one: ReportContent, _ baseline: System, _ other: ReportContent
+        _ system: System, _ one: ReportContent, _ baseline: System, _ other: ReportContent,
+        _ allowed: Allowances
     ) -> String? {
         if let mismatch = Mismatch.all(system, baseline).first {
             return "\(mismatch.text(of: system)) here, \(mismatch.text(of: baseline)) there"
@@ -214,8 +215,10 @@ extension RunComparison {
         guard common == [System.nativeProtocol], system.weights != nil, baseline.weights != nil else {
             return nil
         }
+        let forms: [ReportContent.Setting.Form?] =
+            allowed.contains(BasisDifference.Kind.size) ? [.frames] : [.frames, .size]
         return differences(one, other).first { name, here, there in
-            [.frames, .size].contains(ReportContent.Setting.Form(rawValue: name)) && here != nil
+            forms.contains(ReportContent.Setting.Form(rawValue: name)) && here != nil
                 && there != nil
         }.map { "\($0) \($1 ?? "") here, \($2 ?? "") there" }
     }

@@ -93,6 +93,7 @@ extension ReportContent {
         videoForms = contents.flatMap(\.videoForms).uniqued()
         provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
+        for content in contents { storedVideos.merge(content.storedVideos) { first, _ in first } }
         sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
         groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
         systems = contents.flatMap(\.systems).uniqued(by: \.id)

@@ -49,6 +49,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var mainMetrics: [String] = []
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
+    /// By the id of their system.
+    package var storedVideos: [String: [StoredVideo]] = [:]
     /// The group of each sample that shares its source with others. Intervals and tests keep a group together.
     package var sampleGroups: [String: String] = [:]
     /// Those of the notes that say how samples were grouped, or why they were not.

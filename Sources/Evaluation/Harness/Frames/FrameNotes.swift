@@ -76,9 +76,7 @@ struct FrameNotes {
 extension FrameNotes {
     /// nil if it is only assumed.
     private func rate(of video: Video) -> Double? {
-        let isKnown =
-            plan.systems[video.unit.system].kind != .imported
-            || MediaPath(report.store.absolute(video.file.path)).canStateFrameRate
+        let isKnown = !report.videosWithAssumedRate.contains(video.unit.video)
         return video.selection.rate ?? (isKnown ? video.file.framesPerSecond : nil)
     }
 

@@ -18,7 +18,9 @@ extension RunReport {
         var own = unit
         own.sample = ownSample ?? unit.sample
         let selection = plan.frameSelection(of: own, for: metric)
-        var basis = ScoreBasis([.frames: selection.timeText, .crop: selection.cropText])
+        var basis = format(of: unit, crop: selection.crop)
+        basis.values[.frames] = selection.timeText
+        basis.values[.crop] = selection.cropText
         basis.values[.images] = read.image
         basis.values[.prompts] = read.prompt
         basis.values[.labels] = read.labelText
@@ -34,11 +36,40 @@ extension RunReport {
         return basis
     }
 
+    /// The size and the rate of the frames that metrics read.
+    private func format(of unit: RunUnit, crop: FrameCrop?) -> ScoreBasis {
+        guard let file = unit.file else { return ScoreBasis() }
+        let window = crop?.window(width: file.width, height: file.height)
+        var basis = ScoreBasis([.size: "\(window?.width ?? file.width)×\(window?.height ?? file.height)"])
+        if !videosWithAssumedRate.contains(unit.video) {
+            let rate = (file.framesPerSecond * 100).rounded() / 100
+            basis.values[.rate] = Int(exactly: rate)?.description ?? rate.description
+        }
+        return basis
+    }
+
+    /// By the id of their system.
+    var storedVideos: [String: [ReportContent.StoredVideo]] {
+        units.reduce(into: [:]) { videos, unit in
+            guard let file = unit.file else { return }
+            var own = unit
+            own.sample = ownNames[unit.sample] ?? unit.sample
+            let selection = plan.frameSelection(of: own)
+            // Two models may be the panels of one file.
+            let video = ReportContent.StoredVideo(
+                sample: unit.sample, seed: seed(unit),
+                contents: "\(file.sha256) \(selection.timeText) \(selection.cropText)",
+                format: format(of: unit, crop: selection.crop))
+            videos[plan.systems[unit.system].id, default: []].append(video)
+        }
+    }
+
     /// For a distribution metric: what any of a system's videos has in the ways that concern whole sets.
     func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
         let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
         var basis = ScoreBasis()
-        for kind in [BasisDifference.Kind.frames, .crop, .length] where !all.isEmpty {
+        for kind in [BasisDifference.Kind.frames, .crop, .length, .size, .rate]
+        where all.contains(where: { $0.values[kind] != nil }) {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
         basis.run = reference

@@ -35,6 +35,8 @@ package struct RunReport {
     var samplesByID: [String: SampleRecord]
     /// The run's own names of samples that have another one in a report of several runs, by the names there.
     private(set) var ownNames: [String: String] = [:]
+    /// The imported arrays and folders of frames whose frame rate nobody has stated.
+    private(set) var videosWithAssumedRate: Set<Int64> = []
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
@@ -87,6 +89,14 @@ package struct RunReport {
                 units[index].file?.framesPerSecond = plan.suite.settings.framesPerSecond
             }
         }
+        videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
+    }
+
+    private func hasAssumedRate(_ unit: RunUnit) -> Bool {
+        guard let file = unit.file, plan.systems[unit.system].kind == .imported,
+            plan.frameSelection(of: unit).rate == nil
+        else { return false }
+        return !MediaPath(store.absolute(file.path)).canStateFrameRate
     }
 
     /// Takes the samples of a report of several runs in the place of its own.
@@ -194,6 +204,7 @@ package struct RunReport {
         try addClipValues(to: &content)
         content.referenceHash = plan.reference?.hash
         content.videoForms = videoForms
+        content.storedVideos = storedVideos
         content.mainMetrics = mainMetrics
         content.margins = plan.reportSettings?.margins
         if withPeople { content.people = try Self.people([self], in: content) }
