@@ -216,7 +216,7 @@ extension Assessment {
         interval = outcome.flatMap {
             method.bootstrap.interval(
                 ofDifferences: differences, pValue: $0.pValue, areOfRates: method.isRate)
-        }
+        }?.clamped(difference: difference, width: method.range)
         count = pairs.count
         samples = clusters.count
         self.method = outcome?.isExact == false ? .drawnPermutation : .permutation
@@ -240,7 +240,8 @@ extension Assessment {
             let jackknife = PairedJackknife(zip(set.blocks, other.blocks).map { ($0, $1) })
         else { return }
         difference = jackknife.difference
-        interval = jackknife.interval(level: method.bootstrap.level)
+        interval = jackknife.interval(level: method.bootstrap.level).clamped(
+            difference: difference, width: method.range)
         count = jackknife.blocks
         kernel = KernelTest(
             set.unpairedKernel, against: other.unpairedKernel, samples: samples, level: method.bootstrap.level

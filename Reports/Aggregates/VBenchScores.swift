@@ -122,7 +122,10 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         // In a fixed order, so that the resamples are always the same.
         let terms = sums.sorted { $0.key < $1.key }.grouped { groups[$0.key] ?? $0.key }
             .map { $0.map { value + scale * $0.value } }
-        return VBenchTotals.Value(value: value, interval: bootstrap.interval(ofMean: terms))
+        let interval = bootstrap.interval(ofMean: terms)?
+            .clamped(
+                lower: min(value, combined(part) { _ in 0 }), upper: max(value, combined(part) { _ in 1 }))
+        return VBenchTotals.Value(value: value, interval: interval)
     }
 
     private static func besselFactor(_ count: Int) -> Double {

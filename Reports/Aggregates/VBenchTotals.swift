@@ -137,7 +137,14 @@ private struct DimensionScores {
         // In a fixed order, so that the resamples are always the same.
         let terms = sums.sorted { $0.key < $1.key }.grouped { groups[$0.key] ?? $0.key }
             .map { $0.map { value + samples * $0.value } }
-        return .init(value: value, interval: ClusterBootstrap().interval(ofMean: terms))
+        let interval = ClusterBootstrap().interval(ofMean: terms)
+        let lowest = VBenchTotals.combined(part) { _ in 0 }
+        let highest = VBenchTotals.combined(part) { _ in 1 }
+        return .init(
+            value: value,
+            interval: other == nil
+                ? interval?.clamped(lower: lowest, upper: highest)
+                : interval?.clamped(difference: value, width: highest - lowest))
     }
 
     func total(_ part: VBenchTotals.Part) -> Double { VBenchTotals.combined(part) { means[$0] ?? 0 } }

@@ -112,15 +112,23 @@ struct DriftAnalysis {
             }
         }
         guard !changes.isEmpty else { return nil }
+        // A series of another quantity does not have the metric's range.
+        let range = measure.curve.quantity == nil ? measure.metric.range : nil
+        let width = range?.upper.flatMap { upper in range?.lower.map { upper - $0 } }
         let curve = points.sorted { $0.key < $1.key }.map { index, values in
-            Drift.Point(
-                seconds: times[index, default: 0] / Double(values.count), value: estimate(values, effort: 1))
+            var value = estimate(values, effort: 1)
+            let mean = value.mean
+            value.interval = value.interval?.clamped(
+                lower: range?.lower.map { min($0, mean) }, upper: range?.upper.map { max($0, mean) })
+            return Drift.Point(seconds: times[index, default: 0] / Double(values.count), value: value)
         }
         let start = starts.reduce(0, +) / Double(starts.count)
-        let change = estimate(changes, effort: 10)
+        var change = estimate(changes, effort: 10)
+        change.interval = change.interval?.clamped(difference: change.mean, width: width)
         var contrast = estimate(
             changes.map { Observation(sample: $0.sample, value: abs($0.value)) }, effort: 10)
-        contrast.interval = contrast.interval?.clamped(lower: 0, upper: nil)
+        contrast.interval = contrast.interval?.clamped(lower: 0, upper: nil).clamped(
+            difference: contrast.mean, width: width)
         return Drift(
             metric: measure.metric.id, variant: system, curve: curve, start: start, end: start + change.mean,
             change: change, contrast: contrast)

@@ -10,7 +10,7 @@
 /// order give the same interval: the resamples come from `SplitMix64`.
 ///
 /// Source: Efron and Tibshirani (1993), An Introduction to the Bootstrap, section 12.5 (bootstrap-t). Differs: never
-/// narrower than Student's interval.
+/// narrower than Student's interval, and resamples lengthen a side at most to the span of the clusters' means.
 public struct ClusterBootstrap: Sendable {
     /// Number of resamples.
     public var resamples: Int
@@ -35,9 +35,12 @@ public struct ClusterBootstrap: Sendable {
     public func interval(ofMean clusters: [[Double]]) -> Interval? {
         guard let mean = ClusteredMean(clusters) else { return nil }
         let reach = reach(of: mean, degreesOfFreedom: mean.degreesOfFreedom)
+        let student = StudentT.quantile(tail: (1 - level) / 2, degreesOfFreedom: mean.degreesOfFreedom)
+        // Resamples that miss the only outlier have almost no variance, which makes their T arbitrarily large.
+        let longest = max(student * mean.standardError, mean.span)
         return Interval(
-            lower: mean.value - reach.below * mean.standardError,
-            upper: mean.value + reach.above * mean.standardError, level: level)
+            lower: mean.value - min(longest, reach.below * mean.standardError),
+            upper: mean.value + min(longest, reach.above * mean.standardError), level: level)
     }
 
     /// Interval of the mean of paired differences. It excludes zero exactly if their test is significant.
@@ -167,6 +170,12 @@ package struct ClusteredMean: Sendable {
     let clusters: [Cluster]
 
     var degreesOfFreedom: Double { Double(clusters.count - 1) }
+
+    /// The distance between the lowest and the highest mean of a cluster.
+    var span: Double {
+        let means = clusters.map { $0.deviation / $0.count }
+        return (means.max() ?? 0) - (means.min() ?? 0)
+    }
 
     /// Returns nil if fewer than two clusters have values.
     package init?(_ groups: [[Double]]) {

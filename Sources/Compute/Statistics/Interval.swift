@@ -18,6 +18,13 @@ public struct Interval: Sendable, Codable, Equatable {
         func clamped(_ end: Double) -> Double { min(max(end, least ?? -.infinity), most ?? .infinity) }
         return Interval(lower: clamped(lower), upper: clamped(upper), level: level)
     }
+
+    /// The same for a difference of two values from a range of some width; nil for an open range.
+    package func clamped(difference: Double, width: Double?) -> Interval {
+        // Imported scores need not keep to their range.
+        guard let width, abs(difference) <= width else { return self }
+        return clamped(lower: -width, upper: width)
+    }
 }
 
 /// Wilson's score interval of a proportion, such as a success rate.
