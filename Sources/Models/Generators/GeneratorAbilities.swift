@@ -22,6 +22,9 @@ public struct GeneratorAbilities: Sendable {
     package var firstFrame: FirstFramePreparation?
     /// Whether prompts go through the tokenizer of Stable Diffusion, which cuts long ones.
     package var cutsPrompts = false
+    /// The settings that are switched off, by name, each with the reason. Two generators that differ only in a setting that
+    /// both list make the same videos.
+    package var inactiveSettings: [String: String] = [:]
     /// What the user should know about the weights.
     package var warnings: [String] = []
     /// Loads the networks of the user's own checkpoints, to find errors without generating, and returns warnings.
@@ -43,6 +46,17 @@ extension GeneratorAbilities {
         cutsPrompts = true
         warnings = model.warnings
         checkNetworks = { try model.checkNetworks() }
+    }
+
+    /// Lists the settings that a mode of guidance does not read.
+    mutating func describe(_ guidance: Guidance) {
+        guard guidance.mode != .both else { return }
+        inactiveSettings["image-guidance"] = "guidance of 1 or less is off"
+        guard guidance.mode == .none else { return }
+        inactiveSettings["text-guidance"] = "guidance of 1 or less is off"
+        for name in ["guidance-rescale", "negative-prompt"] {
+            inactiveSettings[name] = "it needs text guidance above 1"
+        }
     }
 
     /// Those of the prompts whose ends the generator will not see.

@@ -159,6 +159,8 @@ struct TextToVideoGenerator<Base: BundledGenerator>: BundledGenerator {
         abilities.title = title
         abilities.cost = cost
         abilities.firstFrame = nil
+        // The first frame has its own guidance.
+        abilities.inactiveSettings["negative-prompt"] = nil
         abilities.stream = abilities.stream.map { Streaming(generator: self, base: $0) }
         if let make = abilities.ablation?.make { abilities.ablation?.make = { try fromText(make($0)) } }
         if let make = abilities.withOptions { abilities.withOptions = { try fromText(make($0)) } }

@@ -89,6 +89,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
     public var abilities: GeneratorAbilities {
         var abilities = ownAbilities
         abilities.describe(model)
+        abilities.describe(settings.guidance)
         let present = model.configuration.unet.conditioning
         abilities.warnings += [present.temporal ? nil : "T.Cond", present.spatial ? nil : "S.Cond"].compactMap
         {

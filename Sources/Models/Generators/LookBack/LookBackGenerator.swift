@@ -119,6 +119,7 @@ package struct LookBackGenerator: BundledGenerator {
     package var abilities: GeneratorAbilities {
         var abilities = ownAbilities
         abilities.describe(model)
+        abilities.describe(Guidance(text: settings.textGuidance))
         abilities.withOptions = { try LookBackGenerator(model, $0) }
         return abilities
     }

@@ -133,7 +133,7 @@ struct ModelVariants {
             .grouped(by: \.choices.count).sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
-        var planned = Planned(warnings: warnings.uniqued())
+        var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
         // An option may have switched off what a row of the ablation switches off.
         for alike in variants.grouped(by: { Place(choices: $0.choices, row: components(of: $0)) }) {
             planned.systems.append(system(alike[0], of: model, defaults))
@@ -146,6 +146,25 @@ struct ModelVariants {
             isConditional(name) && variants.allSatisfy { $0.settings[name] == nil }
         }
         return planned
+    }
+
+    /// Warns of the levels of a factor that are known to give the same videos.
+    private func levelsWithoutEffect(in variants: [Variant], of model: String) -> [String] {
+        let inactive = variants.map(\.built.generator.abilities.inactiveSettings)
+        return factors.map(\.setting.name).compactMap { name -> String? in
+            func otherLevels(_ index: Int) -> Place {
+                Place(choices: variants[index].choices.filter { $0.factor != name }, row: variants[index].row)
+            }
+            let twins = variants.indices.filter { inactive[$0][name] != nil }.grouped(by: otherLevels)
+                .filter { $0.count > 1 }
+            guard let first = twins.first, let reason = inactive[first[0]][name] else { return nil }
+
+            let levels = first.flatMap { variants[$0].choices }.filter { $0.factor == name }.map(
+                \.level.label)
+            let isEverywhere = twins.count == Set(variants.indices.map(otherLevels)).count
+            return "the levels \(levels.joined(separator: ", ")) of \(name) give identical videos in "
+                + "\(isEverywhere ? "" : "some variants of ")“\(model)”: \(reason)"
+        }
     }
 
     /// The first factor changes most slowly.
