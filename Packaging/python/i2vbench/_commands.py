@@ -92,6 +92,7 @@ def run(
     weights: Optional[str] = None,
     seeds: Optional[Sequence[int]] = None,
     limit: Optional[int] = None,
+    skip: Optional[int] = None,
     out: Optional[PathLike] = None,
     device: Optional[str] = None,
     options: Optional[Options] = None,
@@ -105,6 +106,7 @@ def run(
         data: the data set's folder, or your manifest for ``"folder"``.
         generator: an id of ``i2vbench list generators``.
         limit: most samples, spread over the categories.
+        skip: leaves out the samples that a ``limit`` of this number selects.
         options: other options of ``i2vbench run``, such as ``{"steps": 25, "ablate": True}``.
 
     The other arguments are those of :func:`score`.
@@ -113,7 +115,7 @@ def run(
     words += command_options(
         options, generator=generator, metrics=metrics, weights=weights, seeds=seeds, limit=limit, out=out, device=device
     )
-    return _result(words + command_options(None, **more), progress)
+    return _result(words + command_options(None, skip=skip, **more), progress)
 
 
 def ablate(

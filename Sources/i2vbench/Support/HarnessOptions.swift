@@ -173,6 +173,9 @@ struct HarnessOptions: ParsableArguments {
     @Option(help: .value("n", "Maximum number of samples, spread evenly over categories."))
     var limit: Int?
 
+    @Option(help: .value("n", "Skip the samples that --limit n selects, to confirm a result on others."))
+    var skip: Int?
+
     @Option(help: .value("a,b", "Use only these categories."))
     var categories: String?
 
@@ -198,6 +201,7 @@ struct HarnessOptions: ParsableArguments {
         configuration.input = input.options
         configuration.weights = weights
         configuration.limit = limit
+        configuration.skip = skip
         configuration.reportSettings.margins = verdicts.margin.margins
         configuration.untilDecided = verdicts.decidingMetrics
         configuration.fitting.matchesSize = references.matchSize

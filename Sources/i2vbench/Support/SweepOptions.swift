@@ -68,6 +68,9 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("n", "Maximum number of samples of each suite, spread evenly over categories."))
     var limit: Int?
 
+    @Option(help: .value("n", "Skip the samples that --limit n selects, to confirm a result on others."))
+    var skip: Int?
+
     @Option(help: .value("a,b", "Use only these categories."))
     var categories: String?
 
@@ -106,6 +109,7 @@ struct OverrideOptions: ParsableArguments {
         overrides.input = input.options
         overrides.input.prompts = prompts.prompts
         overrides.limit = limit
+        overrides.skip = skip
         overrides.categories = categories.map(HarnessOptions.list) ?? []
         overrides.seeds = seeds
         overrides.weights = weights

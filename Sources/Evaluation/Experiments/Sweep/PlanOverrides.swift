@@ -21,6 +21,8 @@ public struct PlanOverrides: Sendable {
     public var input = InputOptions()
     /// Maximum number of samples of each suite.
     public var limit: Int?
+    /// Leaves out the samples that a `limit` of this number selects.
+    package var skip: Int?
     public var categories: [String] = []
     /// Reference videos or statistics for every suite.
     public var reference: [String] = []
@@ -62,6 +64,7 @@ public struct PlanOverrides: Sendable {
         add("--annotations", annotations)
         words += input.words
         add("--limit", [limit.map(String.init)])
+        add("--skip", [skip.map(String.init)])
         add("--categories", [list(categories)])
         add("--seeds", [seeds])
         add("--weights", [weights])
@@ -122,7 +125,7 @@ public struct PlanOverrides: Sendable {
     }
 
     private var changesSuites: Bool {
-        limit != nil || input != InputOptions() || !tables.isEmpty
+        limit != nil || skip != nil || input != InputOptions() || !tables.isEmpty
             || !(data + annotations + categories + reference).isEmpty
     }
 
@@ -151,6 +154,7 @@ public struct PlanOverrides: Sendable {
         return entries.map { entry in
             guard var fields = entry.mapping else { return entry }
             fields.set("limit", limit.map(String.init))
+            fields.set("skip", skip.map(String.init))
             fields.set("categories", list: categories)
             fields.set("reference", list: reference.map(Self.fullPath))
             if isOwn(entry) || !hasOwn {

@@ -14,6 +14,8 @@ public struct SweepPlan: Sendable {
         package var data: String?
         /// Maximum number of samples, spread evenly over categories.
         package var limit: Int?
+        /// Leaves out the samples that a `limit` of this number selects.
+        package var skip: Int?
         /// Restricts samples to these categories; empty for all.
         package var categories: [String]
         /// The reference set for set metrics; empty for the suite's own real clips.
@@ -74,6 +76,7 @@ extension SweepPlan {
             run.task = .generate(suite: suite.id, files: suite.data)
             (run.limit, run.categories) = (suite.limit, suite.categories)
             (run.reference, run.systems) = (suite.reference, suite.systems)
+            run.skip = suite.skip
             run.annotations = suite.annotations
             run.input = suite.input
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics

@@ -107,7 +107,7 @@ struct SweepPlanReader {
 extension SweepPlanReader {
     private static let suiteFields = [
         "suite", "data", "name", "limit", "categories", "reference", "annotations", "metrics", "ablations",
-        "options", "table", "include", "exclude", "key_column", "prompt_column", "prompts",
+        "options", "table", "include", "exclude", "key_column", "prompt_column", "prompts", "skip",
     ]
 
     private func suiteEntries(
@@ -165,7 +165,7 @@ extension SweepPlanReader {
         check(data, of: definition, at: given.line, isOfPaper: table != nil)
         return SweepPlan.SuiteEntry(
             name: fields.flatMap(folderName) ?? name, id: id, data: data.map { path($0.value) },
-            limit: fields?.integer("limit", in: 1...Int.max),
+            limit: fields?.integer("limit", in: 1...Int.max), skip: fields?.integer("skip", in: 0...Int.max),
             categories: fields?.texts("categories")?.map(\.value) ?? [],
             reference: fields?.texts("reference")?.map { path($0.value) } ?? [], line: given.line,
             annotations: fields?.text("annotations").map { path($0.value) }, table: table)

@@ -26,6 +26,7 @@ package enum NumericOption {
         "--ratings": .integers(1...10_000),
         "--samples": .integers(1...Limits.videos),
         "--save-every": .numbers(0...1e7),
+        "--skip": .integers(0...Int.max),
         "--stop-after": .numbers(0...1e9),
         "--threads": .integers(1...4_096),
         "--time-limit": .numbers(timeLimit),

@@ -220,7 +220,7 @@ extension PlanResolver {
     private struct Selection {
         var metrics: [any Metric]
         var places: [Place]
-        /// What was decided about input images.
+        /// What was decided about samples and input images.
         var notes: [String] = []
         var stopping: StoppingPlanner?
 
@@ -232,6 +232,9 @@ extension PlanResolver {
         let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
         let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
         var chosen = Selection(metrics: all, places: try select(configuration, from: suite, for: all))
+        if let skip = configuration.skip, skip > 0 {
+            chosen.notes.append("--skip leaves out the samples that --limit \(skip) selects")
+        }
         let (isGenerating, readsImages) = (
             configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
         )
@@ -266,7 +269,16 @@ extension PlanResolver {
             })
         var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
         places.removeAll { !used.contains($0.sample.category) }
-        if let limit = configuration.limit { places = Self.spread(places, limit: limit) }
+        let skip = configuration.skip ?? 0
+        guard places.isEmpty || skip < places.count else {
+            throw RunnerError.option(
+                "--skip",
+                expected: "fewer than the \(CountText.text(places.count, "sample")) of the test set",
+                found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
+        }
+        if configuration.limit != nil || skip > 0 {
+            places = Self.spread(places, skip: skip, limit: configuration.limit ?? places.count)
+        }
         guard !places.isEmpty else {
             throw RunnerError.noSamples(
                 suite: suite.id,
@@ -277,14 +289,14 @@ extension PlanResolver {
     }
 
     /// Takes one sample of every category, then a second of every category and so on, in the suite's order.
-    private static func spread(_ places: [Place], limit: Int) -> [Place] {
+    private static func spread(_ places: [Place], skip: Int, limit: Int) -> [Place] {
         var taken: [String: Int] = [:]
         let ranked = places.map { place -> (round: Int, place: Place) in
             taken[place.sample.category, default: 0] += 1
             return (taken[place.sample.category] ?? 0, place)
         }
         return ranked.sorted { ($0.round, $0.place.position) < ($1.round, $1.place.position) }
-            .prefix(limit).map(\.place).sorted { $0.position < $1.position }
+            .dropFirst(skip).prefix(limit).map(\.place).sorted { $0.position < $1.position }
     }
 }
 

@@ -58,6 +58,8 @@ public struct RunConfiguration: Sendable {
     public var generatorWeights: String?
     /// Maximum number of samples, spread evenly over categories.
     public var limit: Int?
+    /// Leaves out the samples that a `limit` of this number selects.
+    package var skip: Int?
     /// Restricts samples to these categories; empty for all.
     public var categories: [String] = []
     public var encoding = VideoEncoding.standard
