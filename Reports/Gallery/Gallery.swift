@@ -121,3 +121,25 @@ extension Gallery {
             .replacingASCII("<", with: "\\u003c")
     }
 }
+
+extension SideBySide {
+    /// One row as HTML, with the input images and the prompts of its samples.
+    ///
+    /// - Parameter tiles: the HTML of its videos.
+    func html(of row: Row, tiles: [String], _ items: [Gallery.Item]) -> String {
+        func line(_ tiles: [String]) -> String { "<div class=\"tiles\">\(tiles.joined())</div>" }
+        func prompt(_ item: Gallery.Item?) -> String {
+            item?.prompt.map { "<span>“\(HTMLText.escaped(Phrase.start(of: $0, words: 60)))”</span>" } ?? ""
+        }
+        func image(_ item: Gallery.Item?) -> String? {
+            item?.input.map { "<span>input image</span><img src=\"\(HTMLText.address($0))\" alt=\"\">" }
+        }
+        let samples = row.videos.map { video in items.first { $0.sample == video?.sample } }
+        guard hasSamplesInColumns else {
+            let item = samples.compactMap(\.self).first
+            return prompt(item) + line((image(item).map { ["<div>\($0)</div>"] } ?? []) + tiles)
+        }
+        let inputs = samples.map { prompt($0) + (image($0) ?? "") }
+        return line(tiles) + (inputs.allSatisfy(\.isEmpty) ? "" : line(inputs.map { "<div>\($0)</div>" }))
+    }
+}

@@ -96,6 +96,9 @@ package struct SideBySide: Sendable, Equatable {
     package var remark: String
     var caption: String
 
+    /// Whether each column has a sample of its own. Otherwise each row has.
+    package var hasSamplesInColumns: Bool { rows.allSatisfy(\.title.isEmpty) }
+
     /// The start of the file's name in `assets`. The rest follows from the videos.
     package static let filePrefix = "side-by-side-"
 }

@@ -71,7 +71,7 @@ package struct HTMLRenderer: DocumentRenderer {
         }
         let rows = videos.rows.map { row in
             (row.title.isEmpty ? "" : "<p>\(HTMLText.escaped(row.title))</p>")
-                + "<div class=\"tiles\">\(zip(row.videos, videos.columns).map(tile).joined())</div>"
+                + videos.html(of: row, tiles: zip(row.videos, videos.columns).map(tile), items)
         }
         return
             "<figure class=\"videos\">\(rows.joined())<figcaption>\(HTMLText.escaped(videos.caption))</figcaption></figure>"

@@ -82,8 +82,11 @@ struct GalleryFiles {
     }
 
     /// Writes the input images of the first samples, as the run took them.
-    func writeInputs(_ resolved: ResolvedPlan) throws {
-        var missing = resolved.members.prefix(Self.sampleLimit).compactMap { member in
+    ///
+    /// - Parameter ids: other samples to write them for.
+    func writeInputs(_ resolved: ResolvedPlan, of ids: [String]? = nil) throws {
+        let named = ids.map { ids in resolved.members.filter { ids.contains($0.id) } }
+        var missing = (named ?? Array(resolved.members.prefix(Self.sampleLimit))).compactMap { member in
             Self.name(member).map { (sample: member.sample, file: folder.appendingPathComponent($0)) }
         }.uniqued(by: \.file).filter { !exists($0.file) }[...]
         while !missing.isEmpty {
@@ -97,7 +100,8 @@ struct GalleryFiles {
         }
     }
 
-    private static func name(_ sample: SampleRecord) -> String? {
+    /// The path of an input image below the folder of a report.
+    static func name(_ sample: SampleRecord) -> String? {
         sample.imageHash.map { "\(inputs)/\($0.prefix(16)).png" }
     }
 

@@ -68,9 +68,12 @@ package struct ReportWriter {
             }
 
             let pages = ReportPages(report)
-            if formats.contains(.markdown) {
-                pages.animationPath = try SideBySidePicture(runs: runs, folder: url).write(
-                    for: pages.firstPage)
+            if formats.contains(.markdown), let videos = pages.firstPage.sideBySide {
+                if let inputs {
+                    try galleries[0].writeInputs(
+                        inputs.plan, of: videos.rows.flatMap(\.videos).compactMap { $0?.sample })
+                }
+                pages.animationPath = try SideBySidePicture(runs: runs, folder: url).write(videos)
                 if let path = pages.animationPath { folder.keep(path, in: .animation) }
             }
             try writeExports(of: report, galleries, to: folder)

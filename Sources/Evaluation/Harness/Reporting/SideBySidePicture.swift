@@ -13,25 +13,32 @@ struct SideBySidePicture {
         var file: VideoFile
     }
 
+    /// What the videos of a sample were made from.
+    private struct Input {
+        var image: URL?
+        var prompt: String?
+    }
+
     /// Each with the folder of its own report, where the picture of videos that are gone may be left.
     let runs: [(report: RunReport, home: URL)]
     let folder: URL
 
     /// Part of the file name's hash. Raise it when the drawing changes, so that existing pictures are replaced.
-    private static let style = 1
+    private static let style = 2
     /// Longer videos are shown with fewer frames per second.
     private static let mostFrames = 24
 
     /// Returns the picture's path below the folder; nil if no video can be read any more.
     ///
     /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
-    func write(for page: FirstPage) throws -> String? {
+    func write(_ videos: SideBySide) throws -> String? {
         let assets = folder.appendingPathComponent("assets")
-        guard let videos = page.sideBySide else { return nil }
         let sources = videos.rows.map { $0.videos.map { $0.flatMap(source) } }
-        let content =
+        let inputs = inputs(of: videos)
+        var content =
             ["\(Self.style)", videos.remark] + videos.columns + videos.rows.map(\.title)
             + sources.joined().map { $0?.file.sha256 ?? "" }
+        content += inputs.flatMap { [$0.image?.lastPathComponent ?? "", $0.prompt ?? ""] }
         let wanted =
             "\(SideBySide.filePrefix)\(SHA256.hex(of: content.joined(separator: "\n").utf8).prefix(12)).gif"
         let file = assets.appendingPathComponent(wanted)
@@ -40,7 +47,7 @@ struct SideBySidePicture {
         let exists =
             FileManager.default.fileExists(atPath: file.path)
             || earlier.contains { (try? FileManager.default.copyItem(at: $0, to: file)) != nil }
-        guard try exists || draw(videos, sources, to: file) else { return nil }
+        guard try exists || draw(videos, sources, inputs, to: file) else { return nil }
         return "assets/\(wanted)"
     }
 
@@ -54,13 +61,53 @@ struct SideBySidePicture {
         return nil
     }
 
+    /// One for each row, or for each column if these have the samples.
+    private func inputs(of videos: SideBySide) -> [Input] {
+        let keys =
+            videos.hasSamplesInColumns
+            ? videos.rows.flatMap(\.videos) : videos.rows.map { $0.videos.compactMap(\.self).first }
+        let folders = [folder] + runs.map(\.home)
+        return keys.map { key in
+            let records = runs.compactMap { run in run.report.samples.first { $0.id == key?.sample } }
+            let files = records.compactMap(GalleryFiles.name).flatMap { name in
+                folders.map { $0.appendingPathComponent(name) }
+            }
+            return Input(
+                image: files.first { FileManager.default.fileExists(atPath: $0.path) },
+                prompt: records.compactMap(\.sample.prompt).first.map { "“\($0)”" })
+        }
+    }
+
+    /// Puts the input images to the left of their videos or below them, and the prompts below.
+    private func add(_ inputs: [Input], of videos: SideBySide, to grid: inout VideoGrid) {
+        let hasImages = inputs.contains { $0.image != nil }
+        let images = inputs.map { $0.image.flatMap { try? grid.tiles(of: $0.path, at: [0]) } ?? [] }
+        if videos.hasSamplesInColumns {
+            grid.rows[0].captions = inputs.map { $0.prompt ?? "" }
+            var row = VideoGrid.Row(title: "input images", clips: images)
+            row.imageColumns = images.indices
+            if hasImages { grid.rows.append(row) }
+            return
+        }
+        for (index, input) in inputs.enumerated() {
+            if let prompt = input.prompt { grid.rows[index].title += ": \(prompt)" }
+            guard hasImages else { continue }
+            grid.rows[index].clips.insert(images[index], at: 0)
+            grid.rows[index].imageColumns = 0..<1
+        }
+    }
+
     /// Returns whether there was a video to draw.
-    private func draw(_ videos: SideBySide, _ sources: [[Source?]], to file: URL) throws -> Bool {
+    private func draw(_ videos: SideBySide, _ sources: [[Source?]], _ inputs: [Input], to file: URL) throws
+        -> Bool
+    {
         let files = sources.joined().compactMap { $0?.file }
         guard let longest = files.max(by: { $0.seconds < $1.seconds }) else { return false }
         let count = min(Self.mostFrames, longest.frames)
+        let hasInputColumn = !videos.hasSamplesInColumns && inputs.contains { $0.image != nil }
         var grid = VideoGrid(
-            columnTitles: videos.columns, aspectRatio: Double(longest.width) / Double(longest.height))
+            columnTitles: (hasInputColumn ? ["input image"] : []) + videos.columns,
+            aspectRatio: Double(longest.width) / Double(longest.height))
         grid.remark = videos.remark
         let decoders = try runs.map { try GuardedDecoder($0.report.store) }
         grid.rows = zip(videos.rows, sources).map { row, sources in
@@ -79,6 +126,7 @@ struct SideBySidePicture {
             return VideoGrid.Row(title: row.title, clips: clips)
         }
         guard grid.rows.contains(where: { $0.clips.contains { !$0.isEmpty } }) else { return false }
+        add(inputs, of: videos, to: &grid)
         try GIFWriter.write(grid.render(), to: file.path, framesPerSecond: Double(count) / longest.seconds)
         return true
     }

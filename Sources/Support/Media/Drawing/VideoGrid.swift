@@ -5,6 +5,10 @@ package struct VideoGrid {
         package var title: String
         /// The tiles of each video; none for a video that is missing.
         package var clips: [[RGBImage]]
+        /// A text below each tile, in place of the title; empty for none.
+        package var captions: [String] = []
+        /// The columns that have an image in place of a video. They stay blank without one.
+        package var imageColumns = 0..<0
 
         package init(title: String, clips: [[RGBImage]]) {
             self.title = title
@@ -61,8 +65,18 @@ package struct VideoGrid {
             Self.gap + columnTitles.count * (tileWidth + Self.gap), 2 * Self.gap + LabelFont.width(of: remark)
         )
         let header = Self.gap + line * (titles.map(\.count).max() ?? 0)
-        let rowHeight = tileHeight + Self.gap + (rows.contains { !$0.title.isEmpty } ? line : 0)
-        let height = header + rows.count * rowHeight + (remark.isEmpty ? 0 : line)
+        // The lines below the tiles, by row and column. A row's title runs across all columns.
+        let texts = rows.map { row in
+            row.captions.isEmpty
+                ? [LabelFont.wrapped(row.title, width: width - 2 * Self.gap, lines: 3)]
+                : row.captions.map { LabelFont.wrapped($0, width: tileWidth, lines: 4) }
+        }
+        var tops = [header]
+        for row in texts {
+            let lines = row.map(\.count).max() ?? 0
+            tops.append(tops[tops.count - 1] + tileHeight + Self.gap + line * lines)
+        }
+        let height = tops[rows.count] + (remark.isEmpty ? 0 : line)
         func x(_ column: Int) -> Int { Self.gap + column * (tileWidth + Self.gap) }
         var background = ImageCanvas(width: width, height: height)
         background.text(remark, x: Self.gap, y: height - line - 2, Self.muted)
@@ -72,9 +86,14 @@ package struct VideoGrid {
             }
         }
         for (index, row) in rows.enumerated() {
-            let y = header + index * rowHeight
-            background.text(row.title, x: Self.gap, y: y + tileHeight + 2, Self.muted)
-            for column in row.clips.indices where row.clips[column].isEmpty {
+            let y = tops[index]
+            for (column, lines) in texts[index].enumerated() {
+                for (number, text) in lines.enumerated() {
+                    background.text(text, x: x(column), y: y + tileHeight + 2 + number * line, Self.muted)
+                }
+            }
+            for column in row.clips.indices
+            where row.clips[column].isEmpty && !row.imageColumns.contains(column) {
                 background.text("no video", x: x(column), y: y + (tileHeight - line) / 2, Self.muted)
             }
         }
@@ -83,7 +102,7 @@ package struct VideoGrid {
             var canvas = background
             for (index, row) in rows.enumerated() {
                 for (column, clip) in row.clips.enumerated() where !clip.isEmpty {
-                    canvas.draw(clip[min(frame, clip.count - 1)], x: x(column), y: header + index * rowHeight)
+                    canvas.draw(clip[min(frame, clip.count - 1)], x: x(column), y: tops[index])
                 }
             }
             return canvas.image
