@@ -61,6 +61,30 @@ struct ColumnPairTests {
         #expect(joined.allFindings.contains { $0.hasPrefix("Not scored alike.") })
     }
 
+    @Test func videosAreComparedOnTheSamplesThatBothHave() throws {
+        func content(_ name: String, _ files: [String], size: String = "64×64", rate: String = "30")
+            -> ReportContent
+        {
+            var content = run(name)
+            content.storedVideos[name] = files.enumerated().map {
+                .init(sample: "s\($0)", contents: $1, format: ScoreBasis([.size: size, .rate: rate]))
+            }
+            return content
+        }
+        let runs = [
+            content("base", ["a", "b", "c"]), content("copy", ["a", "b"]), content("empty", []),
+            content("ntsc", ["a", "x"], rate: "29.97"), content("small", ["y"], size: "16×16", rate: "8"),
+        ]
+        let joined = try #require(try ReportContent.joined(runs))
+        #expect(joined.haveIdenticalVideos("copy", "base"))
+        #expect(!joined.haveIdenticalVideos("ntsc", "base"))
+        #expect(!joined.haveIdenticalVideos("empty", "base"))
+        #expect(joined.formatDifference("ntsc", "base") == nil)
+        #expect(
+            joined.formatDifference("small", "base")
+                == "frame size 16×16 against 64×64 and frame rate 8 against 30 fps")
+    }
+
     /// Without a correction, an equally good model fails in about 18 % of the runs with eight metrics.
     @Test func anEquallyGoodModelRarelyFailsInAnyOfEightMetrics() throws {
         var random = SplitMix64(seed: 0)

@@ -1,0 +1,98 @@
+import Foundation
+import Media
+import TestSupport
+import Testing
+
+@Suite("Related samples, fresh samples and unlike videos")
+struct FairComparisonTests {
+    private func words(_ line: String) -> [String] { line.components(separatedBy: " ") }
+
+    @Test func samplesAreGroupedByImageClipNameAndManifest() throws {
+        let project = try Project()
+        var rows = ["id,video,image,group"]
+        for index in 0..<12 {
+            try project.put("\(index).npy", index)
+            // The first two files have the same contents.
+            try project.put("\(index).png", max(1, index))
+            let id = [2, 3].contains(index) ? "v_Archery_g01_c0\(index)" : "clip\(index)"
+            rows.append("\(id),\(index).npy,\(index).png,\(index > 8 ? "7" : "")")
+        }
+        try project.write(rows.joined(separator: "\n"), to: "set.csv")
+        let score = words("score set.csv --metrics flicker --out out")
+        try project.run(score)
+        #expect(try project.run(["show", "out"]).output.contains("12 samples form 8 independent groups"))
+
+        try project.write(
+            rows.map { $0.hasSuffix(",") ? $0 + "7" : $0 }.joined(separator: "\n"), to: "set.csv")
+        let output = try project.run(score).output
+        #expect(output.contains("by manifest group, the 12 samples form only 1 group"))
+        #expect(output.contains("12 samples form 10 independent groups"))
+    }
+
+    @Test func aSmallerCopyPassesOnlyIfThatIsAllowed() throws {
+        let project = try Project()
+        for (model, side) in [("large", 32), ("small", 16)] {
+            for sample in 0..<8 {
+                let pixels = (0..<4).flatMap { frame in
+                    (0..<side * side * 3).map { UInt8(40 + $0 / 3 % side * 128 / side + 4 * frame + sample) }
+                }
+                try project.write(
+                    Project.arrayHeader(shape: "4, \(side), \(side), 3") + pixels,
+                    to: "\(model)/clip\(sample).npy")
+            }
+        }
+        let scored = try project.run(words("score large small --metrics flicker --out out"))
+        #expect(scored.output.contains("frame size (16×16 against 32×32"))
+        let gate = words("compare out --system small --baseline large --fail-if-worse")
+        #expect(try project.run(gate, status: 4).output.contains("--allow size"))
+        try project.run(gate + ["--allow", "size"])
+    }
+
+    @Test func skipSelectsWhatLimitLeftOut() throws {
+        let project = try Project()
+        for (index, name) in ["cats/a", "cats/b", "cats/c", "dogs/d", "dogs/e"].enumerated() {
+            try project.put("videos/\(name).npy", index)
+        }
+        func samples(_ options: String) throws -> String {
+            let scores =
+                try project.evaluate(words("score videos \(options)"), "flicker").content.scores ?? []
+            return String(scores.compactMap(\.video.sample.last).sorted())
+        }
+        #expect(try samples("--limit 2") == "ad")
+        #expect(try samples("--skip 2") == "bce")
+        #expect(try samples("--skip 2 --limit 2") == "be")
+        let rejected = try project.run(words("score videos --metrics flicker --skip 5"), status: 64)
+        #expect(rejected.errors.contains("fewer than the 5 samples"))
+    }
+
+    @Test func aSweepRecordsSkipAndShowsTheInputsOfItsVideos() throws {
+        let suites = try TwoSuites()
+        try suites.plan(suites: ["A"], withControl: true)
+        try suites.run("sweep plan.yaml --skip 1")
+        #expect(try suites.column("SELECT DISTINCT prompt FROM current_scores") == ["scene 1 of A"])
+        #expect(try suites.column("SELECT plan FROM experiments").first?.contains("skip: 1") == true)
+
+        let page = try suites.project.text("runs/plan/A/report.html")
+        #expect(page.contains("<span>“scene 1 of A”</span>"))
+        #expect(page.contains("<span>input image</span><img src=\"assets/inputs/"))
+        let assets = suites.project.path("runs/plan/A/assets/")
+        let names = try FileManager.default.contentsOfDirectory(atPath: assets)
+        let name = try #require(names.first { $0.hasSuffix(".gif") })
+        // The input image and two models, in tiles of 192 pixels with gaps of 8.
+        #expect(try VideoReader(path: assets + "/" + name).next()?.width == 608)
+    }
+
+    @Test(
+        arguments: [
+            ("--vary text-guidance=0,1,4", "the levels 0, 1 of text-guidance give identical videos"),
+            (
+                "--text-guidance 1 --vary negative-prompt=dark,blurry",
+                "of negative-prompt give identical videos"
+            ),
+            ("--image-guidance 2 --vary text-guidance=0,1", nil),
+        ] as [(String, String?)])
+    func levelsWithoutEffectAreNamedBeforeTheFirstVideo(options: String, warning: String?) throws {
+        let result = try Project().run(words("run demo --limit 1 --metrics flicker --dry-run \(options)"))
+        #expect((result.output + result.errors).contains(warning ?? "identical videos") == (warning != nil))
+    }
+}
