@@ -14,17 +14,17 @@ package struct ScoreBasis: Sendable, Hashable {
     /// The ways in which two scores were not computed alike, without those that the user intended.
     func unintendedDifferences(from other: ScoreBasis) -> [BasisDifference.Kind] {
         guard values != other.values else { return [] }
-        let kinds = BasisDifference.Kind.allCases.filter { kind in
+        return BasisDifference.Kind.allCases.filter { kind in
             guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return false }
             switch kind {
             case .frames, .crop: return run == nil || run != other.run
             case .length: return !isLengthStated || !other.isLengthStated
+            // Another crop explains another size, and is either intended or named itself.
+            case .size: return values[.crop] == other.values[.crop]
             case .rate: return Self.areDifferent(rates: own, theirs)
             default: return true
             }
         }
-        // Another crop already says that the size differs.
-        return kinds.filter { $0 != .size || !kinds.contains(.crop) }
     }
 
     /// A set of videos has a list of rates. 29.97 and 30 count as the same.
