@@ -37,7 +37,7 @@ package struct SequentialKernelTest: Sendable {
 
     /// - Returns: the state at the test that decided, or at the last one that both models have; nil if there is none.
     package func outcome(of looks: [Look], against baseline: [Look]) -> SequentialTest.Outcome? {
-        let level = 1 - SequentialTest.significance / Double(plannedLooks * rule.comparisons)
+        let level = 1 - SequentialTest.significance / (Double(plannedLooks) * rule.correction)
         var last: SequentialTest.Outcome?
         for look in looks {
             guard let other = baseline.first(where: { $0.pairing == look.pairing }),

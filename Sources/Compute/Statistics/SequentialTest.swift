@@ -47,10 +47,15 @@ package struct SequentialTest: Sendable {
     package var isRate = false
     /// The number of comparisons that share the significance level (Bonferroni's correction).
     package var comparisons = 1
+    /// The part of the significance level that these comparisons may use.
+    package var share = 1.0
     /// If false, any significant difference ends the test, as in runs of earlier versions.
     package var clearsMargin = true
 
     package init(range: Double?) { self.range = range }
+
+    /// The factor from a p value to the corrected one.
+    var correction: Double { Double(comparisons) / share }
 
     /// The planned numbers of samples: every eighth up to 64, then four for each doubling, and the total.
     package static func sampleCounts(upTo total: Int) -> [Int] {
@@ -109,7 +114,7 @@ package struct SequentialTest: Sendable {
             // Imported scores need not keep to their range.
             BettingInterval(
                 totals.differences[...], bound: max(bound, totals.largest),
-                significance: Self.significance / Double(comparisons))
+                significance: Self.significance / correction)
         }
     }
 
@@ -139,7 +144,7 @@ extension SequentialTest.Outcome {
     mutating func decide(_ interval: Interval, pValue: Double, by test: SequentialTest) {
         self.interval = interval
         self.pValue = pValue
-        let isSignificant = pValue * Double(test.comparisons) < SequentialTest.significance
+        let isSignificant = pValue * test.correction < SequentialTest.significance
         verdict = Verdict(
             difference: mean - baselineMean, interval: interval,
             test: isSignificant ? .significant : .notSignificant,
