@@ -9,7 +9,7 @@ public struct Report: Sendable {
         set { boxedContent = newValue }
     }
     public var aggregates: Aggregates { analysis.aggregates }
-    public var comparisons: Comparisons { ranking?.comparisons ?? Comparisons() }
+    public var comparisons: Comparisons { ranking?.comparisons.value ?? Comparisons() }
     public var curves: [MeanCurve] { analysis.curves }
     /// Makes the intervals.
     public var bootstrap: ClusterBootstrap { analysis.bootstrap }
@@ -75,6 +75,28 @@ public struct Report: Sendable {
         return report
     }
 
+    /// The test that sentences and marks rest on; nil if the variants cannot be compared.
+    func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
+        ranking?.evidence.test(contrast, in: metric)
+    }
+
+    /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
+    func isNoise(_ metric: MetricInfo) -> Bool {
+        content.hasSmallSets(in: metric) || ranking?.leaders[metric.id]?.isNoise == true
+    }
+
+    /// The pairs that were not scored alike. In most reports, all videos of a sample have one basis, and no pair needs a look.
+    var unlike: [UnlikeScores] {
+        guard ranking != nil else { return [] }
+        var bases: [String: [String: ScoreBasis]] = [:]
+        let isUniform = content.scores.allSatisfy { score in
+            let earlier = bases[score.metric, default: [:]].updateValue(
+                score.basis, forKey: score.video.sample)
+            return earlier == nil || earlier?.values == score.basis.values
+        }
+        return isUniform && content.setValues.isEmpty ? [] : comparisons.unlike
+    }
+
     /// Ids of the ranked systems.
     var ranked: [String] { ranking?.systems.ranked ?? [] }
 
@@ -103,18 +125,19 @@ public struct Report: Sendable {
     public var document: Document { ReportSections(titled).document.marked(content.provenance.suiteStatus) }
 
     /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
-    package func document(metrics ids: [String]) -> Document {
-        var report = titled
-        let all = report.content.metrics
-        report.content.metrics = ids.compactMap { id in all.first { $0.id == id } }
-        return ReportSections(report).document.marked(content.provenance.suiteStatus)
+    package func document(metrics ids: [String]) -> Document { showing(metrics: ids).document }
+
+    package func showing(metrics ids: [String]) -> Report {
+        var report = self
+        report.content.metrics = ids.compactMap { id in content.metrics.first { $0.id == id } }
+        return report
     }
 
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { ReportSections(titled).overview }
 
     /// Says which models were not scored alike.
-    package var unlikeScores: [String] { UnlikeScores.sentences(comparisons.unlike, among: content.metrics) }
+    package var unlikeScores: [String] { UnlikeScores.sentences(unlike, among: content.metrics) }
 
     /// The charts that the document refers to.
     public var charts: [Chart] { ReportSections(titled).charts.all }

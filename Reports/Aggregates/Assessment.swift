@@ -1,6 +1,7 @@
 import Statistics
 
-/// A paired difference with its interval, test and verdict. Marks, headlines, tables and `compare` all read this.
+/// A paired difference with its interval, test and verdict. ``Comparisons`` corrects it within its metric, and
+/// ``Evidence`` over the whole report.
 package struct Assessment: Sendable, Codable, Equatable {
     /// Where the interval and the p value come from.
     package enum Test: String, Sendable, Codable {
@@ -8,6 +9,8 @@ package struct Assessment: Sendable, Codable, Equatable {
         case drawnPermutation = "drawn_permutation"
         /// For runs that stop early. Its interval is corrected for multiple comparisons, too.
         case confidenceSequence = "confidence_sequence"
+        /// The permutation test of all differences of a report together.
+        case maxT = "max_t"
     }
 
     /// Means over the pairs, unscaled; for distribution metrics, the values of the sets.
@@ -16,7 +19,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// Model minus baseline.
     package private(set) var difference: Double
     /// Confidence interval of the difference, not corrected for multiple comparisons.
-    package private(set) var interval: Interval?
+    package internal(set) var interval: Interval?
     /// Number of pairs of videos, or of blocks for distribution metrics.
     package private(set) var count = 0
     /// Number of samples behind the pairs; nil for distribution metrics.
@@ -41,6 +44,13 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// How the scores were not computed alike; nil if they were.
     package internal(set) var differences: [BasisDifference]?
 
+    /// Corrected over the whole report. Where there is one, it decides about equivalence.
+    private(set) var jointInterval: Interval?
+    /// A sample that makes most of the difference.
+    var dominantSample: String?
+    /// True if both sides have the same videos, so that nothing was measured.
+    var isIdentical: Bool?
+
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
     /// Whether a difference was shown, however small.
@@ -58,6 +68,7 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// The verdict as tables print it.
     package var words: String {
+        guard isIdentical != true else { return "identical videos" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         return (notTested == nil ? verdict.words : "not tested") + unlike
     }
@@ -69,6 +80,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         other.baselineMean = mean
         other.difference = 0 - difference
         other.interval = interval?.negated
+        other.jointInterval = jointInterval?.negated
         other.kernel = kernel?.reversed
         other.differences = differences?.map(\.reversed)
         other.decide()
@@ -81,6 +93,12 @@ package struct Assessment: Sendable, Codable, Equatable {
         other.margin = margin.width(baseline: baselineMean)
         other.decide()
         return other
+    }
+
+    /// Whether a rise (1) or a fall (−1) beyond the margin is ruled out.
+    func excludesChange(withSign sign: Double) -> Bool {
+        guard isTested, let interval = jointInterval ?? interval else { return false }
+        return max(sign * interval.lower, sign * interval.upper) <= margin
     }
 
     /// The margin as a share of the baseline's value.
@@ -100,6 +118,9 @@ package struct Assessment: Sendable, Codable, Equatable {
             test = adjustedPValue < Comparison.level ? .significant : .notSignificant
         }
         var interval = interval
+        if let jointInterval {
+            interval = max(-jointInterval.lower, jointInterval.upper) <= margin ? jointInterval : nil
+        }
         if let kernel {
             if test == .significant, kernel.contradicts(difference) { test = .notSignificant }
             // The metric's own interval has the bias that the kernel distance avoids. It serves only to show equivalence.
@@ -143,6 +164,8 @@ extension Assessment {
         var margin: EquivalenceMargin
         var test = PairedPermutationTest()
         var bootstrap: ClusterBootstrap
+        /// The part of the significance level that the test may use.
+        var share = 1.0
         /// The width of the metric's range; nil if it has an open end.
         var range: Double?
 
@@ -160,6 +183,7 @@ extension Assessment {
             test.margin = margin
             test.isRate = isRate
             test.comparisons = sequence.comparisons
+            test.share = share
             test.clearsMargin = sequence.clearsMargin
             return test
         }
@@ -196,7 +220,7 @@ extension Assessment {
         samples = outcome.pairs
         self.method = .confidenceSequence
         pValue = outcome.pValue
-        adjustedPValue = outcome.pValue.map { min(1, $0 * Double(sequence.comparisons)) }
+        adjustedPValue = outcome.pValue.map { min(1, $0 * Double(sequence.comparisons) / method.share) }
         tests = sequence.comparisons
         margin = method.margin.width(baseline: outcome.baselineMean)
         verdict = outcome.verdict
@@ -252,6 +276,46 @@ extension Assessment {
     }
 }
 
+// Tests that share the error rate of a whole report.
+extension Assessment {
+    /// - Parameter needed: the fewest independent samples for a verdict.
+    init(_ outcome: MaxTTest.Outcome, samples: Int, needed: Int, _ method: Method) {
+        mean = outcome.mean
+        baselineMean = outcome.baselineMean
+        difference = mean - baselineMean
+        direction = method.direction
+        jointInterval = outcome.interval
+        count = outcome.rows.count
+        self.samples = samples
+        self.method = .maxT
+        adjustedPValue = min(1, outcome.pValue / method.share)
+        margin = method.margin.width(baseline: baselineMean)
+        if outcome.clusters < needed {
+            notTested = Shortfall(
+                reason: .fewSamples, samples: outcome.clusters, needed: needed,
+                countsGroups: outcome.clusters < samples)
+        }
+        decide()
+    }
+
+    /// A test of a distribution metric with Bonferroni's correction.
+    func limited(toShare share: Double, samples: Int) -> Assessment {
+        var result = self
+        result.samples = samples
+        result.adjustedPValue = pValue.map { min(1, $0 / share) }
+        if let interval, count > 1 {
+            let level = Comparison.level * share
+            let usual = StudentT.quantile(tail: (1 - interval.level) / 2, degreesOfFreedom: Double(count - 1))
+            let strict = StudentT.quantile(tail: level / 2, degreesOfFreedom: Double(count - 1))
+            let half = (interval.upper - interval.lower) / 2 * strict / usual
+            result.jointInterval = Interval(
+                lower: difference - half, upper: difference + half, level: 1 - level)
+        }
+        result.decide()
+        return result
+    }
+}
+
 extension Direction {
     fileprivate var goal: Verdict.Goal {
         switch self {
@@ -279,6 +343,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
     package var samples: Int
     /// The fewest samples that allow a test; nil if that is unknown.
     package var needed: Int?
+    /// True if the numbers count groups of related samples.
+    var countsGroups: Bool?
 
     /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
     package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors
@@ -290,7 +356,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
 
     /// A clause such as `4 samples cannot show a significant difference; at least 8 are needed`.
     package var text: String {
-        let count = CountText.text(samples, "sample")
+        let count = CountText.text(samples, countsGroups == true ? "independent group" : "sample")
         let advice = needed.map { "; at least \($0) are needed" } ?? ""
         return switch reason {
         case .fewSamples: "\(count) cannot show a significant difference\(advice)"

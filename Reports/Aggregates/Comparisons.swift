@@ -16,8 +16,6 @@ public struct Comparisons: Sendable {
     package private(set) var contrasts: [Contrast] = []
     /// The main effects and interactions of factorial ablations, by metric.
     package private(set) var effects: [FactorialEffect] = []
-    /// Whether the effect of a factor depends on another, by metric.
-    private(set) var interactions: [Interaction] = []
     /// By metric. A pair is there in one of its two orders.
     private var assessments: [String: [Pair: Assessment]] = [:]
     private var tested: Set<Pair> = []
@@ -88,12 +86,9 @@ public struct Comparisons: Sendable {
                 contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
             }
             guard !content.isSequential(metric.id) else { continue }
-            let factorial = design.factorials.flatMap {
+            effects += design.factorials.flatMap {
                 FactorialEffect.all(of: $0, in: metric, content, aggregates, bootstrap)
             }
-            effects += factorial
-            interactions += Interaction.all(
-                in: metric, design, effects: factorial, content, aggregates, bootstrap)
         }
         pairs = rows.ordered(Array(tested))
         all = pairs.flatMap { pair in
@@ -108,15 +103,8 @@ public struct Comparisons: Sendable {
     private static func againstBest(in metric: MetricInfo, _ category: String?, _ aggregates: Aggregates)
         -> [Pair]
     {
-        guard metric.direction != .neither else { return [] }
-        let sign = metric.direction == .higher ? 1.0 : -1.0
-        let groups = (aggregates.common[metric.id]?.systems ?? []).compactMap {
-            aggregates.group(system: $0, metric: metric.id, category: category)
-        }
-        guard let best = groups.max(by: { sign * $0.summary.mean < sign * $1.summary.mean }) else {
-            return []
-        }
-        return groups.map { Pair(system: $0.system, baseline: best.system) }
+        let order = aggregates.bestFirst(in: metric, category: category)
+        return order.map { Pair(system: $0.system, baseline: order[0].system) }
     }
 
     /// Divides pairs into the families of the planned comparisons, and the rest. A planned comparison keeps its baseline,
@@ -173,27 +161,12 @@ public struct Comparisons: Sendable {
         return alwaysTested.contains(pair) || alwaysTested.contains(pair.reversed)
     }
 
-    /// Of all tested pairs of some systems.
-    func assessments(among systems: [String], in metric: String) -> [Assessment] {
-        let systems = Set(systems)
-        return pairs.filter { systems.contains($0.system) && systems.contains($0.baseline) }
-            .compactMap { assessment(of: $0.system, against: $0.baseline, in: metric) }
-    }
-
     /// A main effect or an interaction; nil unless the design is factorial.
     func effect(_ components: [Ablation.Component], of design: Factorial, in metric: String)
         -> Assessment?
     {
         effects.first { $0.metric == metric && $0.model == design.title && $0.components == components }?
             .assessment
-    }
-
-    /// Why none of the tests among some systems could be significant: the shortfall of the planned contrasts if there
-    /// are any, since the conclusions rest on these.
-    func shortfall(among systems: [String], in metric: String) -> Shortfall? {
-        let planned = contrasts.filter { $0.metric == metric }.compactMap(\.assessment.notTested)
-        let all = planned.isEmpty ? assessments(among: systems, in: metric).compactMap(\.notTested) : planned
-        return all.max { $0.needed ?? 0 < $1.needed ?? 0 }
     }
 }
 

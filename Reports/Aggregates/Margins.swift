@@ -23,6 +23,8 @@ package struct Margins: Sendable, Hashable {
     }
 
     package var general = Choice.given(.standard)
+    /// False if `general` is only the default.
+    fileprivate var hasGeneral = false
     /// By the id of the metric.
     package var byMetric: [String: Choice] = [:]
 
@@ -42,6 +44,7 @@ package struct Margins: Sendable, Hashable {
             }
             if parts.count == 1 {
                 general = margin
+                hasGeneral = true
                 continue
             }
             let name = parts[0].split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -118,5 +121,17 @@ extension Margins: Codable {
         self = margins
     }
 
-    package func encode(to encoder: any Encoder) throws { try text.encode(to: encoder) }
+    package func encode(to encoder: any Encoder) throws {
+        let entries = text.split(separator: ",").dropFirst(hasGeneral || byMetric.isEmpty ? 0 : 1)
+        try entries.joined(separator: ",").encode(to: encoder)
+    }
+}
+
+extension ReportContent {
+    /// The margins of sentences and marks: each metric's own, unless the user chose one for it or for all.
+    var pageMargins: Margins {
+        var chosen = margins ?? Margins()
+        if !chosen.hasGeneral { chosen.general = .automatic }
+        return chosen
+    }
 }

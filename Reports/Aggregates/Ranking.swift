@@ -5,7 +5,9 @@ package struct Ranking: Sendable {
     package let systems: RankedSystems
     /// Means over the samples that the ranked systems share.
     @Boxed private(set) var aggregates: Aggregates
-    @Boxed private(set) var comparisons: Comparisons
+    package let evidence: Evidence
+    /// Only files and the details need these.
+    let comparisons: Deferred<Comparisons>
     /// By metric: the best systems, and why there are none.
     package private(set) var leaders: [String: Leaders] = [:]
     /// By metric: why it cannot rank the systems, where that is particular to the metric.
@@ -26,9 +28,15 @@ package struct Ranking: Sendable {
         let aggregates = Aggregates(
             content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
         self.aggregates = aggregates
-        comparisons = Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
+        let evidence = Evidence(content, design, aggregates)
+        self.evidence = evidence
+        comparisons = Deferred {
+            Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
+        }
         for metric in content.metrics {
-            leaders[metric.id] = Leaders(metric, in: nil, content, aggregates, comparisons)
+            leaders[metric.id] = Leaders(metric, in: nil, content, aggregates) {
+                evidence.test(of: $0, against: $1, in: metric)
+            }
         }
         var few: [MetricInfo] = []
         for metric in content.metrics {
@@ -37,15 +45,13 @@ package struct Ranking: Sendable {
             case let reason: unranked[metric.id] = reason?.text
             }
         }
-        let shortfalls = few.compactMap { comparisons.shortfall(among: systems.ranked, in: $0.id) }
+        let shortfalls = few.compactMap { leaders[$0.id]?.shortfall }
         guard let samples = shortfalls.map(\.samples).max(),
             let needed = shortfalls.compactMap(\.needed).max()
         else { return }
-        // Main effects need fewer samples than contrasts do.
-        let subject = comparisons.effects.isEmpty ? "no difference" : "no difference between two variants"
         shortage =
             "No best model for \(ReportSections.listed(few.map(\.title))): with \(CountText.text(samples, "sample")), "
-            + "\(subject) can be significant; at least \(needed) are needed."
+            + "no difference can be significant; at least \(needed) are needed."
     }
 
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }
@@ -54,15 +60,16 @@ package struct Ranking: Sendable {
     func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
         let comparisons = Comparisons([metric], in: category, content, design, aggregates, bootstrap)
-        return Leaders(metric, in: category, content, aggregates, comparisons)
+        return Leaders(metric, in: category, content, aggregates) {
+            comparisons.assessment(of: $0, against: $1, in: metric.id)
+        }
     }
 }
 
 /// How the ranked systems stand in one metric: the best by their means, and those that are not significantly worse.
 ///
-/// Marks follow the order of the values: no system has one above which a better system has none. Nothing is marked where
-/// so few samples could not show any difference, where the values of sets are mostly noise, or where neither direction is
-/// better.
+/// Nothing is marked where so few samples could not show any difference, where the values of sets are mostly noise, or where
+/// neither direction is better.
 package struct Leaders: Sendable {
     /// Why a metric with several ranked systems has no leader.
     package enum Undecided: Sendable, Hashable {
@@ -95,39 +102,33 @@ package struct Leaders: Sendable {
     /// How many of them have the best mean.
     private var best = 0
     private(set) var undecided: Undecided?
+    fileprivate private(set) var shortfall: Shortfall?
     /// Ids of the systems that could not be tested against the best one.
     private(set) var untested: Set<String> = []
 
-    /// - Parameter category: nil for all videos; the comparisons are of the same videos.
+    /// - Parameter category: nil for all videos; the tests are of the same videos.
     fileprivate init(
         _ metric: MetricInfo, in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
-        _ comparisons: Comparisons
+        test: (_ system: String, _ baseline: String) -> Assessment?
     ) {
         // Means over different numbers of samples are not ranked.
         guard !content.isSequential(metric.id) else { return }
-        guard metric.direction != .neither, let common = aggregates.common[metric.id] else { return }
-        let groups = common.systems.compactMap {
-            aggregates.group(system: $0, metric: metric.id, category: category)
-        }
-        guard groups.count > 1 else { return }
-        let tests = comparisons.assessments(among: common.systems, in: metric.id)
-        let sets = groups.compactMap { aggregates.set($0.system, metric.id) }
-        let sign = metric.direction == .higher ? 1.0 : -1.0
-        let order = groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
-        let leads = order.dropFirst().compactMap {
-            comparisons.assessment(of: order[0].system, against: $0.system, in: metric.id)
-        }
+        let order = aggregates.bestFirst(in: metric, category: category)
+        guard order.count > 1 else { return }
+        let sets = order.compactMap { aggregates.set($0.system, metric.id) }
+        let leads = order.dropFirst().compactMap { test(order[0].system, $0.system) }
+        shortfall = leads.compactMap(\.notTested).max { $0.samples < $1.samples }
         guard !leads.contains(where: { $0.notTested?.reason == .disagreement }) else {
             undecided = .disagreement
             return
         }
-        guard tests.contains(where: \.isTested) else {
+        guard leads.contains(where: \.isTested) else {
             if Shortfall(sets: sets, samples: content.suite.samples) != nil {
                 undecided = .noise(videos: sets[0].videos)
-            } else if let samples = tests.compactMap(\.notTested?.samples).max() {
+            } else if let samples = shortfall?.samples {
                 undecided = .fewSamples(samples)
             } else {
-                undecided = tests.isEmpty ? .differentVideos : .noTest
+                undecided = leads.isEmpty ? .differentVideos : .noTest
             }
             return
         }
@@ -138,8 +139,8 @@ package struct Leaders: Sendable {
         }
         best = order.prefix { $0.summary.mean == order[0].summary.mean }.count
         // Only a test can earn the mark for "not significantly worse".
-        let marked = max(best, 1 + leads.prefix { $0.isTested && $0.lead == 0 }.count)
-        systems = order[..<marked].map(\.system)
+        let tied = zip(order.dropFirst(), leads).filter { $1.isTested && !$1.verdict.isDifference }.map(\.0)
+        systems = (order[..<best] + tied).map(\.system).uniqued()
         places = Dictionary(uniqueKeysWithValues: zip(systems, 0...))
         untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.system))
     }

@@ -42,7 +42,7 @@ struct ChartSet {
         overview = OverviewChart(report).map {
             Chart(path: names.path("overview"), svg: $0.svg, description: $0.description, caption: "")
         }
-        factors = metrics.compactMap { overFactors($0) }
+        factors = metrics.filter { !report.isNoise($0) }.compactMap { overFactors($0) }
         factors += tradeOffs.map { $0.chart(&names, report) }
         self.costs = costs?.charts(&names) ?? []
         for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }

@@ -46,10 +46,8 @@ struct CostTradeOff {
                 measure == .operations ? cost?.operationsPerVideo.map { $0 / 1e12 } : cost?.generatingSeconds
             return value.map { Entry(system: system, cost: $0) }
         }
-        guard
-            let baseline = found.first(where: \.system.isCalledBaseline)
-                ?? found.max(by: { $0.cost < $1.cost })
-        else { return nil }
+        let id = report.content.baseline(preferring: found.max { $0.cost < $1.cost }?.system.id)
+        guard let baseline = found.first(where: { $0.system.id == id }) else { return nil }
         entries = found.sorted { $0.cost < $1.cost }
         self.measure = measure
         self.report = report
@@ -62,12 +60,30 @@ struct CostTradeOff {
 
     func isClearlyCheaper(_ entry: Entry) -> Bool { measure.isCheaper(entry.cost, than: baseline.cost) }
 
+    /// That the cheapest variant is no worse, in each metric.
+    var claims: [Claim] { cheapest.map { claims(about: $0.system) } ?? [] }
+
+    /// The intervals hold for all candidates together.
+    private func claims(about system: System) -> [Claim] {
+        let pair = VariantContrast(system.id, against: baseline.system.id)
+        return metrics.compactMap { metric in
+            guard let test = report.test(pair, metric), test.excludesChange(withSign: -metric.sign) else {
+                return nil
+            }
+            return Claim(.noWorse, pair, in: metric, tests: [test])
+        }
+    }
+
     /// The regression gate also knows that a black or frozen model is no replacement, whatever it scores.
     private func canReplaceBaseline(_ system: System, _ parts: ContentBySystem) -> Bool {
+        guard claims(about: system).count == metrics.count else { return false }
         let report = report.narrowed(to: parts.content(of: [baseline.system, system]))
         let pair = RunComparison.Pair(system: system.title, baseline: baseline.system.title)
         // Models with another protocol or kind of weights cannot be compared, and so are not shown to be as good.
-        guard let comparison = try? RunComparison(report, with: report, pairs: [pair]) else { return false }
+        guard
+            let comparison = try? RunComparison(
+                report, with: report, pairs: [pair], margins: report.content.pageMargins)
+        else { return false }
         return RegressionGate(comparison, metrics: metrics.map(\.id)).outcome == .passed
     }
 
@@ -80,14 +96,16 @@ struct CostTradeOff {
         }
         let reference = text(baseline) + " per video)"
         guard let cheapest else {
-            let role = baseline.system.isCalledBaseline ? "" : "the most expensive, "
+            let role = baseline.cost != entries.last?.cost ? "" : "the most expensive, "
             return "no cheaper variant is shown to be as good in every metric as \(role)\(reference)"
         }
         return "\(text(cheapest))) is the cheapest variant shown to be no worse than \(reference)"
     }
 
     func charts(_ files: inout FileNames) -> [Chart] {
-        metrics.prefix(Self.mostCharts).map { chart(of: $0, path: files.path("cost-" + $0.id)) }
+        metrics.filter { !report.isNoise($0) }.prefix(Self.mostCharts).map {
+            chart(of: $0, path: files.path("cost-" + $0.id))
+        }
     }
 
     func chart(of metric: MetricInfo, path: String) -> Chart {
@@ -158,8 +176,4 @@ extension ReportContent.Cost {
         let overhead = stages.filter { ["load", "write"].contains($0.stage) }.reduce(0) { $0 + $1.seconds }
         return secondsPerVideo.map { max(0, $0 - overhead) }
     }
-}
-
-extension System {
-    var isCalledBaseline: Bool { title.lowercased().contains("baseline") }
 }

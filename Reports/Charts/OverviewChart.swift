@@ -79,8 +79,8 @@ extension OverviewChart {
     /// - Returns: nil for fewer than two systems or metrics.
     init?(_ report: Report) {
         let (content, ranked) = (report.content, report.ranked)
-        guard let ranking = report.ranking, ranked.count > 1 else { return nil }
-        let noisy = content.metrics.filter { ranking.leaders[$0.id]?.isNoise == true }
+        guard ranked.count > 1 else { return nil }
+        let noisy = content.metrics.filter(report.isNoise)
         families = MetricFamily.allCases.map { family -> (title: String, rows: [Row]) in
             let metrics = content.metrics.filter {
                 $0.family == family && $0.direction != .neither && !noisy.contains($0)

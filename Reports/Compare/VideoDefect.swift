@@ -23,24 +23,53 @@ package struct VideoDefect: Sendable, Encodable {
 
     /// The share of the baseline's motion below which a significant loss counts, and below which any loss does.
     private static let lowMotion = 0.75
-    static let veryLowMotion = 0.5
+    private static let veryLowMotion = 0.5
     /// In 8-bit pixel values. Less is the noise of a video codec.
-    static let leastMotion = 0.25
+    private static let leastMotion = 0.25
 
-    /// - Returns: nil if none of the model's videos was inspected.
-    static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {
-        func timelines(_ title: String, _ report: Report) -> [ReportContent.Timeline] {
-            let id = report.content.system(called: title)?.id
-            return report.content.timelines.filter { $0.video.system == id }.sorted { $0.video < $1.video }
+    /// Mean changes of 8-bit pixel values from frame to frame.
+    private struct MotionLoss {
+        var own: Double
+        var theirs: Double
+
+        var text: String {
+            let values = [own, theirs].map { NumberFormat.fixed($0, decimals: 2) }
+            return
+                "has \(NumberFormat.fixed(own / theirs, decimals: 0, scale: 100)) % of the baseline's motion "
+                + "(pixels change by \(values[0]) instead of \(values[1]) of 255 per frame)"
         }
-        let theirs = Dictionary(
-            grouping: timelines(pair.baseline, comparison.baselineRun), by: \.video.sample)
-        let matches = timelines(pair.system, comparison.run).filter { $0.events != nil }.map { timeline in
+    }
+
+    private static func timelines(of id: String?, in content: ReportContent) -> [ReportContent.Timeline] {
+        content.timelines.filter { $0.video.system == id }.sorted { $0.video < $1.video }
+    }
+
+    private static func matches(_ own: [ReportContent.Timeline], _ others: [ReportContent.Timeline])
+        -> [Match]
+    {
+        let theirs = Dictionary(grouping: others, by: \.video.sample)
+        return own.filter { $0.events != nil }.map { timeline in
             let candidates = theirs[timeline.video.sample] ?? []
             return Match(
                 timeline: timeline,
                 baseline: candidates.first { $0.video.seed == timeline.video.seed } ?? candidates.first)
         }
+    }
+
+    /// A system's share of another one's motion; nil unless it is so small that the gate would object.
+    static func motionRatio(of system: String, against other: String, in content: ReportContent) -> Double? {
+        let loss = lossOfMotion(
+            in: matches(timelines(of: system, in: content), timelines(of: other, in: content)))
+        return loss.map { $0.own / $0.theirs }
+    }
+
+    /// - Returns: nil if none of the model's videos was inspected.
+    static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [VideoDefect]? {
+        func videos(_ title: String, _ report: Report) -> [ReportContent.Timeline] {
+            timelines(of: report.content.system(called: title)?.id, in: report.content)
+        }
+        let matches = matches(
+            videos(pair.system, comparison.run), videos(pair.baseline, comparison.baselineRun))
         guard !matches.isEmpty else { return nil }
         // A scene that comes to rest has a freeze, too. So freezes in a part of a video need clearer evidence.
         let frozen = newEvents("is frozen for most of", in: matches, tolerance: 1) {
@@ -53,7 +82,7 @@ package struct VideoDefect: Sendable, Encodable {
             .frozen: frozen
                 ?? newEvents("has a freeze in", in: matches, tolerance: 2) { event, _ in event.kind == .freeze
                 },
-            .motion: lossOfMotion(in: matches),
+            .motion: lossOfMotion(in: matches)?.text,
         ]
         return Kind.allCases.compactMap { kind in
             texts[kind]?.map {
@@ -84,7 +113,7 @@ package struct VideoDefect: Sendable, Encodable {
             "\(verb) \(new.count) of \(CountText.text(matches.count, "video")), unlike the baseline (\(examples))"
     }
 
-    private static func lossOfMotion(in matches: [Match]) -> String? {
+    private static func lossOfMotion(in matches: [Match]) -> MotionLoss? {
         func motion(_ timeline: ReportContent.Timeline?) -> Double? {
             timeline?.motion.flatMap { Summary($0.values)?.mean }
         }
@@ -98,8 +127,6 @@ package struct VideoDefect: Sendable, Encodable {
         }
         let pValue = PairedPermutationTest().outcome(ofDifferences: differences)?.pValue ?? 1
         guard pValue < Comparison.level || own < veryLowMotion * theirs else { return nil }
-        let values = [own, theirs].map { NumberFormat.fixed($0, decimals: 2) }
-        return "has \(NumberFormat.fixed(own / theirs, decimals: 0, scale: 100)) % of the baseline's motion "
-            + "(pixels change by \(values[0]) instead of \(values[1]) of 255 per frame)"
+        return MotionLoss(own: own, theirs: theirs)
     }
 }

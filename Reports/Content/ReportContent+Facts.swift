@@ -242,6 +242,8 @@ extension ReportContent {
         package var planHash: String?
         /// nil for a run that is not part of its folder's last experiment.
         package var suiteStatus: SuiteStatus?
+        /// The number of suites in its sweep, which share one error rate; nil for one.
+        package var suiteCount: Int?
 
         public init(
             weights: [Weights], deviations: [String] = [], codeVersion: String, machine: String,

@@ -121,7 +121,7 @@ extension ReportContent {
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
         notes = contents.flatMap(\.notes).uniqued()
-        if Set(contents.map { $0.margins ?? Margins() }).count > 1 {
+        if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil
             notes.append("The runs have different margins, so the default is used; choose one with --margin")
         }

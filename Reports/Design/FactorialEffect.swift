@@ -28,12 +28,9 @@ package struct FactorialEffect: Sendable, Equatable {
     ) -> [FactorialEffect] {
         let ranked = aggregates.common[metric.id]?.systems ?? []
         guard design.variants.values.allSatisfy(ranked.contains) else { return [] }
-        func average(sign isPositive: Bool, _ components: [Ablation.Component]) -> ScoreColumn {
-            let rows = Ablation.factorialRows.filter { row in
-                components.count { !row[$0] }.isMultiple(of: 2) == isPositive
-            }
-            return ScoreColumn(
-                averaging: rows.compactMap { design.variants[$0] }.map {
+        func average(_ ids: [String]) -> ScoreColumn {
+            ScoreColumn(
+                averaging: ids.map {
                     ScoreColumn($0, metric, in: content, scores: aggregates.compared($0, metric.id))
                 })
         }
@@ -41,9 +38,9 @@ package struct FactorialEffect: Sendable, Equatable {
             var method = Assessment.Method(metric, content.margins, bootstrap)
             // An interaction is neither good nor bad.
             if components.count > 1 { method.direction = .neither }
-            return ColumnPair(average(sign: true, components), average(sign: false, components)).assessment(
-                method
-            ).map {
+            let contrast = design.contrast(of: components)
+            return ColumnPair(average(contrast.variants), average(contrast.baselines)).assessment(method).map
+            {
                 FactorialEffect(
                     metric: metric.id, model: design.title, components: components, assessment: $0)
             }

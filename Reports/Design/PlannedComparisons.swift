@@ -11,7 +11,6 @@ extension Design {
 
         /// nil unless the step removes a component.
         package var component: Ablation.Component? { Ablation.Component(rawValue: factor) }
-        package var changesModel: Bool { factor == Factor.modelName }
     }
 }
 

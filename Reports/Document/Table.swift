@@ -116,6 +116,8 @@ public struct Table: Sendable, Equatable {
 
     let names: Names
     var csvAdditions: CSVAdditions?
+    /// Replace the rows in the CSV file, which has no marks and keeps the verdicts of ``Comparisons``.
+    var csvRows: [[Cell]]?
     /// Whether Markdown exchanges rows and columns, instead of splitting the table, if it is too wide.
     var turnsToFit = false
     /// The first sentence of the caption.

@@ -48,7 +48,8 @@ package final class ReportPages {
             try folder.write(workbook.bytes, as: workbook.fileName, in: .csv)
         }
         if formats.contains(.json) {
-            try folder.write(JSONRenderer().render(report), as: JSONRenderer().fileName, in: .json)
+            try folder.write(
+                JSONRenderer().render(report, page: firstPage), as: JSONRenderer().fileName, in: .json)
         }
 
         try folder.write(details, formats: formats.subtracting([.html]), as: MarkdownRenderer.detailsFileName)

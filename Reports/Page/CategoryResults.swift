@@ -3,7 +3,8 @@ import Statistics
 /// Where a variant gains or loses most, or where a single model is weakest.
 ///
 /// Some category always has the largest loss. It counts as a finding only if a rank-sum test tells its samples from those of
-/// the other categories, after Bonferroni's correction over all categories, comparisons and metrics of the page.
+/// the other categories, after Bonferroni's correction over all categories, comparisons and metrics. These tests have a share of
+/// the report's error rate.
 struct CategoryResults {
     /// One value for each sample: a score, or the difference between two variants.
     struct Column {
@@ -20,6 +21,8 @@ struct CategoryResults {
         var samples: [Sample]
         /// The categories that differ significantly from the rest.
         var distinct: [String] = []
+        /// By category, after the correction; missing for those that were not tested.
+        var pValues: [String: Double] = [:]
 
         func mean(in category: String?) -> Double? {
             Summary(samples.filter { category == nil || $0.category == category }.map(\.value))?.mean
@@ -42,11 +45,18 @@ struct CategoryResults {
         if columns.isEmpty {
             columns = metrics.flatMap { metric in suite.variants.compactMap { column(metric, of: $0) } }
         }
+        columns = columns.map(onCommonSamples)
         let tests = columns.map(pValues)
         let count = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
+        // The page has chosen its metrics among all. A single model has no other tests.
+        let shown = Double(metrics.count) / Double(max(1, suite.sections.videoMetrics.count))
+        let share =
+            suite.sections.report.ranking?.evidence.shares[.categories] ?? 1
+            / Double(suite.content.suiteCount)
         for index in columns.indices {
+            columns[index].pValues = tests[index].mapValues { $0 * count / (share * shown) }
             let column = columns[index]
-            columns[index].distinct = tests[index].filter { $0.value * count < Comparison.level }.keys
+            columns[index].distinct = column.pValues.filter { $0.value < Comparison.level }.keys
                 .sorted()
                 .filter { size(of: $0, in: column) > 1 }
                 .sorted { weight(of: $0, in: column) > weight(of: $1, in: column) }
@@ -77,12 +87,40 @@ struct CategoryResults {
         return samples.isEmpty ? nil : Column(metric: metric, system: system, samples: samples)
     }
 
-    /// By category, for those with enough samples.
+    /// Variants that stopped early have different numbers of samples, but a row of the table has one N.
+    private func onCommonSamples(_ column: Column) -> Column {
+        guard suite.content.isSequential(column.metric.id) else { return column }
+        var common = column
+        for other in columns where other.metric.id == column.metric.id {
+            let names = Set(other.samples.map(\.name))
+            common.samples.removeAll { !names.contains($0.name) }
+        }
+        return common
+    }
+
+    /// By category, for those with enough independent samples. The test does not allow for stopping early.
     private func pValues(_ column: Column) -> [String: Double] {
-        let test = RankSumTest(column.samples.map(\.value))
-        let members = Dictionary(grouping: column.samples.indices) { column.samples[$0].category }
-        return members.filter { min($1.count, column.samples.count - $1.count) >= Self.fewestSamples }
-            .mapValues(test.pValue(of:))
+        guard !suite.content.isSequential(column.metric.id) else { return [:] }
+        let groups = suite.content.sampleGroups
+        let units = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
+        let test = RankSumTest(units.map { Summary($0.map(\.value))?.mean ?? 0 })
+        let members = Dictionary(grouping: units.indices) { units[$0][0].category }
+        return members.filter { min($1.count, units.count - $1.count) >= Self.fewestSamples }.mapValues(
+            test.pValue(of:))
+    }
+
+    /// Those behind the marks.
+    var claims: [Claim] { columns.flatMap { column in column.distinct.map { claim(about: $0, in: column) } } }
+
+    private func claim(about category: String, in column: Column) -> Claim {
+        Claim(
+            kind: .category, metrics: [column.metric.id], variants: [column.system],
+            baselines: column.change?.contrast.baselines ?? [],
+            category: category, samples: column.samples.count,
+            test: Claim.Test(
+                method: "rank_sum", mean: column.mean(in: category) ?? 0,
+                baselineMean: column.mean(in: nil) ?? 0,
+                pValue: column.pValues[category] ?? 1))
     }
 
     /// The distance of a category from the others, in multiples of the metric's automatic margin.
@@ -131,7 +169,7 @@ struct CategoryResults {
             kind: .category, size: size(of: category, in: column), title: title,
             text:
                 "\(text(mean, in: column)) against \(text(overall, in: column)) overall, a significant difference.",
-            metric: metric)
+            metric: metric, claims: [claim(about: category, in: column)])
     }
 
     /// The column that orders the table and chooses the videos.
@@ -201,7 +239,7 @@ extension CategoryResults {
         let base =
             (suite.reference == .previous
             ? suite.variants.first : Set(baselines).count == 1 ? baselines[0] : nil)
-            .flatMap { leading.change == nil ? nil : column(metric, of: $0) }
+            .flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(onCommonSamples)
         let all = [base].compactMap(\.self) + shown
         func row(_ category: String?) -> [Table.Cell] {
             let name = category.map { Table.Cell(Phrase.abridged($0)) } ?? Table.Cell([.strong("All")])
@@ -229,7 +267,7 @@ extension CategoryResults {
                         + " tables for all metrics\(rows.count < ordered.count ? ", are" : "") in the "),
                 .reference("details", to: details), ".",
             ])
-        let conclusion = conclusion(leading, ordered: ordered, counts: counts)
+        let conclusion = conclusion(leading, ordered: ordered)
         return [.paragraph([.text("\(subject(leading, base: base)) \(conclusion)")]), .table(table)]
     }
 
@@ -250,7 +288,7 @@ extension CategoryResults {
         return "\(name) of \(owner), and \(others)."
     }
 
-    private func conclusion(_ leading: Column, ordered: [String], counts: [String: Int]) -> String {
+    private func conclusion(_ leading: Column, ordered: [String]) -> String {
         let isGain = leading.change != nil && leading.metric.sign * (leading.mean(in: nil) ?? 0) > 0
         let category = isGain ? ordered[ordered.count - 1] : ordered[0]
         let extreme =
@@ -263,8 +301,8 @@ extension CategoryResults {
         guard leading.distinct.isEmpty else {
             return "\(start), but only the marked differences are significant."
         }
-        return counts.values.allSatisfy({ $0 < Self.fewestSamples })
-            ? "\(start), but with so few samples in a category, this may be noise."
+        return leading.pValues.isEmpty
+            ? "\(start), but this may be noise: the categories could not be tested."
             : "\(start), but this may be noise: no category differs significantly from the others."
     }
 }

@@ -21,12 +21,10 @@ package struct Finding {
         case interaction
         /// An effect or a value differs in one category.
         case category
-        /// The winner may merely move less or be blurrier. The size is that of its lead.
-        case suspectLead
+        /// Two variants have the same videos.
+        case identical
         /// Raters of a blind study prefer one model.
         case preference
-        /// The best combination of several factors.
-        case best
         /// A cheaper variant is no worse than the baseline.
         case saving
         /// Doing nothing scores better, or all variants move far less than real videos.
@@ -50,13 +48,18 @@ package struct Finding {
     var factor: Factor?
     /// nil on the page of a single suite.
     var suite: String?
+    /// What it asserts. The facts among them that have a text undermine it, and are always printed with it.
+    package var claims: [Claim] = []
+    /// The differences behind its claims.
+    var leads: [Lead] = []
 
     /// The most findings on a page.
     private static let limit = 3
 
     var spans: [Span] {
         let place = suite.map { [Span.text(Phrase.abridged($0, to: 24) + ": ")] } ?? []
-        let rest = [text, remark].filter { !$0.isEmpty }.joined(separator: " ")
+        let rest = ([text, remark] + claims.compactMap(\.text)).filter { !$0.isEmpty }.joined(
+            separator: " ")
         return place + [.strong(title)] + (rest.isEmpty ? [] : [.text(" " + rest)])
     }
 
@@ -65,7 +68,7 @@ package struct Finding {
     /// How much a finding should change the reader's decision.
     ///
     /// What invalidates the numbers comes first. Effects follow by their size, from 40 at the margin to 80 at 32 times that.
-    /// A doubt about a lead stands directly behind it. Statements that nothing was found are last.
+    /// Statements that nothing was found are last.
     private var importance: Double {
         let effect = 40 + 8 * min(6, log2(max(1, size)))
         return switch kind {
@@ -74,13 +77,12 @@ package struct Finding {
         case .failures: 70 + 300 * min(0.2, size)
         case .events: 30 + 50 * size.squareRoot()
         case .effect, .condition: effect
-        case .suspectLead: effect - 0.001
         case .category: effect - 2
         case .interaction: effect - 10
         case .preference: 75
         case .stopping: 100
         case .saving: 65
-        case .best: 45
+        case .identical: 70
         case .stillness: 38
         case .equivalent: 20
         case .uncheckedLead: 15
@@ -105,12 +107,14 @@ package struct Finding {
         return ranked
     }
 
-    /// The first of ranked findings that fit into a number of words.
+    /// The first of ranked findings that fit into a number of words. Caveats do not count, so that they displace no effect.
     static func top(of ranked: [Finding], words: Int) -> [Finding] {
         var chosen: [Finding] = []
         // The dash of a list item counts as a word.
         func length(_ findings: [Finding]) -> Int {
-            findings.reduce(0) { $0 + 1 + Phrase.wordCount($1.plain) }
+            findings.reduce(0) {
+                $0 + 1 + Phrase.wordCount("\($1.suite ?? "") \($1.title) \($1.text) \($1.remark)")
+            }
         }
         for var finding in ranked.prefix(limit) {
             finding.remark = ""
@@ -126,12 +130,68 @@ package struct Finding {
     }
 }
 
+// MARK: - Suites that agree
+
+extension Finding {
+    /// Each finding once, for the first suite that has it. It names the others.
+    static func merged(_ findings: [Finding]) -> [Finding] {
+        var groups: [[Finding]] = []
+        // “Best” and “matters most” may head a group only if all its suites show that much.
+        for finding in findings.filter({ !$0.isSuperlative }) + findings.filter(\.isSuperlative) {
+            if let index = groups.firstIndex(where: { $0.allSatisfy(finding.agrees) }) {
+                groups[index].append(finding)
+            } else {
+                groups.append([finding])
+            }
+        }
+        return groups.map(merging)
+    }
+
+    private var isSuperlative: Bool { claims.contains { $0.kind == .best || $0.kind == .largestEffect } }
+
+    private func agrees(with other: Finding) -> Bool {
+        guard suite != other.suite, kind == other.kind else { return false }
+        guard !leads.isEmpty else { return title == other.title && text == other.text }
+        let contradicts = leads.contains { lead in
+            other.leads.contains { $0.metric.id == lead.metric.id && $0.winner != lead.winner }
+        }
+        let hasSamePairs = Set(leads.map(\.contrast)) == Set(other.leads.map(\.contrast))
+        let hasSameWinners =
+            title == other.title && Set(leads.map(\.winner)) == Set(other.leads.map(\.winner))
+        return !contradicts && (hasSamePairs && !other.isSuperlative || hasSameWinners)
+    }
+
+    private static func merging(_ alike: [Finding]) -> Finding {
+        var merged = alike[0]
+        guard alike.count > 1 else { return merged }
+        let metrics = Set(merged.leads.map(\.metric.id))
+        let places = alike.dropFirst().map { other in
+            let own = other.leads.map(\.metric).uniqued(by: \.id)
+            let scope =
+                Set(own.map(\.id)) == metrics
+                ? "" : " (\(Phrase.list(own.map(Phrase.name), atMost: 2, of: "metric")))"
+            return Phrase.abridged(other.suite ?? "", to: 24) + scope
+        }
+        merged.text += " Likewise in \(Phrase.list(places, atMost: 3, of: "suite"))."
+        merged.size = alike.map(\.size).max() ?? 0
+
+        for other in alike.dropFirst() {
+            for var claim in other.claims {
+                let isSaid = merged.claims.contains { $0.kind == claim.kind }
+                claim.text = isSaid ? nil : claim.text.map { "\(other.suite ?? ""): \($0)" }
+                merged.claims.append(claim)
+            }
+        }
+        return merged
+    }
+}
+
 extension PageSuite {
-    /// Everything that this suite offers, except for its categories. A finding quotes only values of `metrics` and `systems`.
+    /// Everything that this suite offers, except for its categories.
     var findings: [Finding] {
-        let effects = EffectFindings(self)
-        return circumstances + effects.findings + doubts(about: effects.leads) + stillness + preference
-            + saving
+        var effects = EffectFindings(self).findings
+        for index in effects.indices { effects[index].claims += caveats(about: effects[index].leads) }
+        return circumstances(beside: effects) + effects + doubts(beside: effects) + preference + saving
     }
 
     private var saving: [Finding] {
@@ -143,8 +203,9 @@ extension PageSuite {
             Finding(
                 kind: .saving, title: "\(labels[cheapest.system.id]) is enough:",
                 text:
-                    "it is no worse than \(labels[tradeOff.baseline.system.id]), with \(costs[0]) instead of \(costs[1]) "
-                    + "\(tradeOff.unit) per video.")
+                    "it is no worse than \(labels[tradeOff.baseline.system.id]) (within \(margin(of: tradeOff.metrics))), "
+                    + "with \(costs[0]) instead of \(costs[1]) \(tradeOff.unit) per video.",
+                claims: tradeOff.claims)
         ]
     }
 

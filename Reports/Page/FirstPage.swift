@@ -76,13 +76,44 @@ package struct FirstPage {
         let status = [Self.status(of: table.suites, names: names, missing: missing)].compactMap(\.self)
         ranked =
             status
-            + Finding.ranked(offered).filter { finding in
+            + Finding.ranked(Finding.merged(offered)).filter { finding in
                 defer { hasCategory = hasCategory || finding.kind == .category }
                 return finding.kind != .category || !hasCategory
             }
         let opening = "# \(self.title) " + Self.introduction(table.suites).map(\.plain).joined()
         findings = Finding.top(of: ranked, words: Self.wordsBeforeTable - Phrase.wordCount(opening))
     }
+
+    /// Those of the findings, then those that only a mark shows.
+    package var claims: [Claim] {
+        var all: [Claim] = []
+        for (number, finding) in zip(1..., findings) {
+            for var claim in finding.claims {
+                claim.finding = number
+                all.append(claim)
+            }
+        }
+        let stated = Set(findings.flatMap(\.claims))
+        return all + (table.claims + categories.flatMap(\.claims)).uniqued().filter { !stated.contains($0) }
+    }
+
+    /// The main table on its own, as Markdown, with N and the label of the weights.
+    package var tableText: String {
+        let document = Document([tableBlock(details: nil), .paragraph(Self.introduction(table.suites))])
+        // The rows of several suites have their statuses.
+        let status = table.suites.count == 1 ? table.suites[0].status : nil
+        return MarkdownRenderer(splitsTables: false).render(document.marked(status))
+    }
+
+    private func tableBlock(details: String?) -> Block {
+        guard !table.measures.isEmpty else {
+            return .paragraph(["No metric has a value; the details give the reasons."])
+        }
+        return .table(table.table(details: details))
+    }
+
+    /// What `--table` calls the main table.
+    package static let tableName = "main"
 
     /// Says which suites are not current. It always leads the page.
     private static func status(of suites: [PageSuite], names: [String], missing: [String]) -> Finding? {
@@ -145,10 +176,7 @@ package struct FirstPage {
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
         var blocks: [Block] = [.heading(1, title), .paragraph(Self.introduction(table.suites))]
         if !findings.isEmpty { blocks.append(.list(findings.map(\.spans))) }
-        blocks.append(
-            table.measures.isEmpty
-                ? .paragraph(["No metric has a value; the details give the reasons."])
-                : .table(table.table(details: links.details)))
+        blocks.append(tableBlock(details: links.details))
         blocks += totals
         if let chart { blocks.append(.figure(path: chart.path, alternative: chart.description, caption: [])) }
         blocks += categoryBlocks(links)

@@ -62,8 +62,9 @@ package struct MainTable {
     }
 
     /// With every metric and variant, however wide it gets.
-    package init(whole report: Report) {
-        let sections = ReportSections(report.titled)
+    package init(whole report: Report) { self.init(whole: ReportSections(report.titled)) }
+
+    init(whole sections: ReportSections) {
         let systems = sections.content.systems
         self.init(
             [Source(sections: sections)], sections.content.metrics.map { Measure(source: 0, metric: $0) },
@@ -138,23 +139,9 @@ extension MainTable {
         case worse = "▼"
         case different = "≠"
         case equivalent = "="
+        case identical = "≡"
         case undecided = "?"
         case untested = "°"
-
-        init(_ assessment: Assessment?) {
-            guard let assessment, assessment.isTested else {
-                self = .untested
-                return
-            }
-            self =
-                switch assessment.verdict {
-                case .better: .better
-                case .worse: .worse
-                case .higher, .lower: .different
-                case .equivalent: .equivalent
-                case .notEnoughData: .undecided
-                }
-        }
 
         /// It stays on the line of its number.
         var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
@@ -167,9 +154,31 @@ extension MainTable {
         guard suite.variants.count > 1, suite.hasVariant(system.id),
             suite.mean(system.id, metric) != nil
         else { return nil }
-        if let change = suite.change(to: system.id, in: metric) { return Mark(suite.test(change, metric)) }
-        return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
+        guard let change = suite.change(to: system.id, in: metric) else {
+            return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
+        }
+        guard let claim = suite.claim(change, metric) else {
+            return suite.test(change, metric)?.isTested == true ? .undecided : .untested
+        }
+        return switch claim.kind {
+        case .identical: .identical
+        case .equivalent: .equivalent
+        case .better: claim.variants == [system.id] ? .better : .worse
+        default: .different
+        }
     }
+
+    /// Those behind the marks.
+    var claims: [Claim] {
+        measures.flatMap { measure in
+            let suite = suites[measure.source]
+            let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
+            return changes.compactMap { suite.claim($0, measure.metric) }
+        }
+    }
+
+    /// Whether the values of a measure are mostly noise.
+    package func isNoise(_ measure: Measure) -> Bool { report(of: measure).isNoise(measure.metric) }
 
     /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
     package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
@@ -207,6 +216,7 @@ extension MainTable {
         let unit = metric.unit == "1" ? "" : " (\(metric.unit))"
         let suite = measure.suite.map { Phrase.abridged($0, to: 24) + ": " } ?? ""
         return suite + name + unit + metric.direction.arrow + (isUntested(measure) ? " °" : "")
+            + (isNoise(measure) ? " (mostly noise)" : "")
     }
 
     /// In a chain of removals, what each variant lacks besides the earlier ones.
@@ -256,17 +266,15 @@ extension MainTable {
         return table
     }
 
-    /// - Parameter details: the address of the page that has the other metrics and variants.
-    func table(details: String) -> Table {
+    /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
+    func table(details: String?) -> Table {
         var table = grid.explained(nil)
-        let isBold = table.rows.joined().contains { $0.emphasis == .best }
-        let bold = suites[0].sections.report.bold == .ties ? "best, or not significantly worse" : "best"
-        let sentences =
-            legend(hasVariantRows: layout == .variantRows)
-            + (isBold ? ["Bold: \(bold)."] : []) + [directions]
+        let sentences = legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
-            table.note += [.text(" \(omitted) in the "), .reference("details", to: details), "."]
+            table.note += [
+                .text(" \(omitted) in the "), details.map { .reference("details", to: $0) } ?? "details", ".",
+            ]
         }
         table.explanation = []
         table.weightsNote = ""
@@ -310,13 +318,33 @@ extension MainTable {
 
     /// What the marks mean, and why some variants have none.
     package func legend(hasVariantRows: Bool) -> [String] {
+        let marks =
+            hasVariantRows
+            ? markLegend(of: measures, unit: "row", previous: "the row above")
+            : markLegend(of: measures, unit: "column", previous: "the column to the left")
+        return marks + unranked
+    }
+
+    func boldLegend(of table: Table) -> [String] {
+        guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
+        return [
+            suites[0].sections.report.bold == .ties
+                ? "Bold: best, or not significantly worse." : "Bold: best value."
+        ]
+    }
+
+    /// - Parameters:
+    ///   - unit: what holds one variant.
+    ///   - previous: where the variant before it is.
+    func markLegend(of measures: [Measure], unit: String, previous: String) -> [String] {
         let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
         let compared = suites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
         let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
             .different: "significantly different",
-            .equivalent: "equivalent within \(margin)", .undecided: "undecided",
+            .equivalent: "equivalent within \(margin)", .identical: "identical videos",
+            .undecided: "undecided",
         ]
         let explained = Mark.allCases.filter(used.contains).compactMap { mark in
             meanings[mark].map { "\(mark.rawValue)\u{A0}\($0)" }
@@ -324,7 +352,7 @@ extension MainTable {
         let references = compared.grouped(by: \.reference).map { alike in
             let text =
                 switch alike[0].reference {
-                case .previous: hasVariantRows ? "the row above" : "the column to the left"
+                case .previous: previous
                 case .baseline(let id):
                     labels.isAblation && labels[id] == "Full model" ? "the full model" : labels[id]
                 case .best: "the best value of each metric"
@@ -334,17 +362,17 @@ extension MainTable {
         }
         let isChain = compared.contains { $0.reference == .previous }
         var sentences =
-            isChain ? ["Each \(hasVariantRows ? "row" : "column") removes one more component."] : []
+            isChain ? ["Each \(unit) removes one more component."] : []
         if !explained.isEmpty {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
         }
         if used.contains(.untested) {
             let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
-                .map { suites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
-            sentences.append("°\u{A0}Not tested: \(reasons.prefix(2).joined(separator: ". Also, ")).")
+                .uniqued(by: isNoise).map { suites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
+            sentences.append("°\u{A0}Not tested: \(reasons.joined(separator: ". Also, ")).")
         }
-        return sentences + unranked
+        return sentences
     }
 
     private var unranked: [String] {
@@ -363,9 +391,13 @@ extension MainTable {
 }
 
 extension PageSuite {
+    fileprivate func claim(_ change: Change, _ metric: MetricInfo) -> Claim? {
+        test(change, metric).flatMap { Claim(change.contrast, in: metric, test: $0) }
+    }
+
     /// `±1 %`, or words if the metrics have different margins.
     func margin(of metrics: [MetricInfo]) -> String {
-        let words = (content.margins ?? Margins()).words(for: metrics)
+        let words = content.pageMargins.words(for: metrics)
         return words.contains("(") ? "each metric's margin" : words
     }
 

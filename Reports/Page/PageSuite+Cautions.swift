@@ -2,8 +2,9 @@ import Statistics
 
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.
 extension PageSuite {
-    var circumstances: [Finding] {
-        [unfinished, sections.stoppingFinding, unlike, failures, shortage, events].compactMap(\.self)
+    func circumstances(beside effects: [Finding]) -> [Finding] {
+        [unfinished, sections.stoppingFinding, unlike(beside: effects), failures, shortage, events]
+            .compactMap(\.self)
     }
 
     /// The number of videos that the run should have.
@@ -29,8 +30,10 @@ extension PageSuite {
             kind: .unfinished, title: "Unfinished:", text: "\(fraction(count)) are not scored yet.")
     }
 
-    private var unlike: Finding? {
-        let all = sections.comparisons.unlike
+    private func unlike(beside effects: [Finding]) -> Finding? {
+        let namesFormat = effects.max { $0.size < $1.size }?.claims.contains { $0.kind == .format } == true
+        let said: [BasisDifference.Kind] = namesFormat ? [.size, .rate] : []
+        let all = sections.report.unlike.filter { !$0.differences.map(\.kind).allSatisfy(said.contains) }
         guard !all.isEmpty else { return nil }
         let kinds = all.flatMap(\.differences).map(\.kind.rawValue).uniqued()
         return Finding(
@@ -103,131 +106,108 @@ extension PageSuite {
     }
 }
 
-// MARK: - Blurry and static videos
+// MARK: - What undermines a lead
 
 extension PageSuite {
-    private typealias Lead = EffectFindings.Lead
-
     private var dynamicDegree: MetricInfo? {
         sections.scoredMetrics.first { $0.name == Weakness.still.measure }
     }
 
-    func doubts(about leads: [EffectFindings.Lead]) -> [Finding] {
-        let motions = leads.isEmpty ? [:] : pixelMotions
-        var findings: [Finding] = []
-        var unchecked: [Lead] = []
-        for won in leads.sorted(by: { $0.size > $1.size }).grouped(by: \.winner) {
-            let doubts = won.compactMap { lessMotion($0, motions) ?? loss(behind: $0) }
-            if let first = doubts.first {
-                findings.append(first)
-            } else {
-                unchecked += won.filter { !uncheckedWeaknesses($0).isEmpty }
+    /// The facts to print beside some leads, one of each kind.
+    func caveats(about leads: [Lead]) -> [Claim] {
+        func fact(_ kind: Claim.Kind, _ words: (Lead) -> String?) -> Claim? {
+            for lead in leads {
+                guard let text = words(lead) else { continue }
+                return Claim(
+                    kind: kind, metrics: [lead.metric.id], variants: lead.contrast.variants,
+                    baselines: lead.contrast.baselines, text: text)
             }
+            return nil
         }
-        guard !unchecked.isEmpty else { return findings }
-        let missing = unchecked.flatMap(uncheckedWeaknesses).filter {
-            !sections.scoredMetrics.contains(where: $0.isRuledOut)
-        }
-        let advice = missing.isEmpty ? "" : "Measure \(Phrase.list(missing.map(\.measure).uniqued())), too."
-        let favoured = names(unchecked.map(\.metric).uniqued()).withCapital
-        return findings
-            + [
-                Finding(
-                    kind: .uncheckedLead, title: "\(favoured) can favour blurry or static videos.",
-                    text: advice)
-            ]
+        let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
+
+        return [
+            fact(.format) { lead in
+                content.formatDifference(lead.winner, lead.loser).map {
+                    "The videos differ (\($0)), which may explain this."
+                }
+            },
+            fact(.lessMotion, lessMotion),
+            fact(.control) {
+                beaten.contains($0.metric) ? "A still image scores even better in \(names(beaten))." : nil
+            },
+            fact(.oneSample) { lead in
+                lead.test.dominantSample.map {
+                    "One sample (\(Phrase.abridged($0))) makes most of the difference in \(name(lead.metric))."
+                }
+            },
+            fact(.weights) { lead in
+                let kinds = leads.compactMap(\.metric.weights).filter { $0 != .official }.uniqued()
+                guard let weights = lead.metric.weights, weights != .official else { return nil }
+                return "Scored with \(Phrase.list(kinds.map(\.rawValue))) weights."
+            },
+        ].compactMap(\.self)
     }
 
-    /// By system: the mean change of 8-bit pixel values from frame to frame. Glitches, cuts and the like are no motion.
-    private var pixelMotions: [String: Double] {
-        let smooth = content.timelines.filter {
-            ($0.events ?? []).allSatisfy { [.freeze, .blank].contains($0.kind) }
-        }
-        return Dictionary(grouping: smooth, by: \.video.system).compactMapValues { timelines in
-            Summary(timelines.compactMap { $0.motion.flatMap { Summary($0.values)?.mean } }.sorted())?.mean
-        }
-    }
-
-    private func lessMotion(_ lead: Lead, _ motions: [String: Double]) -> Finding? {
+    private func lessMotion(behind lead: Lead) -> String? {
         guard Weakness.still.improves(lead.metric) else { return nil }
-        let change = Change(from: lead.loser, to: lead.winner, step: nil)
-        var finding = Finding(
-            kind: .suspectLead, size: lead.size,
-            title: "\(labels[lead.winner]) may lead in \(name(lead.metric)) only because it moves less.",
-            text: "",
-            metric: lead.metric)
-        if let metric = dynamicDegree, let test = test(change, metric) {
-            if test.lead < 0 {
-                let values = " (\(value(lead.winner, metric)) against \(value(lead.loser, metric)))"
-                let isShown = shows(change) && metrics.contains(metric)
-                finding.text = "Its dynamic degree is significantly lower\(isShown ? values : "")."
-                return finding
-            }
-            // Noise changes pixels, too. A winner that has as much optical flow is not the more static one.
-            if test.difference >= 0, RangeEnd.reached(by: [test.mean], range: metric.range) != .floor {
-                return nil
-            }
+        func sentence(_ ratio: Double, of measure: String) -> String {
+            let percent = NumberFormat.fixed(ratio, decimals: 0, scale: 100)
+            return
+                "“\(labels[lead.winner])” moves less (\(percent) % of the \(measure)), which flatters \(name(lead.metric))."
         }
-        guard let own = motions[lead.winner], let other = motions[lead.loser],
-            other >= VideoDefect.leastMotion,
-            own < VideoDefect.veryLowMotion * other
-        else { return nil }
-        finding.text = "Its frames change less than half as much as those of \(labels[lead.loser])."
-        return finding
+        if let ratio = VideoDefect.motionRatio(of: lead.winner, against: lead.loser, in: content) {
+            return sentence(ratio, of: "pixel change")
+        }
+        guard let metric = dynamicDegree, let loss = self.lead(of: lead.contrast.reversed, in: metric) else {
+            return nil
+        }
+        return sentence(loss.test.baselineMean / loss.test.mean, of: name(metric))
     }
 
-    /// A significant loss in a metric that blurry or static videos make worse.
-    private func loss(behind lead: Lead) -> Finding? {
-        let lost = Weakness.all.filter { $0.improves(lead.metric) }.flatMap { checks(of: $0, lead) }
-            .filter { $0.test.lead < 0 }.map(\.metric).uniqued()
-        guard !lost.isEmpty else { return nil }
+    private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {
+        guard let control = content.systems.first(where: { $0.isControl == true }),
+            let own = mean(control.id, metric),
+            metric.direction != .neither, !sections.report.isNoise(metric)
+        else { return false }
+        let means = variants.compactMap { mean($0, metric) }
+        return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }
+    }
+
+    /// Warnings about blurry and static videos that the caveats of these findings do not give.
+    func doubts(beside findings: [Finding]) -> [Finding] {
+        let namesControl = findings.flatMap(\.claims).contains { $0.kind == .control }
+        let unexplained = findings.filter { !$0.claims.contains { $0.kind == .lessMotion } }
+        return [namesControl ? nil : control, slowerThanReal, unchecked(unexplained.flatMap(\.leads))]
+            .compactMap(\.self)
+    }
+
+    /// Names the leads that a weakness could explain which no metric of the run would reveal.
+    private func unchecked(_ leads: [Lead]) -> Finding? {
+        let unmeasured = Weakness.all.filter { weakness in
+            leads.contains { weakness.improves($0.metric) }
+                && !sections.scoredMetrics.contains {
+                    weakness.isRuledOut(by: $0) && !sections.report.isNoise($0)
+                }
+        }
+        guard !unmeasured.isEmpty else { return nil }
+        let favoured = leads.map(\.metric).uniqued().filter { metric in
+            unmeasured.contains { $0.improves(metric) }
+        }
         return Finding(
-            kind: .suspectLead, size: lead.size,
-            title:
-                "\(labels[lead.winner]) may lead in \(name(lead.metric)) only through blurry or static videos.",
-            text: "It is significantly worse in \(names(lost)).", metric: lead.metric)
+            kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour blurry or static videos.",
+            text: "Measure \(Phrase.list(unmeasured.map(\.measure))), too.")
     }
-
-    private struct Check {
-        var metric: MetricInfo
-        var test: Assessment
-    }
-
-    /// The tests of the metrics that would reveal a weakness of the winner.
-    private func checks(of weakness: Weakness, _ lead: Lead) -> [Check] {
-        sections.scoredMetrics.filter(weakness.isShown).compactMap { metric in
-            guard let test = test(Change(from: lead.loser, to: lead.winner, step: nil), metric), test.isTested
-            else { return nil }
-            // 0 % motion does not show that a video moves, even if no other model reaches more.
-            let isAtFloor =
-                metric.direction != .lower && RangeEnd.reached(by: [test.mean], range: metric.range) == .floor
-            return isAtFloor && test.lead >= 0 ? nil : Check(metric: metric, test: test)
-        }
-    }
-
-    /// The weaknesses that could explain a lead and that no tested metric would reveal.
-    private func uncheckedWeaknesses(_ lead: Lead) -> [Weakness] {
-        Weakness.all.filter { weakness in
-            weakness.improves(lead.metric)
-                && !checks(of: weakness, lead).map(\.metric).contains(where: weakness.isRuledOut)
-        }
-    }
-
-    var stillness: [Finding] { [control, slowerThanReal].compactMap(\.self) }
 
     /// Says in which metrics doing nothing scores best.
     private var control: Finding? {
-        guard let control = content.systems.first(where: { $0.isControl == true }) else { return nil }
-        let won = metrics.filter { metric in
-            guard metric.direction != .neither, let own = mean(control.id, metric),
-                let best = design.variants.compactMap({ mean($0.id, metric) }).map({ metric.sign * $0 }).max()
-            else { return false }
-            return metric.sign * own > best
-        }
+        let variants = design.variants.map(\.id)
+        let won = metrics.filter { isBeatenByControl(variants, in: $0) }
         guard !won.isEmpty else { return nil }
         return Finding(
             kind: .stillness, title: "A still image scores better than every \(sections.noun)",
-            text: "in \(names(won)), so a better value there need not mean better videos.")
+            text: "in \(names(won)), so a better value there need not mean better videos.",
+            claims: [Claim(kind: .control, metrics: won.map(\.id), variants: variants)])
     }
 
     private var slowerThanReal: Finding? {
@@ -245,6 +225,11 @@ extension PageSuite {
                 "\(isAlone ? "\(labels[most]) moves" : "All \(sections.noun)s move") less than the real clips",
             text:
                 "(dynamic degree \(isAlone ? "" : "up to ")\(value(most, metric)) against \(value(real.id, metric))), "
-                + "which flatters consistency.")
+                + "which flatters consistency.",
+            claims: [
+                Claim(
+                    kind: .lessMotion, metrics: [metric.id], variants: design.variants.map(\.id),
+                    baselines: [real.id])
+            ])
     }
 }

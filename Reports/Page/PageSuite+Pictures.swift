@@ -11,7 +11,9 @@ extension PageSuite {
     ///
     /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
-        let featured = (findings.compactMap(\.metric) + metrics).uniqued()
+        let featured = (findings.compactMap(\.metric) + metrics).uniqued().filter {
+            !sections.report.isNoise($0)
+        }
         let weights = ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
         let label = (name.map { " · " + $0 } ?? "") + weights
         let ordered = design.variedSettings.filter(\.isOrdered)
@@ -52,7 +54,7 @@ extension PageSuite {
             rows: rows.map(ReportSections.title), panels: changes.map(title),
             points: rows.map { metric in
                 changes.map { change in
-                    test(change, metric).map {
+                    sections.testWithInterval(change.contrast, metric).map {
                         IntervalChart.Point(
                             metric: metric, value: $0.difference, interval: $0.isTested ? $0.interval : nil,
                             text: NumberFormat.signed($0.difference, of: metric), verdict: $0.verdict)
@@ -114,7 +116,7 @@ extension PageSuite {
             .mapValues { Dictionary($0.map { ($0.sample, $0) }, uniquingKeysWith: min) }
         let available = systems.filter { videos[$0.id] != nil }
         let wanted =
-            [sections.baseline, leading?.change?.baseline, leading?.system].compactMap(\.self)
+            [content.baseline(), leading?.change?.baseline, leading?.system].compactMap(\.self)
             + available.filter { $0.isReal == true }.map(\.id) + [sections.lastCheckpoint].compactMap(\.self)
             + (leading.map { changes(in: $0.metric) } ?? []).map(\.variant)
             + available.map(\.id)

@@ -26,6 +26,8 @@ struct PageSuite {
         }
 
         init(_ step: Design.Step) { self.init(from: step.baseline, to: step.variant, step: step) }
+
+        var contrast: VariantContrast { VariantContrast(variant, against: baseline) }
     }
 
     /// nil on the page of a single suite.
@@ -55,7 +57,9 @@ struct PageSuite {
         variants = systems.filter(\.competes).map(\.id)
         let places = Dictionary(zip(variants, 0...)) { first, _ in first }
         self.places = places
-        bestVariants = sections.content.metrics.reduce(into: [:]) { $0[$1.id] = sections.best(in: $1) }
+        bestVariants = sections.content.metrics.reduce(into: [:]) {
+            $0[$1.id] = sections.bestFirst(in: $1).first
+        }
         let removals = Set(
             sections.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
         let positions = columns.indices.filter { places[columns[$0].id] != nil }
@@ -65,7 +69,7 @@ struct PageSuite {
         let isSequential = metrics.contains { sections.content.isSequential($0.id) }
         if isChain, variants.count > 2 {
             reference = .previous
-        } else if let baseline = sections.baseline, variants.contains(baseline),
+        } else if let baseline = sections.content.baseline(), variants.contains(baseline),
             variants.count == 2 || labels.isAblation || isSequential
         {
             reference = .baseline(baseline)
@@ -93,15 +97,26 @@ struct PageSuite {
         NumberFormat.cell(mean(system, metric), of: metric)
     }
 
-    func test(_ change: Change, _ metric: MetricInfo) -> Assessment? {
-        sections.comparisons.assessment(of: change.variant, against: change.baseline, in: metric.id)
+    func test(_ change: Change, _ metric: MetricInfo) -> Assessment? { test(change.contrast, metric) }
+
+    func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
+        sections.report.test(contrast, metric)
+    }
+
+    /// Whether any comparison of the page could be tested.
+    var hasTests: Bool {
+        metrics.contains { metric in changes(in: metric).contains { test($0, metric)?.isTested == true } }
     }
 
     func hasVariant(_ id: String) -> Bool { places[id] != nil }
 
     func hasBest(in metric: MetricInfo) -> Bool { bestVariants[metric.id] != nil }
 
-    func shows(_ change: Change) -> Bool { hasVariant(change.baseline) && hasVariant(change.variant) }
+    func shows(_ change: Change) -> Bool { shows(change.contrast) }
+
+    func shows(_ contrast: VariantContrast) -> Bool {
+        (contrast.variants + contrast.baselines).allSatisfy(hasVariant)
+    }
 
     /// The comparison behind the mark of a cell; nil for the reference itself.
     func change(to variant: String, in metric: MetricInfo) -> Change? {
@@ -141,33 +156,27 @@ extension ReportSections {
     /// With more metrics than these, the page shows the main ones.
     private static let fewMetrics = 12
 
-    /// The variant that the others are measured against: the one that an early-stopping run names, the full model, a model
-    /// called “baseline”, or the first.
-    var baseline: String? {
-        let systems = content.systems.filter(\.competes)
-        let full = systems.first?.toggles == nil ? nil : systems.first { $0.toggles == Ablation() }
-        let named = systems.first(where: \.isCalledBaseline)
-        return content.stopping?.pairs.first?.baseline ?? (named ?? full ?? systems.first)?.id
-    }
-
     /// nil unless the variants are checkpoints of a training run.
     var lastCheckpoint: String? {
         design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
     }
 
-    /// The ranked system with the best mean, whether or not its lead is significant.
-    func best(in metric: MetricInfo, among isIncluded: (String) -> Bool = { _ in true }) -> String? {
-        guard metric.direction != .neither, !content.isSequential(metric.id) else { return nil }
-        let groups = (aggregates.common[metric.id]?.systems ?? []).filter(isIncluded).compactMap {
-            aggregates.group(system: $0, metric: metric.id)
-        }
-        return groups.max { metric.sign * $0.summary.mean < metric.sign * $1.summary.mean }?.system
+    /// Ids of the ranked systems, whether or not their order is significant. Means of runs that stop early are not ranked.
+    func bestFirst(in metric: MetricInfo) -> [String] {
+        content.isSequential(metric.id) ? [] : aggregates.bestFirst(in: metric).map(\.system)
     }
 
-    /// Ids of the metrics in which some variants differ significantly, by more than the margin.
+    /// Ids of the metrics in which some variant differs from the best, or else from the baseline.
     var differingMetrics: Set<String> {
-        Set(comparisons.all.filter { $0.verdict?.isDifference == true }.map(\.metric))
-            .union(comparisons.contrasts.filter(\.assessment.verdict.isDifference).map(\.metric))
+        let differing = scoredMetrics.filter { metric in
+            guard let reference = bestFirst(in: metric).first ?? content.baseline() else { return false }
+            return design.variants.contains {
+                $0.id != reference
+                    && report.test(VariantContrast($0.id, against: reference), metric)?.verdict.isDifference
+                        == true
+            }
+        }
+        return Set(differing.map(\.id))
     }
 
     /// The metrics that the page shows if it has room.
@@ -184,7 +193,7 @@ extension ReportSections {
 
     /// Ids of the systems that a page cannot do without: the baseline, the best in each metric, real videos and controls.
     func essentialSystems(for metrics: [MetricInfo]) -> [String] {
-        ([baseline] + metrics.map { best(in: $0) } + [lastCheckpoint]).compactMap(\.self)
+        ([content.baseline()] + metrics.map { bestFirst(in: $0).first } + [lastCheckpoint]).compactMap(\.self)
             + content.systems.filter { !$0.competes }.map(\.id)
     }
 

@@ -98,7 +98,11 @@ struct SetUp {
                     "\(count.affected ?? 0) of \(CountText.text(count.inspected, "video"))\(owner)\(place(suite))"
                     + (count == counts[0] ? ": \(videos)" : "")
             }
-            return texts + (counts.count > Self.mostNotes ? ["fewer or as many of others"] : [])
+            return texts
+                + (counts.count > Self.mostNotes
+                    ? [
+                        "\(CountText.text(counts.count - Self.mostNotes, "more \(suite.sections.noun)")) in the details"
+                    ] : [])
         }
         return listed(entries)
     }
@@ -111,16 +115,12 @@ struct SetUp {
     }
 
     private var tests: String {
-        let compared = suites.filter { suite in
-            suite.metrics.contains { metric in
-                suite.changes(in: metric).contains { suite.test($0, metric)?.isTested == true }
-            }
-        }
-        guard !compared.isEmpty else { return "" }
-        let method =
-            compared.contains { $0.content.stopping != nil }
-            ? "sequential" : "with Holm's correction in each metric"
-        return "paired by sample and seed, p < \(NumberFormat.exact(Comparison.level)), \(method)"
+        guard suites.contains(where: \.hasTests) else { return "" }
+        let method = suites.contains { $0.content.stopping != nil } ? "sequential, paired" : "paired"
+        let scope =
+            suites[0].content.suiteCount > 1 ? "comparisons, metrics and suites" : "comparisons and metrics"
+        return
+            "\(method) by sample and seed, with one error rate of \(NumberFormat.short(100 * Comparison.level)) % for all \(scope)"
     }
 
     private var notes: String {

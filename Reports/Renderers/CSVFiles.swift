@@ -64,7 +64,7 @@ package struct TablesCSV: Sendable {
 
     package func render(_ table: Table) -> String {
         var header = table.columns.map { $0.csvTitle ?? $0.title }
-        var rows = table.rows.map { $0.map(\.csvText) }
+        var rows = (table.csvRows ?? table.rows).map { $0.map(\.csvText) }
         if let additions = table.csvAdditions {
             header += additions.titles
             rows = zip(rows, additions.cells).map(+) + additions.rows

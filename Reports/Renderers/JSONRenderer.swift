@@ -39,6 +39,8 @@ package struct JSONRenderer: Sendable {
         /// Those of them that remove a component, and the effects of a factorial ablation; omitted if there are none.
         package var contrasts: [Contrast]?
         package var effects: [FactorialEffect]?
+        /// What the first page asserts; nil in files of earlier versions.
+        package var claims: [Claim]?
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
@@ -49,7 +51,9 @@ package struct JSONRenderer: Sendable {
     }
 
     /// Everything but the values of single videos.
-    package func summary(of report: Report) -> Record {
+    ///
+    /// - Parameter page: that of the report, if it is built already.
+    package func summary(of report: Report, page: FirstPage? = nil) -> Record {
         let ranking = report.ranking?.systems
         let planned = report.comparisons.contrasts
         let removals = planned.filter { $0.step.component != nil }
@@ -70,12 +74,13 @@ package struct JSONRenderer: Sendable {
             vbenchScores: report.vbenchScores.isEmpty ? nil : report.vbenchScores,
             factors: report.design.factors.isEmpty ? nil : report.design.records,
             plannedComparisons: planned.isEmpty ? nil : planned, contrasts: removals.isEmpty ? nil : removals,
-            effects: report.comparisons.effects.isEmpty ? nil : report.comparisons.effects)
+            effects: report.comparisons.effects.isEmpty ? nil : report.comparisons.effects,
+            claims: (page ?? FirstPage(report)).claims)
     }
 
-    package func render(_ report: Report) throws -> String {
+    package func render(_ report: Report, page: FirstPage? = nil) throws -> String {
         let encoder = CanonicalJSON.encoder(.readableSnakeCase)
-        var text = String(decoding: try encoder.encode(summary(of: report)), as: UTF8.self) + "\n"
+        var text = String(decoding: try encoder.encode(summary(of: report, page: page)), as: UTF8.self) + "\n"
         text = try JSONPieces.filling("curves", with: report.content.curves, in: text, depth: 2, by: encoder)
         return try JSONPieces.filling("scores", with: report.content.scores, in: text, depth: 2, by: encoder)
     }

@@ -100,6 +100,7 @@ enum LaTeXText {
         // Signs of the reports that text fonts lack.
         "↑": "$\\uparrow$", "↓": "$\\downarrow$", "→": "$\\to$", "−": "$-$", "×": "$\\times$",
         "±": "$\\pm$", "∞": "$\\infty$", "≥": "$\\geq$", "≤": "$\\leq$",
+        "▲": "$\\bigtriangleup$", "▼": "$\\bigtriangledown$", "≠": "$\\neq$", "≡": "$\\equiv$",
         "✓": "$\\checkmark$", "✗": "$\\times$", "†": "\\dag{}", "‡": "\\ddag{}",
         "τ": "$\\tau$", "σ": "$\\sigma$", "ρ": "$\\rho$", "₀": "$_0$", "²": "$^2$", "…": "\\ldots{}",
         "–": "--", "—": "---", "“": "``", "”": "''", "‘": "`", "’": "'", "\u{a0}": "~", "·": "$\\cdot$",

@@ -5,14 +5,47 @@ extension ReportSections {
     private static let printedPlannedPairs = 48
     private static let printedPairs = 10
 
+    /// Chooses the test that a cell shows, given the one of ``Comparisons``.
+    typealias Judge = (Assessment, VariantContrast, MetricInfo) -> Assessment
+
+    /// A table with the verdicts of the first page. Programs read its CSV file, which keeps those of ``Comparisons``.
+    func tested(_ make: (Judge) -> Table?) -> Table? {
+        var table = make(withPageVerdict)
+        table?.csvRows = make { own, _, _ in own }?.rows
+        return table
+    }
+
+    /// The page's test of a pair, with the uncorrected interval that charts and tables show.
+    func testWithInterval(_ pair: VariantContrast, _ metric: MetricInfo) -> Assessment? {
+        let own = comparisons.assessment(of: pair.variants[0], against: pair.baselines[0], in: metric.id)
+        return own.map { withPageVerdict($0, pair, metric) } ?? report.test(pair, metric)
+    }
+
+    private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
+        -> Assessment
+    {
+        guard var test = report.test(contrast, metric) else { return own }
+        test.interval = test.interval ?? own.interval
+        test.differences = own.differences
+        return test
+    }
+
     /// Whether systems differ: one column for each pair, one row for each metric.
     var differences: [Block] {
+        tested(differenceTable).map { [.heading(2, "Differences between \(noun)s"), .table($0)] } ?? []
+    }
+
+    private func differenceTable(_ judge: Judge) -> Table? {
         let pairs = shownPairs
         func assessments(_ metric: MetricInfo) -> [Assessment?] {
-            pairs.map { comparisons.assessment(of: $0.system, against: $0.baseline, in: metric.id) }
+            pairs.map { pair in
+                comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id).map {
+                    judge($0, VariantContrast(pair.system, against: pair.baseline), metric)
+                }
+            }
         }
         let metrics = scoredMetrics.filter { assessments($0).contains { $0 != nil } }
-        guard !metrics.isEmpty else { return [] }
+        guard !metrics.isEmpty else { return nil }
         let compared = content.systems.filter(\.competes)
         /// A, B, C … for the systems that are compared.
         func letter(_ id: String) -> String {
@@ -27,11 +60,7 @@ extension ReportSections {
         let omitted = comparisons.pairs.count - pairs.count
         let sentences =
             ["\(names).", "Tests: \(methods(of: shown))."]
-            + VerdictLegend(shown, margins: content.margins, metrics: metrics).sentences
-            + [
-                content.margins == nil
-                    ? Margins.advice(metrics) { assessments($0).compactMap(\.self).first } : nil
-            ].compactMap(\.self)
+            + VerdictLegend(shown, of: content, metrics: metrics).sentences
             + (omitted > 0
                 ? [CountText.text(omitted, "more pair is", "more pairs are") + " in report.json."] : [])
         var table = Table(
@@ -57,11 +86,11 @@ extension ReportSections {
                     return cell(test, of: metric, pair).csvText
                 }
             })
-        return [.heading(2, "Differences between \(noun)s"), .table(table)]
+        return table
     }
 
     /// The planned comparisons, and the pairs that these do not cover.
-    var shownPairs: [Comparisons.Pair] {
+    private var shownPairs: [Comparisons.Pair] {
         let planned = design.steps.map(Comparisons.Pair.init)
             .filter { comparisons.hasTested($0.system, $0.baseline) }.prefix(Self.printedPlannedPairs)
         let others = comparisons.pairs.filter { !$0.isCovered(by: design) }
@@ -75,13 +104,9 @@ extension ReportSections {
         guard !methods.contains(.confidenceSequence) else {
             return "confidence sequences, each up to the test that decided it"
         }
-        let drawn = PairedPermutationTest()
-        let patterns =
-            methods.contains(.drawnPermutation)
-            ? "\(drawn.draws) draws, seed \(drawn.seed)" : "all permutations"
         return [
             methods == [.jackknife]
-                ? nil : "two-sided sign-flip permutation of scores paired by sample and seed (\(patterns))",
+                ? nil : "max-t sign-flip permutation of scores paired by sample and seed",
             methods.contains(.jackknife) ? "paired delete-block jackknife for distribution metrics" : nil,
         ].compactMap(\.self).joined(separator: "; ")
     }

@@ -81,11 +81,10 @@ extension ReportSections {
         let names = FactorNames(content.systems, design)
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
-            bestTable(names), contrastTable(steps.filter { $0.component == nil }),
-            contrastTable(steps.filter { $0.component != nil }), effectTable,
+            bestTable(names), tested { contrastTable(steps.filter { $0.component == nil }, $0) },
+            tested { contrastTable(steps.filter { $0.component != nil }, $0) }, tested(effectTable),
         ]
-        let best = bestConclusion.map { [Block.paragraph($0)] } ?? []
-        return [.heading(2, names.heading), .table(variantTable(names))] + best
+        return [.heading(2, names.heading), .table(variantTable(names))]
             + charts.factors.flatMap(figure)
             + tables.compactMap(\.self).map(Block.table) + comparisonWithPaper + costs
     }
@@ -93,6 +92,26 @@ extension ReportSections {
     /// Whether systems differ in the components of their generator.
     func isAblation(_ systems: [System]) -> Bool {
         systems.allSatisfy { $0.toggles != nil } && Set(systems.map(\.toggles)).count > 1
+    }
+
+    /// nil unless a setting or the training step varies.
+    private func bestTable(_ names: FactorNames) -> Table? {
+        let rows = scoredMetrics.compactMap { metric -> [Table.Cell]? in
+            let order = bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
+            guard order.count > 1, !design.variedSettings.isEmpty else { return nil }
+            let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }
+            let isTested = tests.allSatisfy { $0?.isTested == true }
+            let close = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
+            let others = content.systems.filter { close.contains($0.id) }.map(\.title)
+            let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
+            return [Self.title(metric), content.title(of: order[0]), isTested ? tied : "not tested"].map {
+                Table.Cell($0)
+            }
+        }
+        guard !rows.isEmpty else { return nil }
+        return Table(
+            Table.Names("best-\(names.noun)s"), "The best \(names.noun) in each metric.",
+            "Tied: not significantly worse than it.", Table.texts("Metric", "Best value", "Tied"), rows)
     }
 
     private func variantTable(_ names: FactorNames) -> Table {
@@ -127,7 +146,29 @@ extension ReportSections {
         table.keyColumns = 1 + levels.count
         table.turnsToFit = true
         if names.table.name == "ablation" { table.csvAdditions = earlierColumns(of: table, systems, metrics) }
-        return table.explained(report.bold)
+        return withMarks(table.explained(nil), systems, metrics)
+    }
+
+    /// Gives the cells of the variants' table the marks of the first page.
+    private func withMarks(_ plain: Table, _ systems: [System], _ metrics: [MetricInfo]) -> Table {
+        let main = MainTable(whole: self)
+        // The table's note names the others.
+        let tested = main.measures.filter { !main.isUntested($0) }
+        var table = plain
+        table.csvRows = plain.rows
+        for (column, metric) in zip((plain.keyColumns ?? 1)..., metrics) {
+            guard let measure = tested.first(where: { $0.metric.id == metric.id }) else { continue }
+            for (row, system) in systems.enumerated() {
+                table.rows[row][column].emphasis = main.cell(measure, system).emphasis
+                table.rows[row][column].remarks.other = main.mark(measure, system)?.suffix ?? ""
+                table.rows[row][column].remarks.isUntested = false
+            }
+        }
+        let legend =
+            main.markLegend(of: tested, unit: "variant", previous: "the variant before")
+            + main.boldLegend(of: table)
+        table.explanation += legend.map { .text(" " + $0) }
+        return table
     }
 
     /// What the ablation's CSV file had in earlier versions: other titles for its first columns, the costs, and the paper's rows.
@@ -187,7 +228,7 @@ extension ReportSections {
 
 extension ReportSections {
     /// - Parameter steps: either all remove a component, or none does.
-    private func contrastTable(_ steps: [Design.Step]) -> Table? {
+    private func contrastTable(_ steps: [Design.Step], _ judge: Judge) -> Table? {
         let wanted = Set(steps)
         let shown = comparisons.contrasts.filter { contrast in
             wanted.contains(contrast.step) && scoredMetrics.contains { $0.id == contrast.metric }
@@ -195,22 +236,25 @@ extension ReportSections {
         let metrics = scoredMetrics.filter { metric in shown.contains { $0.metric == metric.id } }
         guard !metrics.isEmpty else { return nil }
         let removesComponents = steps[0].component != nil
+        var tests: [Assessment] = []
         let byStep = Dictionary(grouping: shown, by: \.step)
         let weights = Dictionary(content.systems.map { ($0.id, $0.weights) }) { first, _ in first }
         let rows = steps.map { step in
             let change = removesComponents ? step.factor : "\(step.factor) \(step.from) → \(step.to)"
             return [Table.Cell(change), Table.Cell(titles[step.baseline] ?? step.baseline)]
                 + metrics.map { metric in
-                    guard let found = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
+                    guard let own = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
                     else {
                         return Table.Cell("not tested")
                     }
+                    let found = judge(own, VariantContrast([step]), metric)
+                    tests.append(found)
                     return Table.Cell(
                         [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
                         weights: [weights[step.baseline] ?? nil, metric.weights])
                 }
         }
-        let legend = VerdictLegend(shown.map(\.assessment), margins: content.margins, metrics: metrics)
+        let legend = VerdictLegend(tests, of: content, metrics: metrics)
         let isComplete = shown.count == rows.count * metrics.count
         let gaps =
             isComplete ? [] : ["Not tested, without a number: the two variants do not have the same videos."]
@@ -227,20 +271,27 @@ extension ReportSections {
         ).explained(nil)
     }
 
-    private var effectTable: Table? {
+    private func effectTable(_ judge: Judge) -> Table? {
         let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id }
         }
         guard !metrics.isEmpty else { return nil }
         let designs = design.factorials
+        var tests: [Assessment] = []
         let rows = designs.flatMap { design in
             Ablation.combinations.map { components in
                 let name = components.map(\.rawValue).joined(separator: " × ")
                 return [Table.Cell(name + (designs.count > 1 ? " (\(design.title))" : ""))]
-                    + metrics.map { effectCell(components, design, $0) }
+                    + metrics.map { metric in
+                        guard let own = comparisons.effect(components, of: design, in: metric.id) else {
+                            return Table.Cell(NumberFormat.missing)
+                        }
+                        let effect = judge(own, design.contrast(of: components), metric)
+                        tests.append(effect)
+                        return effectCell(effect, isInteraction: components.count > 1, design, metric)
+                    }
             }
         }
-        let shown = comparisons.effects.filter { effect in metrics.contains { $0.id == effect.metric } }
-        let legend = VerdictLegend(shown.map(\.assessment), margins: content.margins, metrics: metrics)
+        let legend = VerdictLegend(tests, of: content, metrics: metrics)
         return Table(
             Table.Names("effects"), "Main effects and interactions of the 2×2×2 design.",
             "A main effect is the mean of the four variants with the component, minus the mean of the four without it. "
@@ -251,21 +302,15 @@ extension ReportSections {
     }
 
     private func effectCell(
-        _ components: [Ablation.Component], _ design: Factorial, _ metric: MetricInfo
-    )
-        -> Table.Cell
-    {
-        guard let effect = comparisons.effect(components, of: design, in: metric.id) else {
-            return Table.Cell(NumberFormat.missing)
-        }
+        _ effect: Assessment, isInteraction: Bool, _ design: Factorial, _ metric: MetricInfo
+    ) -> Table.Cell {
         // The sign is the opposite of that in the table of contrasts, so the words are others, too.
         let words =
             switch effect.verdict {
-            case .better: "helps"
-            case .worse: "harms"
-            case .higher: "positive"
-            case .lower: "negative"
             case .equivalent, .notEnoughData: effect.words
+            case .better where !isInteraction: "helps"
+            case .worse where !isInteraction: "harms"
+            default: effect.difference > 0 ? "positive" : "negative"
             }
         return differenceCell(effect, of: metric, between: Array(design.variants.values), remark: " " + words)
     }
@@ -304,8 +349,8 @@ extension ReportSections {
     private var qualityAgainstCost: [Block] {
         guard let tradeOff = costTradeOff else { return [] }
         let text =
-            " \(tradeOff.summary { "“\($0.title)”" }.withCapital). A variant is no worse if it passes the regression gate against "
-            + "that one in \(Phrase.names(tradeOff.metrics))."
+            " \(tradeOff.summary { "“\($0.title)”" }.withCapital). A variant is no worse if a loss beyond the margin is ruled out "
+            + "in \(Phrase.names(tradeOff.metrics)), and it passes the regression gate."
         return [.paragraph([.strong("Quality against cost."), .text(text)])] + charts.costs.flatMap(figure)
     }
 

@@ -12,7 +12,10 @@ extension ReportSections {
         let metrics = Phrase.list(
             content.metrics.filter { rule.metrics.contains($0.id) }.map(Phrase.name), atMost: 2, of: "metric")
         let state = stopping.undecided > 0 ? "Some comparisons are undecided" : "Every comparison is decided"
-        let text = "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos."
+        // Unlike the marks, the rule has the default margin.
+        let margin = content.margins == nil ? " The rule's margin is \(Margins().words(for: []))." : ""
+        let text =
+            "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos." + margin
         guard !content.scores.contains(where: { $0.cause == .plain(.pending) }) else {
             return Finding(kind: .unfinished, title: "Unfinished.", text: text)
         }

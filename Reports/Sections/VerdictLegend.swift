@@ -4,23 +4,32 @@ import Statistics
 struct VerdictLegend {
     private let assessments: [Assessment]
     private let margin: String
+    private var isJoint = false
 
     init(_ assessments: [Assessment], margins: Margins?, metrics: [MetricInfo]) {
         self.assessments = assessments
         margin = (margins ?? Margins()).words(for: metrics)
     }
 
+    /// For the tests of ``Evidence``.
+    init(_ assessments: [Assessment], of content: ReportContent, metrics: [MetricInfo]) {
+        self.init(assessments, margins: content.pageMargins, metrics: metrics)
+        isJoint = true
+    }
+
     var sentences: [String] { [equivalence, correction, kernel, openVerdicts].compactMap(\.self) + reasons }
 
     private var equivalence: String? {
         guard assessments.contains(where: \.isTested) else { return nil }
-        return "Equivalent: the confidence interval lies within the margin, \(margin)."
+        return
+            "Equivalent: the \(isJoint ? "corrected" : "confidence") interval lies within the margin, \(margin)."
     }
 
     var correction: String? {
         let sizes = Set(assessments.filter(\.isTested).map(\.tests)).sorted()
         guard let largest = sizes.last else { return nil }
         let rule = "A difference counts if p < \(NumberFormat.exact(Comparison.level))"
+        guard !isJoint else { return "\(rule), after the correction over all tests of the report." }
         guard !assessments.contains(where: { $0.method == .confidenceSequence }) else {
             let family = "the \(Phrase.list(sizes.map(String.init), last: "or")) comparisons of each metric"
             return

@@ -42,7 +42,7 @@ struct WorstCases: Sendable {
 
     init(_ content: ReportContent, _ design: Design, measures: [FrameMeasure]) {
         self.measures = measures
-        baselines = Self.baselines(of: content.systems.filter(\.competes), design)
+        baselines = Self.baselines(in: content, design)
         // Without videos there is nothing to look at.
         guard !content.timelines.isEmpty else { return }
         timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
@@ -53,22 +53,22 @@ struct WorstCases: Sendable {
         cases = chosen(among: content.timelinesOfModels)
     }
 
-    /// The full model of an ablation, or a model called “baseline”, or else the first. Either of two other models may be the
+    /// The full model of an ablation, or else the report's baseline. Either of two other models may be the
     /// new one, so each is compared with the other.
-    private static func baselines(of systems: [System], _ design: Design) -> [String: String] {
+    private static func baselines(in content: ReportContent, _ design: Design) -> [String: String] {
+        let systems = content.systems.filter(\.competes)
         let byID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
         let withComponent = Dictionary(
             design.steps.filter { $0.component != nil }.map { ($0.variant, $0.baseline) }
         ) { first, _ in first }
-        let named = systems.first {
-            $0.title.lowercased().contains("baseline") || $0.title.lowercased() == "base"
-        }
+        let general = content.baseline()
         let isPair = systems.count == 2 && withComponent.isEmpty
         var baselines: [String: String] = [:]
         for system in systems {
             let full = Array(sequence(first: system.id) { withComponent[$0] }).dropFirst().last
-            let other = isPair ? systems.first { $0.id != system.id } : systems.first
-            guard let baseline = (full ?? (named ?? other)?.id).flatMap({ byID[$0] }),
+            let other =
+                isPair ? content.baseline(preferring: systems.first { $0.id != system.id }?.id) : general
+            guard let baseline = (full ?? other).flatMap({ byID[$0] }),
                 baseline.id != system.id,
                 Mismatch.all(system, baseline).isEmpty, baselines[baseline.id] != system.id || isPair
             else { continue }

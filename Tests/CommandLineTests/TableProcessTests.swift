@@ -19,6 +19,10 @@ import Testing
         #expect(chosen.output.contains("Temporal flickering"))
         #expect(!chosen.output.contains("CLIPSIM"))
 
+        let main = try Tool.run(["report", out, "--table", "main"]).output.components(separatedBy: "\n\n")[0]
+        #expect(main.contains("| CLIPSIM"))
+        #expect(try String(contentsOfFile: out + "/report.md", encoding: .utf8).contains(main))
+
         let unknownTable = try Tool.run(["report", out, "--table", "ablation"])
         #expect(unknownTable.status == 64)
         #expect(unknownTable.errors.contains("summary"))

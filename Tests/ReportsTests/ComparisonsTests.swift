@@ -143,13 +143,14 @@ import Testing
         let text = MarkdownRenderer().render(try Report(content).document)
         #expect(
             text.contains(
-                "**w/o FrameInit leads in subject consistency,** significantly ahead of ConsistI2V ("))
-        #expect(text.contains(", but not of third."))
+                "**w/o FrameInit is significantly better than ConsistI2V** in subject consistency ("))
+        #expect(text.contains("over third is small or may be chance."))
     }
 
     @Test func theFirstSentenceNeverDeniesASignificantDifference() throws {
         let small = try Report(content((0..<8).map { _ in [0.001] })).findingsText
-        #expect(small.hasSuffix("makes no practical difference to subject consistency (within ±1 %)."))
+        #expect(
+            small.hasSuffix("makes no practical difference on average to subject consistency (within ±0.5)."))
         var several = content((0..<8).map { _ in [-0.1] })
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         #expect(

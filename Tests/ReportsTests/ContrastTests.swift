@@ -33,9 +33,9 @@ import Testing
         let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
         #expect(
             paragraphs == [
-                "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse. It matters in every combination.",
-                "T.Cond makes no practical difference to QUALITY (within ±1 %).",
-                "Not enough data to tell whether FrameInit makes a difference.",
+                "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse.",
+                "T.Cond makes no practical difference on average to QUALITY (within ±1 %). Tested: T.Cond with FrameInit already off.",
+                "Not enough data to tell whether FrameInit makes a difference on average.",
             ])
     }
 
@@ -53,7 +53,7 @@ import Testing
         #expect(
             report.findingsText.replacing(#/\.[0-9]+/#, with: "")
                 == "No difference was tested: 6 samples cannot show a significant difference; at least 8 are needed. "
-                + "Largest gap: QUALITY 88 → 65 without S.Cond."
+                + "Largest gap, possibly chance: QUALITY 88 → 65 without S.Cond."
         )
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })

@@ -8,14 +8,15 @@ import Testing
 
     /// - Parameter loss: of quality, by the number of steps.
     private func page(
-        countsOperations: Bool = true, cost: (Int) -> Double = Double.init, loss: (Int) -> Double
+        metric: String = "quality", countsOperations: Bool = true, cost: (Int) -> Double = Double.init,
+        loss: (Int) -> Double
     ) throws
         -> WrittenPage
     {
         let systems = FirstPageTests.grid(guidance: [2], steps: Self.steps)
         let stepsOf = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), Self.steps))
         var content = VerdictContent.make(
-            systems, metrics: [VerdictContent.metric("quality")], samples: 24, categories: 2
+            systems, metrics: [VerdictContent.metric(metric)], samples: 24, categories: 2
         ) { system, _, sample in
             let steps = stepsOf[system.id] ?? 0
             return 0.9 - loss(steps) + 0.0008 * sin(Double(steps * (sample + 1)))
@@ -46,6 +47,12 @@ import Testing
             page.text.contains(
                 "no cheaper variant is shown to be as good in every metric as the most expensive, steps 50"))
         #expect(!page.text.contains("is enough"))
+    }
+
+    /// The default margin of the gate would let this loss pass.
+    @Test func aLossBeyondTheMetricsOwnMarginIsNotEnough() throws {
+        #expect(try !page(metric: "motion_smoothness") { $0 < 50 ? 0.007 : 0 }.text.contains("is enough"))
+        #expect(try page(metric: "motion_smoothness") { _ in 0 }.text.contains("steps 50 (within ±0.2)"))
     }
 
     @Test func aSmallSavingIsNamedButIsNoFinding() throws {

@@ -77,10 +77,7 @@ struct DesignTests {
         still.isControl = true
         let report = try report(systems(guidance: [1, 4, 7.5]) + [still])
         #expect(report.allFindings[0].hasPrefix("guidance 4 is significantly best"))
-        #expect(
-            report.allFindings.contains {
-                $0.hasPrefix("A still image scores better than every variant")
-            })
+        #expect(report.allFindings[0].contains("A still image scores even better"))
         #expect(!report.comparisons.all.contains { [$0.system, $0.baseline].contains("still") })
     }
 }

@@ -3,7 +3,7 @@ import Reports
 import Statistics
 import Testing
 
-/// Reads the first pages of random runs as text, and checks their length and their claims.
+/// Checks the length of the first pages of random runs, and their claims against the scores.
 @Suite struct FirstPagePropertyTests {
     private struct Simulation {
         var random: SplitMix64
@@ -14,7 +14,6 @@ import Testing
             values[Int(uniform() * Double(values.count))]
         }
 
-        /// Names are letters, so that every digit of a finding is a number that it quotes.
         static func word(_ number: Int) -> String {
             String(String(number).map { Character(UnicodeScalar($0.asciiValue! + 17)) }) + "X"
         }
@@ -78,58 +77,33 @@ import Testing
             page.findings.isEmpty == (report.content.systems.count == 1 && page.findings.isEmpty),
             "\(page.text)")
         #expect(page.tables.count == (page.text.contains("## By category") ? 2 : 1))
-        let number = #/[0-9]+(?:\.[0-9]+)?/#
-        let shown = Set(page.afterFindings.matches(of: number).map(\.0))
-        for finding in page.findings {
-            #expect(shown.isSuperset(of: finding.matches(of: number).map(\.0)), "\(finding) in \(page.text)")
+        let built = FirstPage(report)
+        for finding in built.findings
+        where [.effect, .condition, .interaction, .category, .equivalent].contains(finding.kind) {
+            #expect(finding.claims.contains { $0.test != nil }, "\(finding.plain)")
         }
-        for finding in page.findings + report.allFindings { check(finding, in: report) }
+        for claim in built.claims where claim.test != nil { try check(claim, in: report) }
     }
 
-    private func check(_ finding: String, in report: Report) {
-        let ids = report.content.systems.map(\.id)
-        /// The verdicts on all variants that print one value, against all that print another.
-        func verdicts(_ title: Substring, _ value: Substring, against baseline: Substring) -> [Verdict] {
-            guard let metric = report.content.metrics.first(where: { $0.title == title }) else { return [] }
-            func systems(printing text: Substring) -> [String] {
-                ids.filter {
-                    let mean = report.aggregates.group(system: $0, metric: metric.id)?.summary.mean
-                    return NumberFormat.cell(mean, of: metric, decimals: report.decimals(for: metric)) == text
-                }
-            }
-            return systems(printing: value).flatMap { one in
-                systems(printing: baseline).compactMap {
-                    report.comparisons.assessment(of: one, against: $0, in: metric.id)?.verdict
-                }
-            }
+    /// The tests of single pairs are computed by other code, and have to agree.
+    private func check(_ claim: Claim, in report: Report) throws {
+        let test = try #require(claim.test)
+        let metric = try #require(report.content.metrics.first { [$0.id] == claim.metrics })
+        if claim.assertsDifference { #expect(test.pValue < 0.05) }
+        guard claim.variants.count == 1 else { return }
+        let pairs = claim.baselines.compactMap {
+            report.comparisons.assessment(of: claim.variants[0], against: $0, in: metric.id)
         }
-        for match in finding.matches(of: #/(M[A-Z]+) \(([0-9.]+) → ([0-9.]+)\)/#) {
-            let claimed: Verdict = finding.contains("significantly worse") ? .worse : .better
-            #expect(verdicts(match.1, match.3, against: match.2).contains(claimed), "\(finding)")
+        for pair in pairs where claim.kind == .better || claim.kind == .best {
+            #expect((pair.difference > 0) == (metric.direction == .higher))
+            #expect(try #require(pair.pValue) <= test.pValue)
         }
-        for match in finding.matches(of: #/(M[A-Z]+) \(([0-9.]+)(?: against|;[^:]*:) ([0-9.]+)\)/#) {
-            #expect(verdicts(match.1, match.3, against: match.2).contains(.worse), "\(finding)")
-        }
-        if let match = finding.firstMatch(of: #/leads in (M[A-Z]+), .*\(([0-9.]+) against ([0-9.]+)\)/#) {
-            #expect(verdicts(match.1, match.3, against: match.2).contains(.worse), "\(finding)")
-        }
-        let named = finding.prefix { $0 != "." || !finding.contains("Undecided") }.matches(of: #/M[A-Z]+X/#)
-            .map { $0.0.lowercased() }
-        if let winner = ids.first(where: { finding.hasPrefix("\($0) is significantly best") }),
-            let metric = named.first
-        {
-            let rivals = (report.aggregates.common[metric]?.systems ?? []).filter { $0 != winner }
-            let tests = rivals.map { report.comparisons.assessment(of: $0, against: winner, in: metric) }
-            #expect(tests.allSatisfy { $0?.verdict == .worse }, "\(finding)")
-        }
-        guard let claim = finding.firstMatch(of: #/(.*) makes? no practical difference to (.*)\(within/#)
+        guard let pair = pairs.first, claim.baselines.count == 1,
+            claim.kind == .better || claim.kind == .equivalent
         else { return }
-        for contrast in report.comparisons.contrasts
-        where contrast.step.component != nil && claim.1.contains(contrast.step.factor)
-            && claim.2.contains(contrast.metric.uppercased())
-        {
-            #expect(contrast.assessment.verdict == .equivalent, "\(finding)")
-        }
+        #expect(abs(pair.mean - test.mean) + abs(pair.baselineMean - test.baselineMean) < 1e-9)
+        #expect(pair.samples == claim.samples)
+        if claim.kind == .equivalent { #expect(try #require(test.margin) >= abs(pair.difference)) }
     }
 
     /// Some category always has the largest loss, here often because of one outlier.

@@ -42,14 +42,14 @@ import Testing
         let page = try WrittenPage(content)
         #expect(
             page.findings.map(rounded) == [
-                "S.Cond matters most. Without it, QUALITY (90 → 70) is significantly worse.",
-                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 %).",
+                "S.Cond matters most. Without it (with FrameInit and T.Cond already off), QUALITY (90 → 70) is significantly worse.",
+                "FrameInit and T.Cond make no practical difference on average to QUALITY (within ±1 %). Tested: T.Cond with FrameInit already off.",
             ])
         let table = page.tables[0]
         #expect(table[0] == ["Metric", "Full model", "− FrameInit", "− T.Cond", "− S.Cond"])
         #expect(table[1] == ["FrameInit, T.Cond, S.Cond", "✓ ✓ ✓", "✗ ✓ ✓", "✗ ✗ ✓", "✗ ✗ ✗"])
         #expect(table[2].dropFirst(2).map(\.last) == ["=", "=", "▼"])
-        #expect(table[3][0] == "FID ↓ °")
+        #expect(table[3][0] == "FID ↓ ° (mostly noise)")
         let parts = [
             "- **S.Cond", "| Metric", "![Effect of removing", "## By category", "## Set-up", "(details.md)",
         ]
@@ -68,7 +68,7 @@ import Testing
         #expect(page.findings[0].hasPrefix("S.Cond matters most."))
         #expect(
             page.findings.map(rounded).contains(
-                "T.Cond helps QUALITY only when S.Cond is off. Removing it: 70 → 60 with S.Cond off, 90 → 90 with S.Cond on."
+                "T.Cond helps QUALITY only when S.Cond is off. Removing it, on average: 70 → 60 with S.Cond off, 90 → 90 with S.Cond on."
             ))
         #expect(!page.text.contains("**T.Cond helps.**"))
     }
@@ -84,7 +84,8 @@ import Testing
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
             findings[0].contains(
-                #/Undecided: the effect of .\.Cond on QUALITY with .\.Cond off \(90 → 80\)/#), "\(findings)"
+                #/possibly chance: QUALITY 90 → 80 without .\.Cond \(with .*\.Cond already off\)/#),
+            "\(findings)"
         )
     }
 
@@ -95,8 +96,8 @@ import Testing
         }
         let findings = try WrittenPage(content).findings
         #expect(
-            findings[0].contains(
-                #/^Raising (guidance harms QUALITY only with steps 10|steps helps QUALITY only with guidance 4)\./#
+            findings.joined().contains(
+                #/(guidance 4 harms QUALITY only with steps 10|steps 50 helps QUALITY only with guidance 4)\./#
             ))
     }
 
@@ -136,10 +137,9 @@ import Testing
                 series: [FrameSeries.motionMetric: motion])
         }
         let page = try WrittenPage(content)
-        #expect(page.findings.count == 3)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
         #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
-        #expect(page.findings[2].hasPrefix("new may lead in SUBJECT_CONSISTENCY only because it moves less."))
+        #expect(page.findings[1].contains("“new” moves less (2 % of the pixel change)"))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {
@@ -153,7 +153,7 @@ import Testing
         #expect(Set(steps).isSuperset(of: ["100", "3100", "5000"]))
         #expect(
             rounded(page.findings[0])
-                == "The best checkpoint is step 3100, not the last. By step 5000, QUALITY (90 → 71) is significantly worse."
+                == "step 3100, not the last checkpoint, is significantly best in QUALITY (90; step 5000: 71)."
         )
         #expect(page.text.contains("42 more checkpoints are in the [details](details.md)"))
     }
@@ -168,22 +168,17 @@ import Testing
         #expect(tables.map(\.count) == [1 + 3 + 25])
     }
 
-    /// The planned comparisons need 9 samples here, and the others 10.
     @Test func anUntestedCellIsMarked() throws {
-        let systems = ["slow", "quick"].flatMap { VerdictContent.variants(Ablation.paperRows, of: $0) }
+        let systems = VerdictContent.variants(Ablation.paperRows)
         let content = VerdictContent.make(systems, samples: 9) { system, _, sample in
-            0.9 - 0.03 * Double(systems.firstIndex(of: system)!) + noise(system, sample)
+            let position = systems.firstIndex(of: system)!
+            return position == 3 && sample > 3 ? nil : 0.9 - 0.03 * Double(position) + noise(system, sample)
         }
-        let report = try Report(content)
-        let page = try WrittenPage(report, formats: [.markdown, .tables])
-        let untested = systems.count {
-            report.comparisons.assessment(of: $0.id, against: "slow", in: "quality")?.isTested == false
-        }
-        #expect(untested > 0)
-        #expect(page.tables[0].joined().count { $0.hasSuffix("°") } == untested)
+        let page = try WrittenPage(Report(content), formats: [.markdown, .tables])
+        #expect(page.tables[0].joined().count { $0.contains("°") } == 1)
         let details = try #require(page.files["tables/ablation.md"])
-        #expect(WrittenPage.tables(in: details)[0].joined().count { $0.hasSuffix("°") } == untested)
-        #expect(details.contains("°: not tested"))
+        #expect(WrittenPage.tables(in: details)[0].joined().count { $0.contains("°") } == 1)
+        #expect(details.contains("Not tested: 4 samples"))
         #expect(!page.files.contains { $0.key.hasSuffix(".csv") && $0.value.contains("°") })
     }
 

@@ -81,19 +81,19 @@ import Testing
         #expect(more.rankedSystems.ranked.count == 3)
     }
 
-    /// 97.9, 97.4 and 97.3: the third does not differ significantly from the first, the second does.
-    @Test func marksFollowTheOrderOfTheValues() throws {
+    /// 97.9, 97.3 and 94.9: the third does not differ significantly from the first, the second does.
+    @Test func eachMarkFollowsItsOwnTest() throws {
         let samples = 0..<12
         let report = try Report(
             content([
                 "first": samples.map { _ in 0.979 },
-                "steady": samples.map { 0.9739 + 0.0001 * Double($0 % 2) },
+                "steady": samples.map { 0.9729 + 0.0001 * Double($0 % 2) },
                 "scattered": samples.map { $0 == 0 ? 0.4 : 1 - 0.0002 * Double($0) },
             ]))
         let tests = report.comparisons
         #expect(tests.comparison("steady", with: "first", in: "clipsim")?.isSignificant == true)
         #expect(tests.comparison("scattered", with: "first", in: "clipsim")?.isSignificant == false)
-        #expect(try cells(report).map(\.emphasis) == [.best, .none, .none])
+        #expect(try cells(report).map(\.emphasis) == [.best, .none, .second])
         #expect(!report.findingsText.contains("significantly best"))
     }
 
@@ -114,7 +114,7 @@ import Testing
             MarkdownRenderer().render(report.document).contains("Bold: best, or not significantly worse."))
     }
 
-    /// For random scores: no system is marked above which a better one is not, no mark contradicts the test behind it,
+    /// For random scores: no mark contradicts the test behind it,
     /// and the first sentence names a winner only if it beats all others.
     @Test(arguments: 0..<60) func marksAndSentencesFollowTheTests(_ seed: Int) throws {
         var random = SplitMix64(seed: UInt64(seed))
@@ -144,17 +144,14 @@ import Testing
         let marks = try cells(report).map(\.emphasis)
         /// By how much one is better than another, where that is significant.
         func lead(_ one: String, _ other: String) -> Double {
-            let (here, back) = (
-                report.comparisons.comparison(one, with: other, in: "clipsim"),
-                report.comparisons.comparison(other, with: one, in: "clipsim")
-            )
-            guard let test = here ?? back, test.isSignificant else { return 0 }
-            return sign * (here == nil ? -test.difference : test.difference)
+            guard let test = report.ranking?.evidence.test(of: one, against: other, in: scores.metrics[0]),
+                test.verdict.isDifference
+            else { return 0 }
+            return sign * test.difference
         }
         for (one, name) in names.enumerated() where marks[one] != .none {
             #expect(ranked.contains(name))
             for (other, rival) in names.enumerated() where ranked.contains(rival) {
-                if means[other] > means[one] { #expect(marks[other] != .none) }
                 if marks[one] == .best {
                     #expect(means[other] <= means[one] && lead(rival, name) <= 0)
                     #expect(marks[other] == .none || lead(name, rival) == 0 || other == one)
@@ -256,8 +253,8 @@ import Testing
             return try Report(content).findingsText
         }
         #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("A is significantly better than B in motion ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("B may lead in CLIPSIM only because it moves less."))
+        #expect(try add(motion: (0.9, 0.1)).contains("but A is significantly better in motion ("))
+        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less (11 % of the motion)"))
         still.metrics[0].id = "clipsim"
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
         #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))

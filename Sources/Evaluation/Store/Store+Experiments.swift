@@ -11,6 +11,11 @@ extension Store {
         try experiments(where: "id = \(Schema.lastExperiment)").first
     }
 
+    /// The last experiment that has a run; nil if none has.
+    package func lastExperiment(with run: Int64) throws -> ExperimentRecord? {
+        try experiments(where: "id = (SELECT max(experiment) FROM recorded_suite WHERE run = \(run))").first
+    }
+
     private func experiments(where condition: String) throws -> [ExperimentRecord] {
         try read { database in
             let rows = try Row.fetchAll(

@@ -80,6 +80,9 @@ struct ReportCommand: ExampleCommand {
         let found = results.flatMap(\.runs)
         for run in found { run.noteStatus() }
         if !paper, try isBySuite(results) {
+            if single.isMain, results.count == 1 {
+                return print(try mainTable(of: results[0]), terminator: "")
+            }
             guard single.table == nil else { return print(try tables(of: found), terminator: "") }
             return try writeSuites(of: results, formats: formats)
         }
@@ -212,10 +215,12 @@ extension ReportCommand {
     private func writeSuites(of results: [ExperimentResults], formats: Set<ReportFormat>) throws {
         let only = results.count == 1 ? results[0] : nil
         let folder = try folder(otherwise: only?.destination)
-        let suites = try results.flatMap(\.suites).grouped(by: \.name).map { entries in
+        let byName = results.flatMap(\.suites).grouped(by: \.name)
+        let suites = try byName.map { entries in
             let name = entries[0].name
             let place = ExperimentResults.folder(ofSuite: name, in: folder)
-            let runs = try entries.compactMap(\.run).map(read)
+            var runs = try entries.compactMap(\.run).map(read)
+            for index in runs.indices { runs[index].report.suiteCount = byName.count }
             guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
             guard let joined = try JoinedReport(runs, withPublished: withPublished) else {
                 throw RunnerError.option(
@@ -242,6 +247,15 @@ extension ReportCommand {
         }
         print("suites: \(names.joined(separator: ", "))".withoutControlCharacters)
         printPlace(folder, formats)
+    }
+
+    private func mainTable(of sweep: ExperimentResults) throws -> String {
+        let document = try sweep.document { run in
+            var report = try read(run).report.report(withPublished: withPublished)
+            report.bold = bold
+            return ReportPages(try single.narrowed(report))
+        }
+        return document.page?.tableText ?? ""
     }
 
     /// The table of every suite that has it, under the suite's name.

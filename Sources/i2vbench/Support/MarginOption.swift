@@ -10,7 +10,7 @@ struct MarginOption: ParsableArguments {
             "margin",
             "Largest difference that counts as equivalent: a percentage of the baseline (2%), a number in the "
                 + "units of the tables (0.5), auto for one that fits each metric, or any of these for one metric "
-                + "(psnr=0.5); can be repeated (default: 1%)."
+                + "(psnr=0.5); can be repeated (default: auto in reports, otherwise 1%)."
         ))
     var entries: [String] = []
 

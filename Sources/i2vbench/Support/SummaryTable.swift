@@ -170,6 +170,10 @@ struct SummaryTable {
 
     private func legend(_ layout: Layout) -> [String] {
         var sentences = main.legend(hasVariantRows: layout == .variantRows)
+        let noisy = measures.filter(main.isNoise).map(\.metric.shortTitle).uniqued()
+        if !noisy.isEmpty, systems.count > 1 {
+            sentences.append("Mostly noise: \(noisy.joined(separator: ", ")).")
+        }
         if measures.contains(where: { measure in
             systems.contains { main.cell(measure, $0).emphasis == .best }
         }) {

@@ -7,7 +7,7 @@ struct TableOptions: ParsableArguments {
     @Option(
         help: .value(
             "name",
-            "Print one table as Markdown instead of writing files: summary, ablation, costs, categories, or another "
+            "Print one table as Markdown instead of writing files: main (that of the first page), summary, ablation, or another "
                 + "name of a file in the report's tables folder."))
     var table: String?
 
@@ -22,8 +22,17 @@ struct TableOptions: ParsableArguments {
         throw ValidationError("\(wide ? "--wide" : "--metrics") applies to one table. Add --table NAME.")
     }
 
+    var isMain: Bool { table == FirstPage.tableName }
+
+    /// The report with the chosen metrics.
+    func narrowed(_ report: Report) throws -> Report {
+        try metrics.map { report.showing(metrics: try Self.ids(named: HarnessOptions.list($0), in: report)) }
+            ?? report
+    }
+
     /// The table of a report, with the chosen metrics.
     func markdown(of report: Report) throws -> String {
+        guard !isMain else { return FirstPage(try narrowed(report)).tableText }
         let whole = report.document
         let tables = try tables(in: whole, of: report)
         guard let metrics else { return render(tables) }
@@ -67,7 +76,8 @@ struct TableOptions: ParsableArguments {
                 "Tables by category need at least two categories and a metric with values for single videos. "
             default: ""
             }
-        let names = all.isEmpty ? "none" : all.map(\.name).joined(separator: ", ")
+        let known = all.map(\.name) + (report == nil ? [] : [FirstPage.tableName])
+        let names = known.isEmpty ? "none" : known.joined(separator: ", ")
         throw RunnerError.option(
             "--table", expected: "a table of this report", found: asked,
             advice: "\(reason)The tables are: \(names).")

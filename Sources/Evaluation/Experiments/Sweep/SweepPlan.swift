@@ -50,8 +50,8 @@ public struct SweepPlan: Sendable {
     public var comparison: String?
     /// Where `protocol`, or else `systems`, stands.
     var comparisonLine: Int
-    /// Whether the file itself names one suite only.
-    var isOfOneSuite: Bool
+    /// The number of suites in the file, before any are selected.
+    var suiteCount: Int
     /// The devices that share the work. `run.compute` has the one that this process uses.
     package var devices = DeviceList.cpu
 
@@ -85,8 +85,9 @@ extension SweepPlan {
             if suite.study != nil { run.studyOrigin = .suite }
             run.settings += suite.settings
             run.reportFolder = suite.name
+            run.suiteCount = suiteCount
             // A run is one suite's, and its command makes that one.
-            let isPlain = isOfOneSuite && suite.name == suite.id
+            let isPlain = suiteCount == 1 && suite.name == suite.id
             run.record(part.words(suite: isPlain ? nil : suite.name))
             return run
         }

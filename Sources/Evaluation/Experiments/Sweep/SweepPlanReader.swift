@@ -58,7 +58,7 @@ struct SweepPlanReader {
             withPublished: fields.flag("with_published") ?? false,
             comparison: comparison,
             comparisonLine: fields.line(of: comparison == nil ? "systems" : "protocol"),
-            isOfOneSuite: entries.count == 1, devices: devices)
+            suiteCount: entries.count, devices: devices)
     }
 
     /// Paths of a plan are relative to its file.

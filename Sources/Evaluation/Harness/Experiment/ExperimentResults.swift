@@ -22,8 +22,14 @@ package struct ExperimentResults: Sendable {
         /// The folder of its own report: `home`, unless that shows another run.
         package var destination: URL
 
+        /// The number of suites in the experiment that it is read as part of; nil if it is read alone.
+        var suiteCount: Int?
+
         package func report() throws -> RunReport {
-            try RunReport(store: store, run: id, status: status == .current ? statusToday : status)
+            var report = try RunReport(
+                store: store, run: id, status: status == .current ? statusToday : status)
+            if let suiteCount { report.suiteCount = suiteCount }
+            return report
         }
     }
 
@@ -81,6 +87,7 @@ package struct ExperimentResults: Sendable {
         suites = try experiment.suites.map { suite in
             var run = try suite.run.map { try self.run($0, status: suite.status) }
             run?.destination = Self.folder(ofSuite: suite.name, in: destination)
+            run?.suiteCount = experiment.suites.count
             if !isLastExperiment { run?.statusToday = nil }
             return Suite(name: suite.name ?? run?.name ?? "", run: run)
         }

@@ -33,16 +33,17 @@ package final class ResultFiles {
     }
 
     /// A report whose folder records another subject is superseded.
-    static func subject(of run: RunRecord, _ status: SuiteStatus?) -> String {
-        subject(run: run.id, planHash: run.planHash, status)
+    static func subject(of run: RunReport) -> String {
+        subject(run: run.record.id, planHash: run.record.planHash, run.status, suites: run.suiteCount)
     }
 
-    private static func subject(run: Int64, planHash: String, _ status: SuiteStatus?) -> String {
+    private static func subject(run: Int64, planHash: String, _ status: SuiteStatus?, suites: Int) -> String {
         "run \(run) \(planHash) \(status?.rawValue ?? "earlier")"
+            + (suites > 1 ? " among \(suites) suites" : "")
     }
 
     private func subject(of run: ExperimentResults.Run) -> String {
-        Self.subject(run: run.id, planHash: run.planHash, run.status)
+        Self.subject(run: run.id, planHash: run.planHash, run.status, suites: run.suiteCount ?? 1)
     }
 
     private func subject(of results: ExperimentResults) -> String {
@@ -124,7 +125,7 @@ package final class ResultFiles {
     /// The report in a folder, if writing it again would give the same files.
     func unchangedReport(_ run: RunReport, in folder: URL) throws -> Report? {
         guard let report = try run.written(in: folder, withPublished: withPublished) else { return nil }
-        pages[Self.subject(of: run.record, run.status)] = Self.pages(of: report, in: folder)
+        pages[Self.subject(of: run)] = Self.pages(of: report, in: folder)
         return report
     }
 
@@ -136,7 +137,7 @@ package final class ResultFiles {
         var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
         // The other formats have no place to say that they are outdated.
         if run.status == .outdated { writer.formats = [.markdown, .html, .json, .latex] }
-        let subject = Self.subject(of: run.record, run.status)
+        let subject = Self.subject(of: run)
         writer.subject = subject
         writer.note = observer.note
         let written = try writer.write(

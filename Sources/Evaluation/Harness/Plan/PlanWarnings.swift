@@ -137,15 +137,14 @@ struct PlanWarnings {
     private var fewSamples: [String] {
         guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
         let families = ComparisonFamily.all(of: plan).filter { plan.selection.count < $0.samplesNeeded }
-        return families.grouped(by: \.samplesNeeded).map { alike in
-            let subject =
-                alike[0].factors.isEmpty
-                ? "difference between the models"
-                : "contrast between the variants in \(alike.flatMap(\.factors).uniqued().joined(separator: ", "))"
-            return
-                "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
-                + "\(alike[0].samplesNeeded) samples are needed (more seeds do not help)"
-        }
+        guard let needed = families.first?.samplesNeeded else { return [] }
+        let factors = families.flatMap(\.factors).uniqued().joined(separator: ", ")
+        let subject =
+            factors.isEmpty ? "difference between the models" : "contrast between the variants in \(factors)"
+        return [
+            "with \(CountText.text(plan.selection.count, "sample")), no \(subject) can be significant; at least "
+                + "\(needed) samples are needed (more seeds do not help)"
+        ]
     }
 
     private var smallSets: [Problem] {
@@ -212,7 +211,7 @@ struct PlanWarnings {
     }
 }
 
-/// Comparisons that a report will correct together, and the fewest samples with which one of them can be significant.
+/// The comparisons of some factors, and the fewest samples with which the report gives them verdicts.
 package struct ComparisonFamily: Sendable {
     /// What the compared variants differ in; empty for all pairs of models.
     package var factors: [String]
@@ -223,9 +222,10 @@ package struct ComparisonFamily: Sendable {
     package static func all(of plan: RunPlan) -> [ComparisonFamily] {
         let design = Design(plan.systems)
         let models = design.variants.count
+        let needed = Evidence.samplesNeeded(for: design, suites: plan.suiteCount)
         func family(_ factors: [String], _ count: Int) -> ComparisonFamily {
             ComparisonFamily(
-                factors: factors, comparisons: count, samplesNeeded: Shortfall.fewestSamples(tests: count))
+                factors: factors, comparisons: count, samplesNeeded: needed)
         }
         guard design.families.isEmpty else {
             return design.families.map { family($0.map(\.factor).uniqued(), $0.count) }

@@ -88,6 +88,8 @@ public struct RunConfiguration: Sendable {
     public var directory: String?
     /// The folder of the report below that of the store, in a sweep.
     package var reportFolder: String?
+    /// The number of suites in that sweep.
+    package var suiteCount = 1
     /// The text of a sweep's plan file.
     package var planText: String?
     package var reportSettings = ReportSettings()

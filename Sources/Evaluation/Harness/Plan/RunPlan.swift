@@ -72,6 +72,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var directory: String?
     /// The folder of its report below that of its store, where a sweep has one for each suite.
     package var reportFolder: String?
+    /// The number of suites in that sweep, for advice before the run. It is not stored: the experiment has the suites.
+    var suiteCount = 1
     /// The text of a sweep's plan file when `words` were given; nil in plans of earlier versions. Not part of the plan's hash.
     package var planText: String?
     /// How the report is made; nil for the defaults. Not part of the plan's hash.
@@ -137,6 +139,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.command,
             directory: configuration.directory)
         (words, reportFolder) = (configuration.words, configuration.reportFolder)
+        suiteCount = configuration.suiteCount
         planText = configuration.planText
         reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }

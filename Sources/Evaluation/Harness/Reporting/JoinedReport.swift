@@ -122,6 +122,7 @@ extension JoinedReport {
             guard !omitted.isEmpty else { continue }
             runs[place] = try RunReport(
                 store: run.store, run: run.record.id, status: run.status, without: omitted)
+            runs[place].suiteCount = run.suiteCount
             notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }
         }
         return notes

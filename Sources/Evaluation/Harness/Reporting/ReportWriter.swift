@@ -48,7 +48,7 @@ package struct ReportWriter {
 
         // Writing some formats of the same results again leaves the folder up to date.
         let shown =
-            runs.count == 1 ? ResultFiles.subject(of: runs[0].report.record, runs[0].report.status) : nil
+            runs.count == 1 ? ResultFiles.subject(of: runs[0].report) : nil
         let subject = subject ?? (ReportFolder(url).subject == shown ? shown : nil)
 
         return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {

@@ -174,6 +174,7 @@ extension RunReport {
             reference: reference)
         provenance.planHash = record.planHash
         provenance.suiteStatus = status
+        provenance.suiteCount = suiteCount > 1 ? suiteCount : nil
         provenance.weightChecks = machine.weightChecks
         if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.command) }
         return provenance

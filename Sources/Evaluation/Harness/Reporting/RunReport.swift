@@ -14,6 +14,8 @@ package struct RunReport {
     var plan: RunPlan
     /// nil for a run that is not part of its folder's last experiment.
     private(set) var status: SuiteStatus?
+    /// The number of suites whose tests share one error rate with its own.
+    package var suiteCount: Int
     /// What the plan itself calls its systems; a report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
@@ -61,6 +63,7 @@ package struct RunReport {
     package init(alone run: Int64, in store: Store, withKeys: Bool = false) throws {
         self.store = store
         record = try store.run(run)
+        suiteCount = try store.lastExperiment(with: run)?.suites.count ?? 1
         do {
             plan = try RunPlan(stored: record.plan)
             machine = try CanonicalJSON.value(MachineDescription.self, record.machine)

@@ -1,0 +1,129 @@
+import Statistics
+
+/// One thing that a report asserts, with the test that supports it. `report.json` lists those of the first page.
+package struct Claim: Sendable, Codable, Hashable {
+    package enum Kind: String, Sendable, Codable {
+        /// The variants are better than the baselines, or higher in a metric without a preferred direction.
+        case better, higher
+        /// The variant is better than each of the baselines.
+        case best
+        /// The difference between variants and baselines is larger than the effect of any other component.
+        case largestEffect = "largest_effect"
+        case interaction, category
+        /// The variants and baselines that differ in one factor are all within the margin of each other.
+        case equivalent
+        /// The variants are not worse than the baselines by more than the margin.
+        case noWorse = "no_worse"
+
+        // Facts, which need no test.
+        case identical, control, format, weights
+        case lessMotion = "less_motion"
+        case oneSample = "one_sample"
+    }
+
+    package struct Test: Sendable, Codable, Hashable {
+        package var method: String
+        /// Unscaled, over the samples that were tested.
+        package var mean: Double
+        package var baselineMean: Double
+        /// Of “no difference”, corrected over the whole page.
+        package var pValue: Double
+        package var margin: Double?
+    }
+
+    package var kind: Kind
+    package var metrics: [String] = []
+    package var variants: [String]
+    package var baselines: [String] = []
+    package var category: String?
+    package var samples: Int?
+    /// If the claim needs several tests, the closest one.
+    package var test: Test?
+    /// A fact in words.
+    package var text: String?
+    /// The number of the finding that states it, from 1; nil if only a mark does.
+    package var finding: Int?
+
+    /// Whether it would be false if all variants were equally good in all categories.
+    package var assertsDifference: Bool { test != nil && kind != .equivalent && kind != .noWorse }
+}
+
+extension Claim {
+    /// - Parameter tests: all that the claim rests on; at least one.
+    init(_ kind: Kind, _ contrast: VariantContrast, in metric: MetricInfo, tests: [Assessment]) {
+        func doubt(_ test: Assessment) -> Double {
+            kind == .equivalent ? abs(test.difference) : test.adjustedPValue ?? 1
+        }
+        let closest = tests.max { doubt($0) < doubt($1) } ?? tests[0]
+        self.init(
+            kind: kind, metrics: [metric.id], variants: contrast.variants.uniqued(),
+            baselines: contrast.baselines.uniqued(),
+            samples: closest.samples,
+            test: Test(
+                method: closest.method.rawValue, mean: closest.mean, baselineMean: closest.baselineMean,
+                pValue: closest.adjustedPValue ?? 1, margin: closest.margin))
+    }
+
+    /// What one test shows; nil if it is undecided.
+    init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment) {
+        if test.isIdentical == true {
+            self.init(kind: .identical, variants: contrast.variants, baselines: contrast.baselines)
+        } else if test.verdict == .equivalent {
+            self.init(.equivalent, contrast, in: metric, tests: [test])
+        } else if let lead = Lead(contrast, in: metric, test: test) {
+            self = lead.claim
+        } else {
+            return nil
+        }
+    }
+}
+
+/// A difference that has passed its test, seen from the better side. Sentences about differences are made of these alone.
+struct Lead {
+    @Boxed private(set) var metric: MetricInfo
+    let contrast: VariantContrast
+    @Boxed private(set) var test: Assessment
+    /// In multiples of the metric's automatic margin.
+    let size: Double
+
+    init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment?) {
+        guard let test, test.verdict.isDifference else { return nil }
+        self.contrast = test.lead > 0 ? contrast : contrast.reversed
+        size = metric.size(of: test)
+        self.metric = metric
+        self.test = test.lead > 0 ? test : test.reversed
+    }
+
+    var winner: String { contrast.variants[0] }
+    var loser: String { contrast.baselines[0] }
+    var claim: Claim {
+        Claim(test.verdict == .better ? .better : .higher, contrast, in: metric, tests: [test])
+    }
+}
+
+extension Aggregates {
+    /// The means of the ranked systems, the best first; empty if neither direction is better.
+    func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
+        guard metric.direction != .neither else { return [] }
+        let sign = metric.sign
+        let groups = (common[metric.id]?.systems ?? []).compactMap {
+            group(system: $0, metric: metric.id, category: category)
+        }
+        return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
+    }
+}
+
+extension ReportContent {
+    /// The id of the variant that the others are measured against: a model called “baseline”, the one that a stopping rule names,
+    /// the full model, or the first.
+    ///
+    /// - Parameter preferred: takes the place of all but the first of these.
+    func baseline(preferring preferred: String? = nil) -> String? {
+        let systems = systems.filter(\.competes)
+        let named = systems.first {
+            $0.title.lowercased().contains("baseline") || $0.title.lowercased() == "base"
+        }
+        let full = systems.first?.toggles == nil ? nil : systems.first { $0.toggles == Ablation() }
+        return named?.id ?? preferred ?? stopping?.pairs.first?.baseline ?? (full ?? systems.first)?.id
+    }
+}

@@ -1,0 +1,243 @@
+import Statistics
+import Synchronization
+
+/// All tests behind the sentences, marks and charts of a report. They share one error rate, over metrics, contrasts and the
+/// suites of a sweep.
+///
+/// ``Comparisons`` has the tests of the JSON and CSV files, which are corrected within each metric.
+package final class Evidence: Sendable {
+    /// The kinds of test. Those that a report has divide its error rate by their weights.
+    enum Part {
+        case scores, distributions, categories
+        /// The comparisons that a stopping rule waited for, and the other ones of such a run.
+        case awaited, sequential
+
+        var weight: Double {
+            switch self {
+            case .scores, .awaited: 0.7
+            case .distributions: 0.2
+            case .categories, .sequential: 0.1
+            }
+        }
+    }
+
+    private struct Question: Hashable {
+        var contrast: VariantContrast
+        var metric: String
+    }
+
+    private let content: ReportContent
+    private let aggregates: Aggregates
+    private let systems: [System]
+    private let positions: [String: Int]
+    private let rows: VideoRows
+    private let maxT: MaxTTest
+    /// Ids of the metrics in that test, in the order of its tables.
+    private let tables: [String]
+    private let awaited: Set<Question>
+    /// The part of the error rate for one test of each kind. All scores are one test, and so are all categories.
+    let shares: [Part: Double]
+    private let samplesNeeded: Int
+    private let answers = Mutex<[Question: Assessment?]>([:])
+
+    /// The fewest independent samples with which a report gives verdicts. The dry run asks for the same number.
+    package static func samplesNeeded(for design: Design, suites: Int) -> Int {
+        let comparisons =
+            design.families.map(\.count).max() ?? design.variants.prefix(4).map(\.id).allPairs.count
+        // Up to four comparisons, each gets a pattern of signs below the level. More of them share those patterns.
+        return max(
+            Shortfall.fewestSamples(tests: min(4, comparisons)),
+            PairedPermutationTest.minimumClusters(level: Comparison.level * Part.scores.weight, tests: suites)
+        )
+    }
+
+    init(_ content: ReportContent, _ design: Design, _ aggregates: Aggregates) {
+        let systems = content.systems.filter(\.competes)
+        let positions = Dictionary(uniqueKeysWithValues: zip(systems.map(\.id), 0...))
+        let testable = content.metrics.filter { metric in
+            systems.count { aggregates.group(system: $0.id, metric: metric.id) != nil } > 1
+                && !content.hasSmallSets(in: metric)
+        }
+        let sets = Set(content.setValues.map(\.metric))
+        let fixed = testable.filter { !content.isSequential($0.id) }
+        let ofVideos = fixed.filter { !sets.contains($0.id) }
+        let awaited = Self.questions(of: content.stopping)
+
+        let compound = design.compoundContrasts
+        let pairs = systems.count * (systems.count - 1) / 2
+        let counts: [Part: Int] = [
+            .scores: min(1, ofVideos.count),
+            .categories: content.suite.categories.count > 1 ? min(1, ofVideos.count) : 0,
+            .distributions: (fixed.count - ofVideos.count) * (pairs + compound.count),
+            .awaited: awaited.count,
+            .sequential: (testable.count - fixed.count) * pairs - awaited.count,
+        ].filter { $0.value > 0 }
+        let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.suiteCount)
+        shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
+
+        let scores = ofVideos.map { metric in systems.map { aggregates.all($0.id, metric.id) } }
+        let rows = VideoRows(scores.flatMap(\.self), groups: content.sampleGroups)
+        let contrasts = compound.map { MaxTTest.Contrast($0, positions) }
+        maxT = MaxTTest(
+            zip(ofVideos, scores).map {
+                .init(columns: $1.map(rows.values), contrasts: contrasts, isRate: $0.isRate == true)
+            },
+            clusters: rows.clusters, level: Comparison.level * shares[.scores, default: 1])
+
+        tables = ofVideos.map(\.id)
+        samplesNeeded = Self.samplesNeeded(for: design, suites: content.suiteCount)
+        self.content = content
+        self.aggregates = aggregates
+        self.systems = systems
+        self.positions = positions
+        self.rows = rows
+        self.awaited = awaited
+    }
+
+    private static func questions(of rule: StoppingRule?) -> Set<Question> {
+        guard let rule else { return [] }
+        let contrasts = rule.pairs.map { VariantContrast($0.variant, against: $0.baseline) }
+        return Set(
+            contrasts.flatMap { contrast in rule.metrics.map { Question(contrast: contrast, metric: $0) } })
+    }
+
+    package func test(of variant: String, against baseline: String, in metric: MetricInfo) -> Assessment? {
+        test(VariantContrast(variant, against: baseline), in: metric)
+    }
+
+    /// - Parameter contrast: a pair, or one of ``Design/compoundContrasts``.
+    /// - Returns: nil if its variants cannot be compared.
+    func test(_ contrast: VariantContrast, in metric: MetricInfo) -> Assessment? {
+        // A relative margin is that of the earlier variant, so that both directions get the same verdict.
+        if positions[contrast.variants[0]] ?? 0 < positions[contrast.baselines[0]] ?? 0 {
+            return test(contrast.reversed, in: metric)?.reversed
+        }
+        let question = Question(contrast: contrast, metric: metric.id)
+        if let known = answers.withLock({ $0[question] }) { return known }
+
+        var answer = measure(contrast, in: metric)
+        if answer?.difference == 0,
+            zip(contrast.variants, contrast.baselines).allSatisfy(content.haveIdenticalVideos)
+        {
+            answer?.isIdentical = true
+        }
+        answers.withLock { [answer] in $0[question] = .some(answer) }
+        return answer
+    }
+
+    private func measure(_ contrast: VariantContrast, in metric: MetricInfo) -> Assessment? {
+        let ids = contrast.variants + contrast.baselines
+        let members = ids.compactMap { positions[$0] }
+        guard members.count == ids.count,
+            members.dropFirst().allSatisfy({ Mismatch.all(systems[$0], systems[members[0]]).isEmpty }),
+            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil })
+        else { return nil }
+
+        var method = Assessment.Method(metric, content.pageMargins, ClusterBootstrap())
+        guard let table = tables.firstIndex(of: metric.id) else {
+            return measureAlone(contrast, in: metric, method)
+        }
+        guard let outcome = maxT.outcome(of: MaxTTest.Contrast(contrast, positions), inTable: table) else {
+            return nil
+        }
+        method.share = shares[.scores, default: 1]
+        var test = Assessment(outcome, samples: rows.samples(in: outcome.rows), needed: samplesNeeded, method)
+        test.dominantSample = outcome.dominantCluster.map { rows.clusterNames[$0] }
+        return test
+    }
+
+    /// Distribution metrics and runs that stop early have their usual tests, with Bonferroni's correction.
+    private func measureAlone(_ contrast: VariantContrast, in metric: MetricInfo, _ method: Assessment.Method)
+        -> Assessment?
+    {
+        func column(_ ids: [String]) -> ScoreColumn {
+            let columns = ids.map {
+                ScoreColumn(
+                    $0, metric, in: content, scores: aggregates.all($0, metric.id),
+                    set: aggregates.set($0, metric.id))
+            }
+            return contrast.isPair ? columns[0] : ScoreColumn(averaging: columns)
+        }
+
+        var part = Part.distributions
+        if content.isSequential(metric.id) {
+            guard contrast.isPair else { return nil }
+            let questions = [contrast, contrast.reversed].map { Question(contrast: $0, metric: metric.id) }
+            part = awaited.isDisjoint(with: questions) ? .sequential : .awaited
+        }
+        let share = shares[part, default: 1]
+        let pair = ColumnPair(column(contrast.variants), column(contrast.baselines))
+        var method = method
+        method.share = share * Double(pair.sequence?.comparisons ?? 1)
+
+        guard let test = pair.assessment(method) else { return nil }
+        guard test.method != .confidenceSequence else { return test }
+        return test.limited(
+            toShare: share, samples: test.samples ?? pair.model.set?.samples ?? content.suite.samples)
+    }
+}
+
+/// A row for each sample and seed of a report. The rows of a sample, or of a group of samples, are one cluster.
+private struct VideoRows {
+    private(set) var clusters: [Int] = []
+    /// The first sample of each cluster.
+    private(set) var clusterNames: [String] = []
+    private var sampleOfRow: [Int] = []
+    /// By sample and seed.
+    private var rows: [String: [UInt64?: Int]] = [:]
+
+    init(_ columns: [[ReportContent.Score]], groups: [String: String]) {
+        var seeds: [String: Set<UInt64?>] = [:]
+        for column in columns {
+            for score in column { seeds[score.video.sample, default: []].insert(score.video.seed) }
+        }
+        for samples in seeds.keys.sorted().grouped(by: { groups[$0] ?? $0 }) {
+            for sample in samples {
+                let known: [UInt64?] = seeds[sample, default: []].compactMap(\.self).sorted()
+                for seed in known.isEmpty ? [nil] : known {
+                    rows[sample, default: [:]][seed] = clusters.count
+                    clusters.append(clusterNames.count)
+                    sampleOfRow.append(rows.count)
+                }
+            }
+            clusterNames.append(samples[0] + (samples.count > 1 ? " and its group" : ""))
+        }
+    }
+
+    /// A video without a seed, which came finished, stands for every seed of its sample.
+    func values(_ scores: [ReportContent.Score]) -> [Double] {
+        var values = [Double](repeating: .nan, count: clusters.count)
+        for score in scores {
+            guard let bySeed = rows[score.video.sample], let value = score.value else { continue }
+            if let row = bySeed[score.video.seed] {
+                values[row] = value
+            } else {
+                for row in bySeed.values where values[row].isNaN { values[row] = value }
+            }
+        }
+        return values
+    }
+
+    func samples(in some: [Int]) -> Int {
+        some.count == clusters.count ? rows.count : Set(some.map { sampleOfRow[$0] }).count
+    }
+}
+
+extension MaxTTest.Contrast {
+    fileprivate init(_ contrast: VariantContrast, _ positions: [String: Int]) {
+        self.init(
+            contrast.variants.compactMap { positions[$0] },
+            against: contrast.baselines.compactMap { positions[$0] })
+    }
+}
+
+extension ReportContent {
+    /// The number of suites that share the error rate.
+    var suiteCount: Int { provenance.suiteCount ?? 1 }
+
+    /// Whether a distribution metric has so few samples that its values are mostly noise.
+    func hasSmallSets(in metric: MetricInfo) -> Bool {
+        let largest = setValues.filter { $0.metric == metric.id }.max { $0.videos < $1.videos }
+        return largest.flatMap { Shortfall(sets: [$0], samples: suite.samples) }?.reason == .smallSet
+    }
+}

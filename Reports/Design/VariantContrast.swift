@@ -1,0 +1,115 @@
+/// The mean of some variants minus the mean of as many baselines. A pair, an average effect, an interaction and a difference
+/// of two effects all have this form.
+struct VariantContrast: Hashable, Sendable {
+    /// Ids of systems.
+    var variants: [String]
+    var baselines: [String]
+
+    var reversed: VariantContrast { VariantContrast(variants: baselines, baselines: variants) }
+    var isPair: Bool { variants.count == 1 }
+
+    /// Half the difference of two contrasts of the same length.
+    func minus(_ other: VariantContrast) -> VariantContrast {
+        VariantContrast(variants: variants + other.baselines, baselines: baselines + other.variants)
+    }
+
+    /// The contrasts that all have the sign of this one exactly if it is the larger effect, whatever the sign of the other.
+    func excesses(over other: VariantContrast) -> [VariantContrast] {
+        // Effects that average over different numbers of pairs are compared on their first ones.
+        let count = min(variants.count, other.variants.count)
+        return [other, other.reversed].map { prefix(count).minus($0.prefix(count)) }
+    }
+
+    private func prefix(_ count: Int) -> VariantContrast {
+        VariantContrast(variants: Array(variants.prefix(count)), baselines: Array(baselines.prefix(count)))
+    }
+}
+
+extension VariantContrast {
+    init(_ variant: String, against baseline: String) {
+        self.init(variants: [variant], baselines: [baseline])
+    }
+
+    init(_ steps: [Design.Step]) {
+        self.init(variants: steps.map(\.variant), baselines: steps.map(\.baseline))
+    }
+}
+
+/// The effect of one factor at two levels of another. Each factor is taken at its first and its last level, and the effect is
+/// averaged over the remaining factors.
+struct Interaction {
+    var factor: Factor
+    var condition: Factor
+    /// At the first and at the last level of the condition.
+    var effects: [VariantContrast]
+
+    var contrast: VariantContrast { effects[1].minus(effects[0]) }
+
+    /// nil unless some four variants differ only in the two factors.
+    fileprivate init?(of factor: Factor, with condition: Factor, in design: Design) {
+        self.factor = factor
+        self.condition = condition
+        let corners = condition.ends.flatMap { level in factor.ends.map { [$0, level] } }
+        let squares = design.slices(along: [factor, condition]).map { members in
+            corners.compactMap { corner in
+                members.first { id in [factor, condition].map { design.level(of: id, in: $0) } == corner }
+            }
+        }.filter { $0.count == corners.count }
+        guard !squares.isEmpty else { return nil }
+        effects = [0, 2].map { start in
+            VariantContrast(variants: squares.map { $0[start + 1] }, baselines: squares.map { $0[start] })
+        }
+    }
+}
+
+extension Design {
+    /// The groups of variants that differ only in some factors.
+    func slices(along varied: [Factor]) -> [[String]] {
+        let others = factors.filter { !varied.contains($0) }
+        let members = variants.map(\.id).filter { id in varied.allSatisfy { level(of: id, in: $0) != nil } }
+        return members.grouped { id in others.map { level(of: id, in: $0) } }
+    }
+
+    /// For each pair of factors, read in both directions.
+    var interactions: [[Interaction]] {
+        factors.filter { $0.levels.count > 1 }.allPairs.map { pair in
+            [pair, pair.reversed()].compactMap { Interaction(of: $0[0], with: $0[1], in: self) }
+        }.filter { !$0.isEmpty }
+    }
+
+    /// For each component, the average effect of removing it.
+    var removals: [VariantContrast] {
+        steps.filter { $0.component != nil }.grouped(by: \.factor).map(VariantContrast.init)
+    }
+
+    /// All that a report may test besides pairs of variants.
+    var compoundContrasts: [VariantContrast] {
+        let removals = removals
+        var all = removals + removals.allPairs.flatMap { $0[0].excesses(over: $0[1]) }
+        all += interactions.flatMap { [$0[0].contrast] + $0.flatMap(\.effects) }
+        all += factorials.flatMap { Ablation.combinations.map($0.contrast) }
+        return all.filter { !$0.isPair }.uniqued { Set([$0.variants.sorted(), $0.baselines.sorted()]) }
+    }
+}
+
+extension Factorial {
+    /// That of a ``FactorialEffect``.
+    func contrast(of components: [Ablation.Component]) -> VariantContrast {
+        func side(_ parity: Int) -> [String] {
+            Ablation.factorialRows.filter { row in components.count { !row[$0] } % 2 == parity }.compactMap {
+                variants[$0]
+            }
+        }
+        return VariantContrast(variants: side(0), baselines: side(1))
+    }
+}
+
+extension Factor {
+    /// The names of its first and its last level.
+    var ends: [String] { [levels.first, levels.last].compactMap { $0?.name } }
+}
+
+extension Array {
+    /// Each element with each later one.
+    var allPairs: [[Element]] { indices.flatMap { second in self[..<second].map { [$0, self[second]] } } }
+}

@@ -1,0 +1,100 @@
+import Statistics
+
+extension Factor {
+    /// Has a level for each system.
+    static let systems = Factor(name: Factor.modelName, kind: .model, levels: [])
+}
+
+// The comparisons along a factor, and their words.
+extension PageSuite {
+    /// With more levels, the pairs are too many to look at each.
+    static let mostPairedLevels = 45
+    private static let fewLevels = 8
+
+    func level(of id: String, in factor: Factor) -> String? {
+        factor == .systems ? id : design.level(of: id, in: factor)
+    }
+
+    /// The groups of variants that differ in nothing else.
+    private func slices(along factor: Factor) -> [[String]] {
+        factor == .systems ? [design.variants.map(\.id)] : design.slices(along: [factor])
+    }
+
+    /// Models need not have the same factors, so every variant of another model is a rival.
+    func rivals(of id: String, along factor: Factor) -> [String] {
+        let slice = slices(along: factor.kind == .model ? .systems : factor).first { $0.contains(id) } ?? []
+        return slice.filter { level(of: $0, in: factor) != level(of: id, in: factor) }
+    }
+
+    /// The planned comparisons, and each level against the first.
+    ///
+    /// - Parameter isComplete: whether all pairs of levels are wanted. Few levels always get them.
+    func pairs(along factor: Factor, isComplete: Bool = false) -> [VariantContrast] {
+        let planned = design.steps.filter { $0.factor == factor.name }.map { VariantContrast([$0]) }
+        guard factor.kind != .component else { return planned }
+        let others = slices(along: factor).flatMap { slice in
+            isComplete || slice.count <= Self.fewLevels
+                ? slice.allPairs : slice.dropFirst().map { [slice[0], $0] }
+        }
+        return (planned + others.map { VariantContrast($0[1], against: $0[0]) }).uniqued {
+            Set($0.variants + $0.baselines)
+        }
+    }
+
+    /// nil unless the variants are significantly better than the baselines, or higher.
+    func lead(of contrast: VariantContrast, in metric: MetricInfo) -> Lead? {
+        Lead(contrast, in: metric, test: test(contrast, metric)).flatMap {
+            $0.contrast == contrast ? $0 : nil
+        }
+    }
+
+    /// In all metrics of the run: those of the page first, each by size.
+    func leads(of contrast: VariantContrast) -> [Lead] {
+        let all = sections.scoredMetrics.compactMap { lead(of: contrast, in: $0) }.sorted {
+            $0.size > $1.size
+        }
+        return (all.filter { metrics.contains($0.metric) } + all).uniqued(by: \.metric.id)
+    }
+
+    /// `95.9 → 87.3`: from the baselines to the variants, on the samples that were tested.
+    func values(_ contrast: VariantContrast, _ metric: MetricInfo, separator: String = " → ") -> String {
+        let test = test(contrast, metric)
+        let texts = [test?.baselineMean, test?.mean].map { NumberFormat.cell($0, of: metric) }
+        let quoted = texts.joined(separator: separator)
+        guard contrast.isPair, let samples = test?.samples,
+            texts != (contrast.baselines + contrast.variants).map({ value($0, metric) })
+        else { return quoted }
+        return "\(quoted) on \(CountText.text(samples, "shared sample"))"
+    }
+
+    /// `steps 10`, or the name of a model with its settings.
+    func name(of id: String, along factor: Factor) -> String {
+        factor.kind == .model ? labels[id] : labels.level(level(of: id, in: factor) ?? "", of: factor)
+    }
+
+    func name(of factor: Factor) -> String { factor.kind == .model ? "the model" : labels.name(of: factor) }
+
+    /// ` (with FrameInit already off)`, or nothing.
+    func context(of variant: String, besides factor: Factor) -> String {
+        otherLevels(of: variant, besides: factor).map { " (with \($0))" } ?? ""
+    }
+
+    /// Components that are on go without saying.
+    func otherLevels(of variant: String, besides factor: Factor) -> String? {
+        guard factor.kind != .model else { return nil }
+        var parts: [String] = []
+        var removed: [String] = []
+        for other in design.factors where other != factor && other.levels.count > 1 {
+            guard let level = design.level(of: variant, in: other) else { continue }
+            if other.kind != .component {
+                parts.append(labels.level(level, of: other))
+            } else if level == Ablation.level(isOn: false) {
+                removed.append(other.name)
+            }
+        }
+        if !removed.isEmpty {
+            parts.append(Phrase.list(removed) + (factor.kind == .component ? " already off" : " off"))
+        }
+        return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    }
+}

@@ -1,0 +1,240 @@
+import Foundation
+import Reports
+import Statistics
+import Testing
+
+/// Plants a truth in scores with normal noise, and checks the claims of the page.
+@Suite struct ClaimTests {
+    private static let subject = "subject_consistency"
+    private static let pair = [System(id: "old"), System(id: "new")]
+    private static let chain = VerdictContent.variants(Ablation.paperRows)
+
+    /// - Parameter shift: of a system, a metric's position and a sample, in points; nil for a missing video. Differences have a
+    ///   standard deviation of `noise` points.
+    private func planted(
+        _ systems: [System], metrics ids: [String] = [subject], samples: Int = 48, noise: Double = 0.8,
+        seed: Int = 0,
+        shift: (System, Int, Int) -> Double? = { _, _, _ in 0 }
+    ) -> ReportContent {
+        var random = SplitMix64(seed: UInt64(seed))
+        func uniform() -> Double { (Double(random.next() >> 12) + 0.5) * 0x1p-52 }
+        return VerdictContent.make(
+            systems, metrics: ids.map { VerdictContent.metric($0) }, samples: samples, categories: 2
+        ) { system, metric, sample in
+            let error: Double = noise * (-log(uniform())).squareRoot() * cos(2 * .pi * uniform())
+            return shift(system, ids.firstIndex(of: metric.id)!, sample).map { (80 + $0 + error) / 100 }
+        }
+    }
+
+    private func report(_ content: ReportContent) throws -> Report {
+        try Report(content, bootstrap: .init(resamples: 20))
+    }
+
+    private func page(_ content: ReportContent) throws -> FirstPage { FirstPage(try report(content)) }
+
+    /// - Parameter gains: of FrameInit, T.Cond and S.Cond, for each metric.
+    private func ablation(_ gains: [Double]..., metrics: [String] = [subject, "clipsim"]) -> ReportContent {
+        planted(Self.chain, metrics: Array(metrics.prefix(gains.count))) { system, metric, _ in
+            zip(Ablation.Component.allCases, gains[metric]).reduce(0) {
+                $0 + (system.toggles![$1.0] ? $1.1 : 0)
+            }
+        }
+    }
+
+    @Test func noiseRarelyMakesAClaimAndAnEffectLeadsThePage() throws {
+        let designs = [
+            Self.pair, Self.chain, VerdictContent.variants(Ablation.factorialRows),
+            FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2]),
+            (1...9).map { System(id: "step_\($0)00") },
+        ]
+        let metrics = [Self.subject, "clipsim", "motion_smoothness"]
+        let falsePages = try (0..<100).count { seed in
+            try page(planted(designs[seed % 5], metrics: metrics, samples: 12, seed: seed)).claims.contains(
+                where: \.assertsDifference)
+        }
+        #expect(falsePages <= 9)
+
+        let found = try (0..<10).count { seed in
+            let winner = designs[seed % 5][1].id
+            let content = planted(designs[seed % 5], metrics: metrics, seed: seed) { system, metric, _ in
+                system.id == winner && metric == 0 ? 0.8 : 0
+            }
+            return try page(content).claims.contains {
+                $0.finding == 1 && $0.kind == .better && $0.variants.contains(winner)
+            }
+        }
+        #expect(found >= 9)
+    }
+
+    @Test func onlyATestedDifferenceOfEffectsMattersMost() throws {
+        func largest(_ content: ReportContent) throws -> [String] {
+            try page(content).claims.filter { $0.kind == .largestEffect }.flatMap(\.variants)
+        }
+        #expect(try largest(ablation([3, 0, 6])) == [Self.chain[3].id])
+        #expect(try largest(ablation([3, 0, 3])) == [])
+        #expect(try largest(ablation([-3, 0, 3])) == [])
+        #expect(try largest(ablation([0, 0, 6], [3, 0, 0])) == [])
+    }
+
+    @Test func harmIsHeadedAsHarmAndNamesWhatWasOff() throws {
+        let first = try page(ablation([0, -2, 0])).findings[0]
+        #expect(first.plain.hasPrefix("T.Cond does harm. Without it (with FrameInit already off),"))
+        #expect(first.claims.map(\.variants) == [[Self.chain[2].id]])
+    }
+
+    @Test func aGainAndALossAreOneFinding() throws {
+        let last = try #require(try page(ablation([2, 5, 8], [-3, 0, 0])).findings.last)
+        #expect(last.claims.map(\.variants) == [[Self.chain[0].id], [Self.chain[1].id]])
+
+        let models = planted(Self.pair, metrics: ["a", "b"]) { system, metric, _ in
+            system.id == "new" ? [4, -3][metric] : 0
+        }
+        #expect(try page(models).findings.map { $0.claims.flatMap(\.variants) } == [["new", "old"]])
+    }
+
+    @Test(arguments: [nil, "clipsim=2", "1%"]) func theMarginIsTheMetricsOwnUnlessOneIsChosen(margin: String?)
+        throws
+    {
+        var content = planted(Self.pair, metrics: ["motion_smoothness"], noise: 0.1) { system, _, _ in
+            system.id == "new" ? 0.6 : 0
+        }
+        let stored = try JSONEncoder().encode(margin.flatMap { Margins($0) })
+        content.margins = try JSONDecoder().decode(Margins?.self, from: stored)
+        #expect(try page(content).claims.first?.kind == (margin == "1%" ? .equivalent : .better))
+    }
+
+    @Test(arguments: [false, true]) func equivalentNeighboursDoNotMakeEquivalentEnds(stopsEarly: Bool) throws
+    {
+        let systems = (1...5).map { System(id: "step_\($0)00") }
+        var content = planted(systems, samples: stopsEarly ? 320 : 12, noise: 0.02) { system, _, _ in
+            0.25 * Double(systems.firstIndex(of: system)!)
+        }
+        if stopsEarly {
+            content.stopping = StoppingRule(
+                metrics: [Self.subject], systems: systems, seed: 0, order: (0..<320).map { "s\($0)" })
+        }
+        let claims = try page(content).claims
+        #expect(claims.filter { $0.finding != nil }.map(\.kind) == [.better])
+        #expect(claims.contains { $0.kind == .equivalent })
+    }
+
+    @Test func quotedNumbersAreThoseOfTheTestedSamples() throws {
+        let content = planted(Self.pair, noise: 0.01) { system, _, sample in
+            guard system.id == "new" else { return sample < 24 ? -12 : 0 }
+            return sample < 24 ? nil : -1.5
+        }
+        let finding = try #require(try page(content).findings.first { $0.kind == .effect })
+        #expect(finding.claims[0].samples == 24)
+        #expect(
+            finding.plain.contains(#/^old .* \(80\.0+ against 78\.50* on 24 shared samples\)/#),
+            "\(finding.plain)")
+    }
+
+    @Test func smallSetsAreNeitherQuotedNorCharted() throws {
+        var content = planted(FirstPageTests.grid(guidance: [1, 2, 3], steps: [1]), metrics: [], samples: 10)
+        VerdictContent.addDistance(to: &content) { $0.id.contains("guidance 1") ? 16 : 8 }
+        let page = try WrittenPage(content)
+        #expect(page.text.contains("FID ↓ ° (mostly noise)"))
+        #expect(!page.findings.joined().contains("16"))
+        #expect(page.files.keys.filter { $0.hasSuffix(".svg") } == [])
+    }
+
+    @Test func whatUnderminesALeadIsInItsFinding() throws {
+        var control = System(id: "still")
+        control.isControl = true
+        var content = planted(Self.pair + [control], samples: 12, noise: 0.01) { system, _, sample in
+            ["old": 0, "new": sample == 3 ? 18 : 1, "still": 19][system.id]
+        }
+        content.metrics[0].weights = .custom
+        for (id, size) in ["old": "64×64", "new": "16×16"] {
+            content.storedVideos[id] = [.init(sample: "s0", contents: id, format: ScoreBasis([.size: size]))]
+        }
+        content.timelines = content.scores.map { score in
+            let motion = FrameSeries(
+                part: FrameSeries.motionPart, frames: [1], values: [score.video.system == "new" ? 3.6 : 5])
+            return .init(
+                video: score.video, frames: 2, framesPerSecond: 8, events: [],
+                series: [FrameSeries.motionMetric: motion])
+        }
+        let finding = try page(content).findings[0]
+        #expect(
+            finding.claims.map(\.kind) == [.better, .format, .lessMotion, .control, .oneSample, .weights])
+        for fact in ["16×16 against 64×64", "72 %", "(s3)", "custom weights"] {
+            #expect(finding.plain.contains(fact))
+        }
+    }
+
+    @Test(arguments: [2, 12]) func identicalVideosAreNoMeasurement(samples: Int) throws {
+        var content = planted(
+            FirstPageTests.grid(guidance: [0.5, 1], steps: [1]), samples: samples, noise: 0)
+        for system in content.systems {
+            content.storedVideos[system.id] = [.init(sample: "s0", contents: "same")]
+        }
+        let page = try page(content)
+        #expect(
+            page.findings.map(\.plain) == [
+                "guidance had no effect: guidance 0.5 and guidance 1 have identical videos."
+            ])
+        #expect(page.claims.map(\.kind) == [.identical])
+        #expect(page.tableText.contains("≡"))
+    }
+
+    @Test func samplesOfAGroupCountOnce() throws {
+        var content = planted(Self.pair, noise: 0.1) { system, _, sample in
+            system.id == "new" ? [3, 3, -1][sample / 16] : 0
+        }
+        #expect(try page(content).claims.map(\.kind) == [.better])
+        for sample in 0..<48 { content.sampleGroups["s\(sample)"] = "g\(sample / 8)" }
+        #expect(try page(content).claims == [])
+    }
+
+    @Test func suitesShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {
+        func content(gain: Double, suites: Int) -> ReportContent {
+            var content = planted(Self.pair, metrics: ["a"], samples: 10) { system, _, _ in
+                system.id == "new" ? gain : 0
+            }
+            content.provenance.suiteCount = suites
+            return content
+        }
+        let pValues = try [1, 3].map {
+            try #require(try page(content(gain: 5, suites: $0)).claims[0].test).pValue
+        }
+        #expect(abs(pValues[1] / pValues[0] - 3) < 1e-9)
+
+        let suites = try zip(["A", "B", "C"], [5.0, 6, -4]).map {
+            SweepDocument.Suite($0, ReportPages(try report(content(gain: $1, suites: 3))))
+        }
+        let findings = try #require(SweepDocument(title: "Sweep", suites).page).findings
+        #expect(findings.map { $0.claims.flatMap(\.variants) } == [["new", "new"], ["old"]])
+        #expect(findings[0].plain.hasSuffix("Likewise in B."))
+    }
+
+    @Test func distributionMetricsHaveAShareOfTheErrorRate() throws {
+        var content = planted(Self.pair, samples: 64)
+        VerdictContent.addDistance(to: &content) { $0.id == "new" ? 90 : 100 }
+        let report = try report(content)
+        let alone = try #require(report.comparisons.comparison("new", with: "old", in: "fid")).pValue
+        let claim = try #require(try JSONRenderer().read(JSONRenderer().render(report)).claims?.first)
+        #expect(claim.metrics == ["fid"])
+        #expect(abs(try #require(claim.test).pValue / alone - 5) < 1e-9)
+    }
+
+    @Test(arguments: [-1, 0]) func theAdvisedSamplesTestEveryCellWithTheSameMarkEverywhere(surplus: Int)
+        throws
+    {
+        let systems = FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2])
+        let samples = Evidence.samplesNeeded(for: Design(systems), suites: 1) + surplus
+        let content = planted(systems, samples: samples, noise: 0.05) { system, _, _ in
+            system.id.contains("steps 2") ? 3 : 0
+        }
+        let page = try WrittenPage(content)
+        #expect(page.text.contains("are needed") == (surplus < 0))
+        guard surplus == 0 else { return }
+
+        let pasted = WrittenPage.tables(
+            in: try #require(page.files["tables/variants.md"]).replacing("\u{A0}", with: " "))[0]
+        let cells = page.tables[0].dropFirst().compactMap(\.last)
+        #expect(cells.count { $0.hasSuffix("▼") } == 3)
+        #expect(pasted.dropFirst().compactMap(\.last) == cells)
+    }
+}
