@@ -9,7 +9,7 @@ struct Calibration: ParsableCommand {
         abstract: "Measure the coverage of confidence intervals and the false-positive rate of tests.")
 
     enum Part: String, CaseIterable, ExpressibleByArgument {
-        case means, distributions, studies, stopping
+        case means, distributions, studies, stopping, pages
     }
 
     @Option(help: "Tables to compute.")
@@ -47,6 +47,7 @@ struct Calibration: ParsableCommand {
                 StoppingSimulation(simulation: simulation, real: real).run()
                 try KernelStoppingSimulation(simulation: simulation).run()
             }
+            if part.contains(.pages) { try PageSimulation(simulation: simulation).run() }
             if part.contains(.studies) { StudySimulation(simulation: simulation).run() }
         }
     }

@@ -1,0 +1,124 @@
+import Foundation
+import Reports
+import Statistics
+
+/// Builds whole first pages from simulated scores, and counts their false claims and how often a real effect leads them.
+struct PageSimulation {
+    let simulation: Simulation
+
+    private enum Scores: String, CaseIterable {
+        case normal
+        /// Log-normal, with the long tail towards bad scores.
+        case skewed
+        /// Groups of three samples, with a correlation of 0.5.
+        case grouped
+    }
+
+    private static let samples = 48
+    private static let categories = 4
+    private static let groupSize = 3
+    /// Of the difference between two variants on one sample; about twice the margin.
+    private static let deviation = 0.01
+    private static let metrics: [MetricInfo] = (0..<8).map {
+        MetricInfo(
+            id: "metric\($0)", version: 1, title: "Metric \($0)", direction: .higher, scale: 100,
+            source: "simulated")
+    }
+
+    private static var designs: KeyValuePairs<String, [System]> {
+        func variants(_ rows: [Ablation]) -> [System] {
+            rows.map { System(id: $0.title(of: "Model"), toggles: $0) }
+        }
+        let grid = (0..<20).map { index in
+            var system = System(id: "Model (guidance \(index / 4), eta \(index % 4))")
+            system.model = "Model"
+            system.settings = zip(["guidance", "eta"], ["\(index / 4)", "\(index % 4)"]).map {
+                VariantSetting($0, $1, level: $1)
+            }
+            return system
+        }
+        return [
+            "two models": [System(id: "old"), System(id: "new")], "ablation": variants(Ablation.paperRows),
+            "factorial": variants(Ablation.factorialRows), "5 × 4 grid": grid,
+            "30 checkpoints": (1...30).map { System(id: "step_\($0)000") },
+        ]
+    }
+
+    func run() throws {
+        simulation.printHeader(["design", "scores", "pages", "with a false claim, %", "led by the effect, %"])
+        let pages = simulation.repetitions(134)
+        for (name, systems) in Self.designs {
+            for scores in Scores.allCases where simulation.includes("\(name), \(scores)") {
+                var draws = simulation.draws("\(name), \(scores)", Self.samples)
+                var falseClaims = Frequency()
+                var found = Frequency()
+                for _ in 0..<pages {
+                    falseClaims.add(
+                        try claims(systems, scores, favouring: nil, &draws).contains(
+                            where: \.assertsDifference))
+
+                    let winner = systems[draws.random.index(below: systems.count)].id
+                    let leading = try claims(systems, scores, favouring: winner, &draws).filter {
+                        $0.finding == 1
+                    }
+                    found.add(
+                        leading.contains {
+                            $0.kind == .better && $0.metrics == [Self.metrics[0].id]
+                                && $0.variants.contains(winner)
+                        })
+                }
+                simulation.printRow([name, scores.rawValue, "\(pages)", falseClaims.text, found.text])
+            }
+        }
+    }
+
+    /// - Parameter winner: gains one standard deviation of the differences in the first metric.
+    private func claims(_ systems: [System], _ kind: Scores, favouring winner: String?, _ draws: inout Draws)
+        throws -> [Claim]
+    {
+        let perCategory = Self.samples / Self.categories
+        let names = (0..<Self.samples).map { "s\($0)" }
+        let categories = (0..<Self.categories).map { "c\($0)" }
+        let ease = names.map { _ in 0.5 + 0.02 * draws.normal() }
+
+        var scores: [ReportContent.Score] = []
+        for system in systems {
+            // The errors of all metrics have a correlation of 0.5.
+            let shared = errors(kind, &draws)
+            for (position, metric) in Self.metrics.enumerated() {
+                let gain = system.id == winner && position == 0 ? 1.0 : 0
+                for (sample, own) in errors(kind, &draws).enumerated() {
+                    var error = (own + shared[sample]) / sqrt(2)
+                    if kind == .skewed { error = -exp(error) / sqrt(M_E * (M_E - 1)) }
+                    let video = ReportContent.VideoKey(
+                        sample: names[sample], category: categories[sample / perCategory], system: system.id)
+                    let change: Double = Self.deviation * (gain + error / sqrt(2))
+                    scores.append(.init(video: video, metric: metric.id, value: ease[sample] + change))
+                }
+            }
+        }
+
+        var content = ReportContent(
+            title: "Simulation",
+            suite: .init(
+                id: "folder", version: "1", title: "Simulation",
+                categories: categories.map { .init(name: $0, samples: perCategory) }),
+            systems: systems, metrics: Self.metrics, scores: scores,
+            provenance: .init(weights: [], codeVersion: "", machine: "", seeds: [], date: "", command: ""))
+        if kind == .grouped {
+            for (sample, name) in names.enumerated() {
+                content.sampleGroups[name] = "g\(sample / Self.groupSize)"
+            }
+        }
+        // The intervals of the means decide no claim.
+        return FirstPage(try Report(content, bootstrap: ClusterBootstrap(resamples: 10))).claims
+    }
+
+    /// Standard normal, one for each sample.
+    private func errors(_ kind: Scores, _ draws: inout Draws) -> [Double] {
+        let own = (0..<Self.samples).map { _ in draws.normal() }
+        guard kind == .grouped else { return own }
+        let groups = (0..<Self.samples / Self.groupSize).map { _ in draws.normal() }
+        return own.indices.map { (own[$0] + groups[$0 / Self.groupSize]) / sqrt(2) }
+    }
+}
