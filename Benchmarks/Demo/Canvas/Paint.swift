@@ -1,8 +1,15 @@
 /// The colour of a surface at every point of its own coordinates, so that it moves with the surface.
 struct Paint: Sendable {
     private let evaluate: @Sendable (Point) -> Color
+    /// The colour at each of many points.
+    private(set) var colors: @Sendable ([Point]) -> [Color]
 
-    init(_ evaluate: @escaping @Sendable (Point) -> Color) { self.evaluate = evaluate }
+    /// Inlined, so that each kind of paint gets a loop without calls.
+    @inline(__always)
+    init(_ evaluate: @escaping @Sendable (Point) -> Color) {
+        self.evaluate = evaluate
+        colors = { $0.mapInline(evaluate) }
+    }
 
     @inline(__always)
     func callAsFunction(_ point: Point) -> Color { evaluate(point) }
@@ -53,10 +60,21 @@ struct Paint: Sendable {
 
     /// The paint with value noise of feature size `grain` on top, darkening by up to `strength`.
     func mottled(_ strength: Double, grain: Double, seed: UInt64, stretch: Double = 1) -> Paint {
-        Paint { point in
+        var paint = Paint { point in
             evaluate(point).darker(
                 strength * Noise.smooth(point.x / (grain * stretch), point.y / grain, seed: seed))
         }
+        // Neighbouring points mostly lie in the same cell of the lattice.
+        paint.colors = { points in
+            let plain = colors(points)
+            var cell = Noise.Cell(around: Point(0, 0), seed: seed)
+            return points.indices.mapInline { index in
+                let point = Point(points[index].x / (grain * stretch), points[index].y / grain)
+                if !cell.contains(point) { cell = Noise.Cell(around: point, seed: seed) }
+                return plain[index].darker(strength * cell.value(at: point))
+            }
+        }
+        return paint
     }
 }
 
@@ -131,17 +149,32 @@ enum Noise {
 
     /// Lattice values joined by smoothstep in both directions.
     static func smooth(_ x: Double, _ y: Double, seed: UInt64) -> Double {
-        let column = x.rounded(.down)
-        let row = y.rounded(.down)
-        let across = ease(x - column)
-        let down = ease(y - row)
-        let left = Int(column)
-        let top = Int(row)
-        let upper = mix(
-            lattice(left, top, seed: seed), lattice(left + 1, top, seed: seed), across)
-        let lower = mix(
-            lattice(left, top + 1, seed: seed), lattice(left + 1, top + 1, seed: seed), across)
-        return mix(upper, lower, down)
+        Cell(around: Point(x, y), seed: seed).value(at: Point(x, y))
+    }
+
+    /// A square of the lattice with the values at its corners.
+    struct Cell {
+        private let origin: Point
+        private let upper: (left: Double, right: Double)
+        private let lower: (left: Double, right: Double)
+
+        init(around point: Point, seed: UInt64) {
+            origin = Point(point.x.rounded(.down), point.y.rounded(.down))
+            let left = Int(origin.x)
+            let top = Int(origin.y)
+            upper = (lattice(left, top, seed: seed), lattice(left + 1, top, seed: seed))
+            lower = (lattice(left, top + 1, seed: seed), lattice(left + 1, top + 1, seed: seed))
+        }
+
+        func contains(_ point: Point) -> Bool {
+            point.x >= origin.x && point.x < origin.x + 1 && point.y >= origin.y && point.y < origin.y + 1
+        }
+
+        func value(at point: Point) -> Double {
+            let across = ease(point.x - origin.x)
+            let down = ease(point.y - origin.y)
+            return mix(mix(upper.left, upper.right, across), mix(lower.left, lower.right, across), down)
+        }
     }
 
     /// Three octaves along a line, for outlines of hills; about 0…1.

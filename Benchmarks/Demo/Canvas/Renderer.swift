@@ -27,11 +27,11 @@ struct Renderer: Sendable {
             for left in stride(from: 0, to: width, by: Self.tile) {
                 let bottom = min(top + Self.tile, height)
                 let right = min(left + Self.tile, width)
-                let area = Bounds(Double(left), Double(top), Double(right), Double(bottom))
-                let candidates = placed.touching(area)
+                var tile = Tile(columns: left..<right, rows: top..<bottom)
+                tile.draw(placed)
                 for row in top..<bottom {
                     for column in left..<right {
-                        let mean = candidates.mean(column: column, row: row, side: Self.samplesPerSide)
+                        let mean = tile.mean(column: column, row: row)
                         let offset = (row * width + column) * 3
                         for channel in 0..<3 {
                             let level = (mean[channel] * 255 + 0.5).rounded(.down)
@@ -42,6 +42,87 @@ struct Renderer: Sendable {
             }
         }
         return RGBImage(width: width, height: height, pixels: bytes)
+    }
+}
+
+/// The point samples of a rectangle of pixels, column by column.
+///
+/// A layer is drawn on all samples in one go, because calling its shape and paint costs more than their arithmetic.
+private struct Tile {
+    private static let side = Renderer.samplesPerSide
+
+    private struct Sample {
+        let index: Int
+        let point: Point
+        /// The part of its colour that is left for the layers further back.
+        var remaining = 1.0
+    }
+
+    private let columns: Range<Int>
+    private let rows: Range<Int>
+    private var colors: [SIMD3<Double>]
+    /// The samples that no opaque layer has covered yet.
+    private var uncovered: [Sample]
+
+    init(columns: Range<Int>, rows: Range<Int>) {
+        self.columns = columns
+        self.rows = rows
+        let height = rows.count * Self.side
+        colors = Array(repeating: .zero, count: columns.count * Self.side * height)
+        uncovered = colors.indices.mapInline { index in
+            let (across, down) = UInt32(index).quotientAndRemainder(dividingBy: UInt32(height))
+            let point = Point(
+                Double(columns.lowerBound) + (Double(across) + 0.5) / Double(Self.side),
+                Double(rows.lowerBound) + (Double(down) + 0.5) / Double(Self.side))
+            return Sample(index: index, point: point)
+        }
+    }
+
+    mutating func draw(_ scene: PlacedScene) {
+        let area = Bounds(
+            Double(columns.lowerBound), Double(rows.lowerBound), Double(columns.upperBound),
+            Double(rows.upperBound))
+        for layer in scene.touching(area).layers.reversed() where !uncovered.isEmpty { draw(layer) }
+    }
+
+    /// Draws a layer behind those that are drawn already.
+    private mutating func draw(_ layer: PlacedLayer) {
+        let fromPicture = layer.fromPicture
+        let points = uncovered.mapInline { fromPicture($0.point) }
+        let mask = layer.shape.mask(points)
+        guard mask.contains(true) else { return }
+        let inside = mask.contains(false) ? mask.indices.filter { mask[$0] } : Array(mask.indices)
+        let painted = layer.paint.colors(inside.mapInline { points[$0] })
+        for (position, color) in zip(inside, painted) {
+            let share = uncovered[position].remaining * layer.opacity
+            colors[uncovered[position].index] += color.components * share
+            uncovered[position].remaining -= share
+        }
+        uncovered.removeAll { $0.remaining <= 0 }
+    }
+
+    /// The mean colour over one pixel.
+    func mean(column: Int, row: Int) -> SIMD3<Double> {
+        let height = rows.count * Self.side
+        let first = ((column - columns.lowerBound) * height + row - rows.lowerBound) * Self.side
+        var sum = SIMD3<Double>.zero
+        for down in 0..<Self.side {
+            for across in 0..<Self.side { sum += colors[first + across * height + down] }
+        }
+        return sum / Double(Self.side * Self.side)
+    }
+}
+
+extension RandomAccessCollection {
+    /// `map` without a check of the result's capacity for each element.
+    @inline(__always)
+    func mapInline<Mapped>(_ transform: (Element) -> Mapped) -> [Mapped] {
+        Array(unsafeUninitializedCapacity: count) { buffer, initialized in
+            for (offset, element) in enumerated() {
+                buffer.initializeElement(at: offset, to: transform(element))
+            }
+            initialized = count
+        }
     }
 }
 
@@ -117,32 +198,6 @@ struct PlacedScene: Sendable {
                 return bounds.left <= area.right && bounds.right >= area.left && bounds.top <= area.bottom
                     && bounds.bottom >= area.top
             })
-    }
-
-    /// The mean colour over one pixel, from side² samples on a regular grid.
-    func mean(column: Int, row: Int, side: Int) -> SIMD3<Double> {
-        var sum = SIMD3<Double>.zero
-        for sample in 0..<(side * side) {
-            let point = Point(
-                Double(column) + (Double(sample % side) + 0.5) / Double(side),
-                Double(row) + (Double(sample / side) + 0.5) / Double(side))
-            sum += color(at: point).components
-        }
-        return sum / Double(side * side)
-    }
-
-    func color(at point: Point) -> Color {
-        var color = SIMD3<Double>.zero
-        var remaining = 1.0
-        for layer in layers.reversed() {
-            let own = layer.fromPicture(point)
-            guard layer.shape.contains(own) else { continue }
-            let share = remaining * layer.opacity
-            color += layer.paint(own).components * share
-            remaining -= share
-            if remaining <= 0 { break }
-        }
-        return Color(components: color)
     }
 
     /// The opaque layer seen at a point; nil when nothing or something translucent is in front.

@@ -3,10 +3,15 @@ struct Shape: Sendable {
     /// The smallest upright rectangle around it; infinite where it has no end.
     let bounds: Bounds
     private let test: @Sendable (Point) -> Bool
+    /// `contains` for each of many points.
+    private(set) var mask: @Sendable ([Point]) -> [Bool]
 
+    /// Inlined, so that each kind of shape gets a loop without calls.
+    @inline(__always)
     init(bounds: Bounds, _ test: @escaping @Sendable (Point) -> Bool) {
         self.bounds = bounds
         self.test = test
+        mask = { $0.mapInline(test) }
     }
 
     @inline(__always)
@@ -74,9 +79,18 @@ struct Shape: Sendable {
 
     /// Everything below a skyline; `highest` bounds it from above.
     static func below(highest: Double, _ skyline: @escaping @Sendable (Double) -> Double) -> Shape {
-        Shape(bounds: Bounds(-.infinity, highest, .infinity, .infinity)) { point in
+        var shape = Shape(bounds: Bounds(-.infinity, highest, .infinity, .infinity)) { point in
             point.y >= skyline(point.x)
         }
+        // The renderer asks column by column, so most points have the x of the one before.
+        shape.mask = { points in
+            var edge = Point(.nan, .nan)
+            return points.mapInline { point in
+                if point.x != edge.x { edge = Point(point.x, skyline(point.x)) }
+                return point.y >= edge.y
+            }
+        }
+        return shape
     }
 
     static func below(_ y: Double) -> Shape { below(highest: y) { _ in y } }
