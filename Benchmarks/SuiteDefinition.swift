@@ -270,15 +270,6 @@ extension SuiteDefinition {
         return nil
     }
 
-    /// The category that an annotation means, whatever its case and separators.
-    func category(named name: String) -> Category? {
-        func plain(_ name: String) -> String { name.lowercased().filter { !" -_".contains($0) } }
-        let wanted = plain(name)
-        return categories.first { category in
-            ([category.id] + (category.aliases ?? [])).contains { plain($0) == wanted }
-        }
-    }
-
     /// Whether a metric is computed on the samples of a category. Benchmarks such as VBench have lists for each metric.
     public func computes(_ metric: String, on category: String) -> Bool {
         guard let category = categories.first(where: { $0.id == category }) else { return true }

@@ -72,6 +72,8 @@ struct DatasetFiles: Sendable {
     /// The user's annotations, which replace those that the definition names.
     let givenAnnotations: String?
     private let byFoldedName: [String: [String]]
+    /// The id of each category by the plain form of its id and aliases.
+    private let categoryIDs: [String: String]
     private let release: DatasetRelease
 
     /// The extensions that are tried for a video whose annotation has none, the usual one first.
@@ -85,8 +87,17 @@ struct DatasetFiles: Sendable {
         }
         (self.definition, self.dataset) = (definition, dataset)
         self.root = root.count > 1 && root.hasSuffix("/") ? String(root.dropLast()) : root
-        files = try Self.files(in: self.root, depth: 0).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        files = try Self.files(in: self.root, depth: 0).sorted { $0.precedesByBytes($1) }
         byFoldedName = Dictionary(grouping: files) { $0.lowercased() }
+        let names = definition.categories.flatMap { category in
+            ([category.id] + (category.aliases ?? [])).map { (Self.plain($0), category.id) }
+        }
+        categoryIDs = Dictionary(names) { first, _ in first }
+    }
+
+    /// Annotations write the name of a category in any case and with any separators.
+    private static func plain(_ name: String) -> String {
+        name.lowercased().filter { $0 != " " && $0 != "-" && $0 != "_" }
     }
 
     private static func files(in folder: String, depth: Int) throws -> [String] {
@@ -196,12 +207,12 @@ struct DatasetFiles: Sendable {
 
     /// A category by the name in an annotation. Throws: `SuiteError.unknownName` with the nearest names.
     func category(_ name: String, file: String, line: Int) throws -> String {
-        guard let category = definition.category(named: name) else {
+        guard let id = categoryIDs[Self.plain(name)] else {
             throw SuiteError.unknownName(
                 file: file, line: line, kind: "category", name: name,
                 nearest: NearestNames.nearest(to: name, in: definition.categories.map(\.id)))
         }
-        return category.id
+        return id
     }
 }
 

@@ -239,12 +239,8 @@ package struct SampleDraw: Sendable {
             var drawn = entries.map {
                 (key: SampleSeed.derive(planSeed: seed, sampleID: "draw/\($0.id)"), entry: $0)
             }
-            drawn.sort { $0.key != $1.key ? $0.key < $1.key : Self.precedes($0.entry.id, $1.entry.id) }
-            return drawn.prefix(share).map(\.entry).sorted { Self.precedes($0.id, $1.id) }
+            drawn.sort { $0.key != $1.key ? $0.key < $1.key : $0.entry.id.precedesByBytes($1.entry.id) }
+            return drawn.prefix(share).map(\.entry).sorted { $0.id.precedesByBytes($1.id) }
         }
-    }
-
-    private static func precedes(_ one: String, _ other: String) -> Bool {
-        one.utf8.lexicographicallyPrecedes(other.utf8)
     }
 }

@@ -1,3 +1,4 @@
+import Files
 import Foundation
 
 /// Words and texts as numbers, so that names are compared quickly.
@@ -9,7 +10,7 @@ struct Vocabulary {
         var text: String
 
         /// For Swift, é is the same in either of its two Unicode forms.
-        static func == (one: Exact, other: Exact) -> Bool { one.text.utf8.elementsEqual(other.text.utf8) }
+        static func == (one: Exact, other: Exact) -> Bool { one.text.hasSameBytes(as: other.text) }
 
         func hash(into hasher: inout Hasher) {
             var text = text
@@ -83,8 +84,7 @@ struct Vocabulary {
     mutating func naturalOrder(of names: [String]) -> [Int] {
         let words = names.map { self.words($0) }
         return names.indices.sorted { one, other in
-            precedes(words[one], words[other])
-                ?? names[one].unicodeScalars.lexicographicallyPrecedes(names[other].unicodeScalars)
+            precedes(words[one], words[other]) ?? names[one].precedesByBytes(names[other])
         }
     }
 
@@ -95,7 +95,7 @@ struct Vocabulary {
             if Self.isNumber(word), first.utf8.count != second.utf8.count {
                 return first.utf8.count < second.utf8.count
             }
-            return first.unicodeScalars.lexicographicallyPrecedes(second.unicodeScalars)
+            return first.precedesByBytes(second)
         }
         return one.count == other.count ? nil : one.count < other.count
     }

@@ -221,7 +221,7 @@ package enum ManifestText {
     /// breaks inside a paragraph that some copy along.
     package static func lines(_ text: String) -> [String] {
         text.replacing("\u{a0}", with: " ")
-            .split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
+            .split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
             .map { line in String(line.map { $0.isNewline ? " " : $0 }) }
     }
 
