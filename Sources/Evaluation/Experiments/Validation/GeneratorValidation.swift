@@ -58,15 +58,19 @@ package struct GeneratorValidation {
         let features = try ValidationFeatures(of: scoring.clips, for: metrics, extractors: scoring.extractors)
         let reference = try scoring.referenceSet(for: metrics, originals: features.originals)
         let raft = try RAFT.load(.demo, from: locator.weights(for: RAFT.name, .demo))
-        let rows = try Comparison.allCases.map { comparison in
+        let directions = try clips.indices.map { index in
+            var flows = PairFlows(network: raft)
+            return try Comparison.allCases.map {
+                try FlowDirection(frames($0, index, generated[index]), clip: clips[index], flows: &flows)
+            }
+        }
+        let rows = try Comparison.allCases.enumerated().map { position, comparison in
             let videos = clips.indices.map { frames(comparison, $0, generated[$0]) }
             let scored = try clips.indices.map {
                 try features.features(ofClip: $0, frames: videos[$0], textIndex: $0, for: metrics)
             }
             let checks = zip(videos, clips).map { MotionCheck($0, clip: $1) }
-            let flows = try zip(videos, clips).map {
-                try FlowDirection($0, clip: $1, network: raft)
-            }
+            let flows = directions.map { $0[position] }
             return GeneratorTable.Row(
                 name: comparison.rawValue, values: try scoring.values(of: metrics, scored, reference),
                 goingRight: checks.filter(\.goesTheRightWay).count,
@@ -100,6 +104,23 @@ package struct GeneratorValidation {
     }
 }
 
+/// A network's flow between frames. A pair that recurs, as in a static video, is computed once.
+struct PairFlows {
+    private let network: RAFT
+    private var known: [[RGBImage]: [Float]] = [:]
+
+    init(network: RAFT) { self.network = network }
+
+    /// Shapes: `[H, W, 2]`.
+    mutating func flow(from now: RGBImage, to next: RGBImage) throws -> [Float] {
+        if let flow = known[[now, next]] { return flow }
+        func tensor(_ image: RGBImage) -> Tensor { image.tensor.reshaped([1, image.height, image.width, 3]) }
+        let flow = try network(from: tensor(now), to: tensor(next)).fine.values
+        known[[now, next]] = flow
+        return flow
+    }
+}
+
 /// Whether a network's flow of a video goes, on the whole, where the renderer moves things.
 ///
 /// From each frame to the next, `along = Σ u·v / Σ v·v` and `across = Σ u×v / Σ v·v` over the pixels that the renderer
@@ -125,19 +146,15 @@ struct FlowDirection {
         return along.mean >= 0.05 && along.mean >= 2 * standardError
     }
 
-    init(_ frames: [RGBImage], clip: DemoClip, network: RAFT) throws {
+    init(_ frames: [RGBImage], clip: DemoClip, flows: inout PairFlows) throws {
         let steps = try zip(frames, frames.dropFirst()).enumerated().compactMap {
-            try Self.step(from: $1.0, to: $1.1, truth: clip.flow(from: $0), network: network)
+            Self.step(seen: try flows.flow(from: $1.0, to: $1.1), truth: clip.flow(from: $0))
         }
         along = Summary(steps.map(\.along))
         across = Summary(steps.map(\.across))
     }
 
-    private static func step(
-        from now: RGBImage, to next: RGBImage, truth: OpticalFlow, network: RAFT
-    ) throws -> (along: Double, across: Double)? {
-        func tensor(_ image: RGBImage) -> Tensor { image.tensor.reshaped([1, image.height, image.width, 3]) }
-        let seen = try network(from: tensor(now), to: tensor(next)).fine.values
+    private static func step(seen: [Float], truth: OpticalFlow) -> (along: Double, across: Double)? {
         var (along, across, wanted) = (0.0, 0.0, 0.0)
         truth.forEachMovingPixel { pixel, dx, dy in
             let (x, y) = (Double(seen[pixel * 2]), Double(seen[pixel * 2 + 1]))
