@@ -6,10 +6,11 @@ extension Workspace {
         -> String
     {
         let images = (0..<frames).map { frame in
-            RGBImage(
-                width: width, height: height,
-                pixels: (0..<width * height * 3).map { UInt8(truncatingIfNeeded: $0 / 3 + frame * 2 + start) }
-            )
+            // The ramp repeats after 256 pixels, and a loop over a large frame is slow without optimisation.
+            let count = width * height * 3
+            var pixels = (0..<256 * 3).map { UInt8(truncatingIfNeeded: $0 / 3 + frame * 2 + start) }
+            while pixels.count < count { pixels += pixels }
+            return RGBImage(width: width, height: height, pixels: Array(pixels[..<count]))
         }
         try VideoWriter.write(images, to: path(name), frameRate: FrameRate(8))
         return path(name)

@@ -73,6 +73,15 @@ private struct Warp {
     let now: RGBImage
     let next: RGBImage
     let flow: OpticalFlow
+    /// For each row, the columns for which `isInterior` holds.
+    private let interior: [[Int]]
+
+    init(now: RGBImage, next: RGBImage, flow: OpticalFlow) {
+        self.now = now
+        self.next = next
+        self.flow = flow
+        interior = (0..<now.height).map { row in (0..<now.width).filter { Self.isInterior($0, row, flow) } }
+    }
 
     /// Mean absolute differences in grey levels over all interior pixels and over those that move.
     struct Difference {
@@ -86,7 +95,7 @@ private struct Warp {
     func difference(shift: (u: Double, v: Double) = (0, 0)) -> Difference {
         var sum = Difference()
         for row in 0..<now.height {
-            for column in 0..<now.width where Self.isInterior(column, row, flow) {
+            for column in interior[row] {
                 let pixel = row * now.width + column
                 let u = Double(flow.vectors[pixel * 2])
                 let v = Double(flow.vectors[pixel * 2 + 1])
