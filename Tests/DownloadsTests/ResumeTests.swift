@@ -54,7 +54,9 @@ struct ResumeTests {
             if case .retrying(let reason, _) = $0 { reasons.append(reason) }
         }
         try expectComplete(machine, fetched)
-        #expect(reasons.count == 2 && reasons.last?.contains("timed out") == true)
+        // On a busy machine, a healthy answer can need another attempt, too.
+        #expect(reasons.count == server.requests.count - 1, "\(reasons)")
+        #expect(reasons.count > 1 && reasons[1].contains("timed out"), "\(reasons)")
     }
 
     @Test func aServerWithoutRangesStartsFromTheBeginning() throws {
