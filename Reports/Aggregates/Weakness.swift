@@ -31,12 +31,9 @@ struct Weakness {
 
     func improves(_ metric: MetricInfo) -> Bool { improved.contains(metric.name) }
 
-    /// Whether a metric tells that a system's videos are spoilt in this way.
-    func isShown(by metric: MetricInfo) -> Bool { counterweights.contains(metric.name) }
-
     /// Whether a metric that finds no such loss is evidence that there is none. FVD of a small set rewards still videos.
     func isRuledOut(by metric: MetricInfo) -> Bool {
-        isShown(by: metric) && (name != "still" || metric.name == measure)
+        counterweights.contains(metric.name) && (name != "still" || metric.name == measure)
     }
 }
 

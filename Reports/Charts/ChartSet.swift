@@ -45,7 +45,9 @@ struct ChartSet {
         factors = metrics.filter { !report.isNoise($0) }.compactMap { overFactors($0) }
         factors += tradeOffs.map { $0.chart(&names, report) }
         self.costs = costs?.charts(&names) ?? []
-        for metric in metrics { extrapolations[metric.id] = extrapolation(metric) }
+        for metric in metrics where !report.content.hasSmallSets(in: metric) {
+            extrapolations[metric.id] = extrapolation(metric)
+        }
         for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
         if report.content.timelines.isEmpty {
             curves = report.curves.grouped(by: \.id).map { overFrames($0) }

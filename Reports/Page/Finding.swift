@@ -173,6 +173,9 @@ extension Finding {
             return Phrase.abridged(other.suite ?? "", to: 24) + scope
         }
         merged.text += " Likewise in \(Phrase.list(places, atMost: 3, of: "suite"))."
+        if !merged.remark.isEmpty, Set(alike.map(\.remark)).count > 1 {
+            merged.remark = "\(merged.suite ?? ""): \(merged.remark)"
+        }
         merged.size = alike.map(\.size).max() ?? 0
 
         for other in alike.dropFirst() {

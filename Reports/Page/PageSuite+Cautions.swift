@@ -124,6 +124,10 @@ extension PageSuite {
             }
             return nil
         }
+        // A custom metric has no official weights to differ from.
+        let unofficial = leads.map(\.metric).filter {
+            ($0.weights ?? .official) != .official && !$0.id.hasSuffix("@external")
+        }
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
         return [
@@ -142,8 +146,8 @@ extension PageSuite {
                 }
             },
             fact(.weights) { lead in
-                let kinds = leads.compactMap(\.metric.weights).filter { $0 != .official }.uniqued()
-                guard let weights = lead.metric.weights, weights != .official else { return nil }
+                guard unofficial.contains(lead.metric) else { return nil }
+                let kinds = unofficial.compactMap(\.weights).uniqued()
                 return "Scored with \(Phrase.list(kinds.map(\.rawValue))) weights."
             },
         ].compactMap(\.self)

@@ -50,9 +50,12 @@ struct PublishedStep {
                 else { return nil }
                 let ours = [first.mean, second.mean].map { NumberFormat.cell($0, of: metric) }
                 let theirs = [old, new].map { NumberFormat.fixed($0, decimals: column.decimals ?? 2) }
-                let test = report.comparisons.comparison(after.id, with: before.id, in: metric.id)
-                let chance = test.map {
-                    "is \($0.isSignificant ? "" : "not ")significant (\(NumberFormat.chance($0.adjustedPValue)))"
+                var chance: String?
+                if let test = report.test(VariantContrast(after.id, against: before.id), metric),
+                    test.isTested, let pValue = test.adjustedPValue
+                {
+                    chance =
+                        "is \(test.isSignificant ? "" : "not ")significant (\(NumberFormat.chance(pValue)))"
                 }
                 return PublishedStep(
                     metric: metric, agrees: (second.mean - first.mean) * (new - old) > 0,
