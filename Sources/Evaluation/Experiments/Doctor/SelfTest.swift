@@ -126,7 +126,7 @@ package struct SystemLibrary: Encodable {
             ("libavformat", packed(libav.avformat_version())), ("libavutil", packed(libav.avutil_version())),
             ("libcurl", DownloadSettings.libraryVersion), ("OpenBLAS", LinearAlgebraLibrary.version),
             ("OpenSSL", text(OpenSSL_version(0))),
-            ("SQLite", (try? Store.libraryVersion) ?? "not usable"), ("zlib", text(zlibVersion())),
+            ("SQLite", SQLiteLibrary.version), ("zlib", text(zlibVersion())),
             ("FFmpeg", FFmpegLibrary.version), ("x264", FFmpegLibrary.x264Version ?? "none"),
             ("FFTW", FourierLibrary.version),
         ].map { SystemLibrary(name: $0, version: $1) }
