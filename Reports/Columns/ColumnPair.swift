@@ -204,7 +204,7 @@ package struct UnlikeScores: Sendable {
             let others = Set(alike.map { [$0.unlike.system, $0.unlike.baseline] }).count - 1
             let subject =
                 first.system == first.baseline
-                ? "The runs of “\(first.system)”" : "“\(first.system)” and “\(first.baseline)”"
+                ? "The two results of “\(first.system)”" : "“\(first.system)” and “\(first.baseline)”"
             let more =
                 others > 0
                 ? ", and so \(others == 1 ? "does" : "do") \(CountText.text(others, "more pair"))" : ""

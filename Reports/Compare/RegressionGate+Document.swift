@@ -51,7 +51,7 @@ extension RegressionGate {
                 : "Not checked, because the baseline lacks them: \(ReportSections.listed(comparison.newModels)).",
             uninspected.isEmpty
                 ? nil
-                : "Not checked for blank or frozen videos, because the run has no events: \(ReportSections.listed(uninspected)).",
+                : "Not checked for blank or frozen videos, because the experiment has no events: \(ReportSections.listed(uninspected)).",
             extraSamples, comparison.marginAdvice, correction,
         ]
         return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)

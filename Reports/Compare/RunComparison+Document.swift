@@ -5,19 +5,22 @@ extension RunComparison {
     /// The comparison as blocks: all videos first, then every metric by category.
     package var document: Document {
         func name(_ run: Report) -> String { "\(run.name) on \(run.content.suite.title)" }
-        let nothing = [Block.paragraph(["The runs have no samples in common, so nothing was compared."])]
+        let nothing = [
+            Block.paragraph(["The experiments have no samples in common, so nothing was compared."])
+        ]
         let notices = unlikeScores + notices
         return Document(
             [.heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation])]
                 + (notices.isEmpty
-                    ? [] : [.notice([.strong("The runs differ. "), .text(notices.joined(separator: " "))])])
+                    ? []
+                    : [.notice([.strong("The experiments differ. "), .text(notices.joined(separator: " "))])])
                 + (findings.isEmpty ? nothing : pairs.flatMap(section)) + unpaired + provenance)
     }
 
     private var explanation: Span {
         guard columns.allSatisfy({ $0.sequence == nil }) else {
             return .text(
-                "Videos of the same sample and seed are paired. Difference: first minus second. A run has stopped early, "
+                "Videos of the same sample and seed are paired. Difference: first minus second. An experiment has stopped early, "
                     + "so samples are taken in its order, up to the first test that decides, and categories are "
                     + "not tested. \(legend.joined(separator: " "))")
         }
@@ -52,15 +55,17 @@ extension RunComparison {
         let own = findings.filter { $0.system == pair.system && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
         let metrics = run.content.metrics.filter { metric in own.contains { $0.metric == metric.id } }
-        let names =
-            pair.system == pair.baseline ? ["First run", "Second run"] : [pair.system, pair.baseline]
+        var means = Table.numbers(pair.system, pair.baseline)
+        if pair.system == pair.baseline {
+            means = zip(Table.numbers("First", "Second"), ["First run", "Second run"]).map { $0.inCSV($1) }
+        }
         func table(
             csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
             let table = Table(
                 pair.names(csv: csv), title, "",
-                Table.texts(first)
-                    + Table.numbers(names + ["Difference", "Interval", "d", "Higher in, %", "p", "Pairs"])
+                Table.texts(first) + means
+                    + Table.numbers("Difference", "Interval", "d", "Higher in, %", "p", "Pairs")
                     + Table.texts("Verdict"),
                 rows.map { [Table.Cell($0)] + cells($1, $2) })
             return .table(table.explained(nil))
@@ -82,10 +87,10 @@ extension RunComparison {
             .heading(
                 2, pair.system == pair.baseline ? pair.system : "\(pair.system) and \(pair.baseline)"),
             table(csv: "all-videos", "All videos.", "Metric", all),
-        ] + totals(pair, names) + byCategory
+        ] + totals(pair, means) + byCategory
     }
 
-    private func totals(_ pair: Pair, _ names: [String]) -> [Block] {
+    private func totals(_ pair: Pair, _ means: [Table.Column]) -> [Block] {
         let own = totals.filter { $0.system == pair.system && $0.baseline == pair.baseline }
         guard !own.isEmpty else { return [] }
         func percent(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2, scale: 100) }
@@ -94,7 +99,7 @@ extension RunComparison {
                 Table(
                     pair.names(csv: "vbench-i2v-totals-100"), "VBench-I2V totals (×100).",
                     "Intervals: 95 %, from the spread between samples, which are paired.",
-                    Table.texts("Total") + Table.numbers(names + ["Difference", "Interval"]),
+                    Table.texts("Total") + means + Table.numbers("Difference", "Interval"),
                     own.map { total in
                         let difference = total.value - total.baselineValue
                         let isClear = total.interval.map { $0.lower > 0 || $0.upper < 0 } ?? false
@@ -135,7 +140,7 @@ extension RunComparison {
 
     /// Names the models that only one of the runs has.
     package var unpairedModels: [String] {
-        zip(["baseline", "first run"], [missingModels, newModels]).filter { !$1.isEmpty }.map {
+        zip(["baseline", "first experiment"], [missingModels, newModels]).filter { !$1.isEmpty }.map {
             "Only the \($0) has \(ReportSections.listed($1))."
         }
     }

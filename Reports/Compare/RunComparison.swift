@@ -80,15 +80,15 @@ package final class RunComparison: Sendable {
         let (one, other) = (run.content, baseline.content)
         guard one.suite.id == other.suite.id else {
             throw ReportError.incomparable(
-                what: "the two runs", expected: "one test set",
+                what: "the two experiments", expected: "one test set",
                 found: "“\(one.suite.id)” and “\(other.suite.id)”",
-                advice: "Compare runs on the same test set.")
+                advice: "Compare experiments on the same test set.")
         }
         guard one.suite.version == other.suite.version else {
             throw ReportError.incomparable(
-                what: "the two runs", expected: "one version of the test set “\(one.suite.id)”",
+                what: "the two experiments", expected: "one version of the test set “\(one.suite.id)”",
                 found: "versions \(one.suite.version) and \(other.suite.version)",
-                advice: "Their samples differ; repeat one of the runs.")
+                advice: "Their samples differ; repeat one of the experiments.")
         }
         (self.run, baselineRun) = (run, baseline)
         func system(_ name: String, _ content: ReportContent) throws -> System {
@@ -128,7 +128,7 @@ package final class RunComparison: Sendable {
         }
         guard !works.isEmpty else {
             throw ReportError.incomparable(
-                what: "the models of the two runs", expected: "the same protocol and kind of weights",
+                what: "the models of the two experiments", expected: "the same protocol and kind of weights",
                 found: apart.map { "“\($0.system)” and “\($0.baseline)”: \($0.reason)" }
                     .joined(separator: "; "),
                 advice: "Name other models with --system and --baseline.")
@@ -194,7 +194,7 @@ extension RunComparison {
         if !common.isEmpty { return common }
         guard systems.count == 1, others.count == 1 else {
             throw ReportError.incomparable(
-                what: "the models of the two runs",
+                what: "the models of the two experiments",
                 expected: "models with the same name, or a single model each",
                 found: ReportSections.listed(systems.map(\.title)) + " and "
                     + ReportSections.listed(others.map(\.title)),
@@ -238,8 +238,8 @@ extension RunComparison {
     private static func notices(_ one: ReportContent, _ other: ReportContent) -> [String] {
         let codes = [one.provenance.codeVersion, other.provenance.codeVersion]
         return differences(one, other).map {
-            "Protocol, \($0): \($1 ?? "none") in one run, \($2 ?? "none") in the other."
-        } + (codes[0] == codes[1] ? [] : ["The runs were made by \(codes[0]) and \(codes[1])."])
+            "Protocol, \($0): \($1 ?? "none") in one experiment, \($2 ?? "none") in the other."
+        } + (codes[0] == codes[1] ? [] : ["The experiments were made by \(codes[0]) and \(codes[1])."])
     }
 
     private static func gaps(
@@ -247,7 +247,9 @@ extension RunComparison {
     ) -> [Gap] {
         (one.metrics + other.metrics).grouped(by: \.id).compactMap { both in
             let id = both[0].id
-            guard both.count == 2 else { return Gap(metric: id, reason: "only one of the runs has it") }
+            guard both.count == 2 else {
+                return Gap(metric: id, reason: "only one of the experiments has it")
+            }
             if let unavailable = both[0].unavailable ?? both[1].unavailable {
                 return Gap(metric: id, reason: unavailable.reason)
             }

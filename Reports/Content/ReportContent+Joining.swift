@@ -124,7 +124,8 @@ extension ReportContent {
         notes = contents.flatMap(\.notes).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil
-            notes.append("The runs have different margins, so the default is used; choose one with --margin")
+            notes.append(
+                "The experiments have different margins, so the default is used; choose one with --margin")
         }
         let haveSameFiles = contents.allSatisfy { $0.files == files }
         files = contents.flatMap { content in
@@ -194,7 +195,7 @@ extension ReportContent {
             throw ReportError.incomparable(
                 what: alike[0].metric.id,
                 expected:
-                    "one \(isReference ? "set of reference videos" : "version and one set of weights") in all runs",
+                    "one \(isReference ? "set of reference videos" : "version and one set of weights") in all experiments",
                 found: isReference
                     ? "\(ReportSections.listed(references)), which differ"
                     : "a difference in \(difference.text)",

@@ -30,7 +30,7 @@ extension ReportContent {
     private func users(of kind: Records.Provenance) -> [String] {
         let generators = systems.filter { $0.weights != nil }
         let titles = generators.filter { $0.weights == kind }.map(\.title)
-        return (titles.count > 1 && titles.count == generators.count ? ["the generator"] : titles)
+        return (titles.count > 1 && titles.count == generators.count ? ["the model"] : titles)
             + metrics.filter { $0.weights == kind }.map(\.title)
     }
 

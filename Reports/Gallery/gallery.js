@@ -63,7 +63,7 @@
 
   function buildControls() {
     if (hasCategories) choice("Category", "category", [["", "all categories"], ...data.categories.map((name, place) => [String(place), name])]);
-    choice("Sort by", "metric", [["", "suite order"], ...data.metrics.map((metric, place) => [String(place), metric.title])]);
+    choice("Sort by", "metric", [["", "test set order"], ...data.metrics.map((metric, place) => [String(place), metric.title])]);
     // A mean over systems holds only those that compare with each other.
     const mean = data.comparable.length === data.systems.length ? "mean of all models" : "mean of the ranked models";
     choice("of", "system", [...(data.comparable.length > 1 ? [["", mean]] : []), ...data.systems.map((system, place) => [String(place), system.title])]);

@@ -57,7 +57,7 @@ struct SetUp {
         guard !named.isEmpty else { return [.strong("Data:"), .text(" \(suites[0].content.dataLabel).")] }
         let entries = named + missing.map { [.text("\($0) (not run yet)")] }
         let rest = entries.count > Self.mostEntries ? " and \(entries.count - Self.mostEntries) more." : "."
-        return [.strong("Suites:"), " "] + entries.prefix(Self.mostEntries).joined(separator: [", "]) + [
+        return [.strong("Test sets:"), " "] + entries.prefix(Self.mostEntries).joined(separator: [", "]) + [
             .text(rest)
         ]
     }

@@ -21,7 +21,7 @@ package struct PaperDocument: Sendable {
         let notes = hasAblation ? runs.compactMap(\.content.suite.ablationNote).uniqued() : []
         let blocks: [Block] =
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
-            + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these runs."])] : [])
+            + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these experiments."])] : [])
         return Document(blocks + tables.map(Block.table) + notes.map { .paragraph([.text($0)]) })
     }
 

@@ -309,7 +309,7 @@ extension PublishedResults {
     /// Where published numbers come from, and why they are not ranked.
     func note(on table: PublishedTable, subject: String) -> String {
         "\(subject) marked “published” are copied from \(citation(of: table)) (\(table.setting)). They come from "
-            + "other videos and machines and are not ranked with those of this run."
+            + "other videos and machines and are not ranked with those of this experiment."
             + (table.notes ?? []).map { " Note: \($0)." }.joined()
     }
 }

@@ -373,7 +373,7 @@ extension ReportSections {
         return Table(
             isAblation ? Table.Names("costs") : Table.Names("costs", latex: "cost", csv: "cost"),
             "Cost of generation.",
-            "Time and memory were measured in this run. Memory is the peak host memory (RAM) of the process, which "
+            "Time and memory were measured in this experiment. Memory is the peak host memory (RAM) of the process, which "
                 + "includes the variants and metrics that ran before. TFLOP are counted for one forward pass of the U-Net: "
                 + "all matrix products, or like the paper's profiler, which skips fused attention.",
             Table.texts(isAblation ? "Variant" : "Model")

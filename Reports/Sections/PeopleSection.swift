@@ -40,7 +40,7 @@ package struct PeopleSection {
             case .pairs:
                 (
                     "bradley-terry-strength-equal-systems-\(equal)",
-                    "Bradley-Terry strength, % (equal systems: \(equal))"
+                    "Bradley-Terry strength, % (equal models: \(equal))"
                 )
             case .scale: ("mean-rating-1-to-5", "Mean rating, 1 to 5")
             }

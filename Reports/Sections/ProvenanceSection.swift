@@ -137,7 +137,7 @@ extension ReportSections {
             "Mean wall-clock seconds per video and stage. Total is the model's own time: it excludes Load, Wait (idle between "
                 + "requests) and Save (while the model goes on). TFLOP: operations of all stages (two per multiply-add, without text "
                 + "encoding); GFLOP/s: operations divided by the measured time. Memory is host memory (RAM).",
-            Table.texts("Generator") + Table.numbers("Videos")
+            [Table.Column("Model").inCSV("Generator")] + Table.numbers("Videos")
                 + Table.numbers(
                     stages.flatMap { ["\($0.value), s"] + ($0.key == "denoise" ? ["Step, s"] : []) })
                 + Table.numbers(

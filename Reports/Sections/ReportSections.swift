@@ -291,15 +291,16 @@ extension ReportSections {
 extension Table.Column {
     /// The column with the names of models or variants.
     static func systems(_ title: String = "Model") -> Table.Column {
-        var column = Table.Column(title)
-        column.csvTitle = "System"
-        return column
+        Table.Column(title).inCSV("System")
     }
 
     /// The column with the names of test sets.
-    static var suites: Table.Column {
-        var column = Table.Column("Test set")
-        column.csvTitle = "Suite"
+    static var suites: Table.Column { Table.Column("Test set").inCSV("Suite") }
+
+    /// The same column under its released name in CSV files.
+    func inCSV(_ title: String) -> Table.Column {
+        var column = self
+        column.csvTitle = title
         return column
     }
 }

@@ -6,7 +6,7 @@ extension ReportSections {
         guard let rule = content.stopping, let stopping = EarlyStopping(report) else { return nil }
         guard !rule.pairs.isEmpty else {
             return Finding(
-                kind: .stopping, title: "Includes a run that stopped early.",
+                kind: .stopping, title: "Includes an experiment that stopped early.",
                 text: "Its verdicts come from confidence sequences, and published results are left out.")
         }
         let metrics = Phrase.list(
@@ -40,7 +40,7 @@ extension ReportSections {
             shown.map(\.assessment), margins: content.margins,
             metrics: content.metrics.filter { rule.metrics.contains($0.id) })
         let table = Table(
-            Table.Names("stopping"), "Verdicts that the run waited for.",
+            Table.Names("stopping"), "Verdicts that the experiment waited for.",
             "Each comparison ends at the first test that decides it; N is the number of samples at that test.",
             Table.texts(noun.withCapital, "Baseline", "Metric") + Table.numbers("Difference")
                 + Table.texts("Verdict") + Table.numbers("N"), stopping.decisions.compactMap(row),

@@ -40,7 +40,7 @@ extension ReportSections {
         let hasDemoGenerator = content.systems.contains { $0.weights == .demo }
         let limit =
             hasDemoGenerator && !DemoSuites.ids.contains(content.suite.id)
-            ? " The demo generator was trained on toy clips and only suits toy images: it turns photos into toy "
+            ? " The demo model was trained on toy clips and only suits toy images: it turns photos into toy "
                 + "scenes within a few frames." : ""
         return [.notice(label + [.text(limit)])]
     }

@@ -68,7 +68,7 @@ package struct EventSummary: Sendable, Codable, Equatable {
         guard missing > 0 else { return nil }
         let total = counts.reduce(missing) { $0 + $1.inspected }
         return "Events were not looked for in \(missing) of \(CountText.text(total, "video")). "
-            + "Repeating the run's command does that, if the video files can be read."
+            + "Repeating the experiment's command does that, if the video files can be read."
     }
 }
 

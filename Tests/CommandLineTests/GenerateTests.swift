@@ -104,7 +104,7 @@ import Testing
         (["--crf", "80"], 64, "0 to 51"), (["--threads", "0"], 64, "at least 1"),
         (["--image-guidance", "2", "--guidance-rescale", "0.7"], 64, "together with image guidance"),
         (["--weights", "/nowhere/model"], 69, "/nowhere/model"),
-        (["--generator", "lookback", "--tau", "5"], 64, "--tau is not an option of the generator lookback"),
+        (["--generator", "lookback", "--tau", "5"], 64, "--tau is not an option of the model lookback"),
         (["--generator", "look"], 64, "consisti2v, lookback"), (["--steps", "many"], 64, "--steps"),
         (["--noise", "loud"], 64, "one of mixed, progressive, vanilla"), (["--tauu", "5"], 64, "--tau"),
     ])

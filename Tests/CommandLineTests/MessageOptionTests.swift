@@ -57,7 +57,7 @@ struct MessageOptionTests {
         "the result of … is not finite": ["run", "ablate", "grid"],
         "Generate with --lossless": ["run", "ablate", "grid", "generate"],
         "a program under --generator": ["run", "ablate", "grid"],
-        "Options of bundled generators": generating,
+        "Options of bundled models": generating,
     ]
 
     /// Long options by command, such as `slurm submit`.

@@ -52,7 +52,7 @@ struct PlanProcessTests {
         #expect(both.status == 0, "\(both.errors)")
         #expect(both.output.contains("ConsistI2V (") && both.output.contains("Look-back ("))
         let stranger = try plan(["--generator", "lookback", "--tau", "700"])
-        #expect(stranger.status == 64 && stranger.errors.contains("is not an option of the generator"))
+        #expect(stranger.status == 64 && stranger.errors.contains("is not an option of the model"))
         let unknown = try plan(["--generator", "consisti2v,lookbak"])
         #expect(unknown.status == 64 && unknown.errors.contains("Did you mean lookback"))
         let ablation = try plan(["--generator", "lookback", "--ablate"])

@@ -77,7 +77,8 @@ struct SystemLibraryTests {
         #expect(merged.status == 0)
         #expect(merged.errors.contains("scores: FFTW 0.1 (shard 2) and 3."), "\(merged.errors)")
         #expect(!merged.errors.contains("OpenBLAS"))
-        #expect(try Tool.run(["reproduce", fixture.path("out")]).errors.contains("FFTW 0.1 (the run)"))
+        #expect(
+            try Tool.run(["reproduce", fixture.path("out")]).errors.contains("FFTW 0.1 (the experiment)"))
     }
 
     @Test func versionsAreRecordedOutsideTheKeys() throws {

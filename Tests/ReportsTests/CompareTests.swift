@@ -112,7 +112,7 @@ import Testing
         let settings = try run(base) { $0.suite.protocolSettings = [.init("size", "64×64")] }
         #expect(
             try RunComparison(one, with: settings).notices == [
-                "Protocol, size: none in one run, 64×64 in the other."
+                "Protocol, size: none in one experiment, 64×64 in the other."
             ])
     }
 

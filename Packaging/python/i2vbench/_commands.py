@@ -53,7 +53,7 @@ def score(
 
     Args:
         videos: a folder, file or pattern, or several; NumPy arrays or torch tensors of B×T×C×H×W (or with the channels
-            last, or of single videos), as bytes, in 0…1 or in −1…1. A mapping of names to folders compares systems.
+            last, or of single videos), as bytes, in 0…1 or in −1…1. A mapping of names to folders compares models.
             A path with fields, such as ``"out/cfg{cfg}/{sample}.mp4"``, states the factors of a sweep.
         metrics: ids or groups, such as ``["fvd", "subject_consistency"]`` or ``["vbench"]``. The usual ones by default.
         reference: real videos for FVD, FID and other metrics of sets, or a file from ``i2vbench stats build``.
@@ -102,7 +102,7 @@ def run(
     progress: bool = True,
     **more: Option,
 ) -> Result:
-    """Generates and scores the videos of a suite.
+    """Generates and scores the videos of a test set.
 
     Args:
         suite: an id of ``i2vbench list suites``, such as ``"i2v-bench"`` or ``"demo"``.
@@ -130,7 +130,7 @@ def ablate(
     progress: bool = True,
     **more: Option,
 ) -> Result:
-    """Generates and scores a suite with components of ConsistI2V switched off.
+    """Generates and scores a test set with components of ConsistI2V switched off.
 
     Args:
         variants: the components that each variant lacks, such as ``["full", "FrameInit", "FrameInit+T.Cond"]``. By
@@ -184,16 +184,16 @@ def compare(
     metrics: Optional[Sequence[str]] = None,
     allow: Optional[Sequence[str]] = None,
 ) -> Comparison:
-    """Tests whether two runs over the same samples differ.
+    """Tests whether two experiments over the same samples differ.
 
     Args:
         first: a folder of results, or what :func:`score` and :func:`run` return.
         second: the baseline's run; None if ``system`` and ``baseline`` are both in the first.
-        system: the first run's system, where its name is not that of ``baseline``.
+        system: the variant to test, where its name is not that of ``baseline``.
         margin: differences up to this size count as equivalent, such as ``"1%"``; see ``i2vbench compare --help``.
         fail_if_worse: whether to decide if the first is no worse than the margin. The answer is ``Comparison.outcome``;
             nothing is raised.
-        metrics: those that ``fail_if_worse`` checks; by default all of the second run's.
+        metrics: those that ``fail_if_worse`` checks; by default all of the baseline's.
         allow: differences and defects that need not keep the first from passing, such as ``["length", "motion"]``.
     """
     words = ["compare", _folder(first), _folder(first if second is None else second), "--json"]
@@ -209,7 +209,7 @@ def report(
     bundle: bool = False,
     options: Optional[Options] = None,
 ) -> Path:
-    """Writes the report of one or several runs again, and returns its folder.
+    """Writes the report of one or several experiments again, and returns its folder.
 
     Args:
         formats: ``markdown``, ``html``, ``latex``, ``csv``, ``json``, ``tables``, ``vbench`` and ``npz``; all by default.

@@ -1,4 +1,4 @@
-"""The result of comparing two runs."""
+"""The result of comparing two experiments."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ._tables import as_html, as_text, decimals_to_separate, scale_remark
 
 @dataclass(frozen=True)
 class Finding:
-    """The difference between two runs in one metric. Numbers are unscaled."""
+    """The difference between two experiments in one metric. Numbers are unscaled."""
 
     metric: str
     system: str
@@ -47,7 +47,7 @@ class Finding:
 
 
 class Comparison:
-    """How two runs differ."""
+    """How two experiments differ."""
 
     findings: list[Finding]
     #: With ``fail_if_worse``: ``"passed"``, ``"failed"`` or ``"undecided"``. Otherwise None.

@@ -56,7 +56,7 @@ def system_names(content: Mapping[str, Any]) -> dict[str, str]:
 def read_events(record: Mapping[str, Any]) -> list[Event]:
     summary = record.get("events")
     if not summary or not any(count["inspected"] for count in summary["counts"]):
-        raise ValueError("events were not looked for in this run; repeating its command does that, if it has videos")
+        raise ValueError("events were not looked for; repeating the command does that, if the videos exist")
     names = system_names(record["content"])
     return [
         Event(

@@ -16,7 +16,7 @@ from ._tables import as_html, as_text, decimals_to_separate, scale_remark
 
 @dataclass(frozen=True)
 class Value:
-    """A metric's value for all videos of a system.
+    """A metric's value for all videos of a variant.
 
     Attributes are unscaled: a consistency of 97.41 in the report has the ``value`` 0.9741. ``scaled`` and ``str()`` give
     the report's number.
@@ -67,7 +67,7 @@ class Value:
 
 
 class Scores(Mapping[str, Value]):
-    """The values of one system by metric. ``"fvd"`` is short for the first id that begins so, ``"fvd@i3d-tats"``."""
+    """The values of one variant by metric. ``"fvd"`` is short for the first id that begins so, ``"fvd@i3d-tats"``."""
 
     def __init__(self, values: Mapping[str, Value]) -> None:
         self._values = dict(values)
@@ -101,7 +101,7 @@ class _Systems(Dict[str, Scores]):
         wanted = letters(str(name))
         found = [own for own in self if wanted and letters(own).endswith(wanted)]
         if len(found) != 1:
-            raise KeyError(f"{name!r} is not a model of this run; there are {', '.join(map(repr, self))}")
+            raise KeyError(f"{name!r} is not a model of this experiment; there are {', '.join(map(repr, self))}")
         return self[found[0]]
 
 
@@ -117,7 +117,7 @@ class LeftOut:
 
 @dataclass(frozen=True)
 class Failure:
-    """Videos of one system that failed for the same reason."""
+    """Videos of one variant that failed for the same reason."""
 
     system: str
     metrics: Sequence[str]
@@ -171,7 +171,7 @@ class Result:
 
     @property
     def folder(self) -> Path:
-        """The folder with ``report.html``, ``report.json``, tables and the store; a :class:`Scorer` writes none."""
+        """The folder with ``report.html``, ``report.json``, tables and the database; a :class:`Scorer` writes none."""
         if "report" not in self._record:
             raise AttributeError("a Scorer writes no report; use i2vbench.score")
         return Path(self._record["report"]).parent
@@ -188,7 +188,7 @@ class Result:
         return str(self._record.get("run") or f"{self.folder}:{self._record['content']['provenance']['run']}")
 
     def __getitem__(self, metric: str) -> Value:
-        """The value of the only system. With several, use ``result.systems[name][metric]``."""
+        """The value of the only variant. With several, use ``result.systems[name][metric]``."""
         if metric in self.systems and metric not in self.systems[metric]:
             raise KeyError(f"{metric!r} is a model, not a metric; use result.systems[{metric!r}][metric]")
         if len(self.systems) > 1:
@@ -203,7 +203,7 @@ class Result:
         return dict(self._record)
 
     def to_pandas(self) -> Any:
-        """A ``pandas.DataFrame`` with a row for each system and metric.
+        """A ``pandas.DataFrame`` with a row for each variant and metric.
 
         ``lower`` and ``upper`` are the 95 % confidence interval. Numbers are unscaled; reports multiply them by ``scale``.
         This and the other data frames end with a column for each of the :attr:`factors`.
@@ -235,9 +235,9 @@ class Result:
 
     @property
     def factors(self) -> Dict[str, Dict[str, Any]]:
-        """What the variants differ in: ``factors["text-guidance"][system]`` is the level of a system.
+        """What the variants differ in: ``factors["text-guidance"][system]`` is the level of a variant.
 
-        A level is a number if all levels of its factor are numbers, and a text otherwise. A system that lacks a factor,
+        A level is a number if all levels of its factor are numbers, and a text otherwise. A variant that lacks a factor,
         such as a control, is not listed under it.
         """
         if not self._record.get("factors"):
@@ -314,7 +314,7 @@ class Result:
                 yield system, metric, value
 
     def _named(self, refused: str = "$^") -> Dict[str, float]:
-        """``i2vbench/fvd@i3d-tats``, with the system's name in between where there are several.
+        """``i2vbench/fvd@i3d-tats``, with the variant's name in between where there are several.
 
         What ``refused`` matches becomes an underscore. Names that are equal then get another one.
         """

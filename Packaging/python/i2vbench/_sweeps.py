@@ -1,4 +1,4 @@
-"""Runs sweeps and loads the results of earlier runs."""
+"""Runs sweeps and loads the results of earlier experiments."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ._videos import PathLike
 
 
 class SweepResult(Mapping[str, Result]):
-    """The results of a sweep by suite, in the plan's order: ``results["ucf-101"]`` is a :class:`Result`."""
+    """The results of a sweep by test set, in the plan's order: ``results["ucf-101"]`` is a :class:`Result`."""
 
     def __init__(self, results: Sequence[Result]) -> None:
         records = [result.to_dict() for result in results]
@@ -51,23 +51,23 @@ class SweepResult(Mapping[str, Result]):
 
     @property
     def is_complete(self) -> bool:
-        """Whether every video and metric of every suite has a value."""
+        """Whether every video and metric of every test set has a value."""
         return all(result.is_complete for result in self.values())
 
     def to_pandas(self) -> Any:
-        """:meth:`Result.to_pandas` of all suites, with an additional column ``suite``."""
+        """:meth:`Result.to_pandas` of all test sets, with an additional column ``suite``."""
         return self._joined(Result.to_pandas)
 
     def per_video(self) -> Any:
-        """:meth:`Result.per_video` of all suites, with an additional column ``suite``."""
+        """:meth:`Result.per_video` of all test sets, with an additional column ``suite``."""
         return self._joined(Result.per_video)
 
     def per_frame(self) -> Any:
-        """:meth:`Result.per_frame` of all suites, with an additional column ``suite``."""
+        """:meth:`Result.per_frame` of all test sets, with an additional column ``suite``."""
         return self._joined(Result.per_frame)
 
     def per_event(self) -> Any:
-        """:meth:`Result.per_event` of all suites, with an additional column ``suite``."""
+        """:meth:`Result.per_event` of all test sets, with an additional column ``suite``."""
         return self._joined(Result.per_event)
 
     def _joined(self, frame_of: Callable[[Result], Any]) -> Any:
@@ -94,11 +94,11 @@ def sweep(
     progress: bool = True,
     **more: Option,
 ) -> SweepResult:
-    """Runs a plan of models, suites, seeds and metrics. The same call again resumes it.
+    """Runs a plan of models, test sets, seeds and metrics. The same call again resumes it.
 
     Args:
         plan: a YAML file as described by ``i2vbench sweep --help``, ``"paper"``, or the contents of such a file as a
-            mapping. A mapping is saved as ``plan-HASH.yaml`` in the working directory, so that the run can be reproduced.
+            mapping. A mapping is saved as ``plan-HASH.yaml`` in the working directory, so that it can be reproduced.
         out: the results folder. By default one in ``runs/``, named after the plan.
         options: other options of ``i2vbench sweep``. They can also be keywords, such as ``limit=8, weights="demo"``.
 
@@ -134,11 +134,11 @@ def _saved(plan: Mapping[str, Any]) -> Path:
 
 
 def load(run: PathLike, *, suite: str | None = None) -> Result:
-    """Loads the results of an earlier run, ablation or sweep. Nothing is computed or changed.
+    """Loads the results of an earlier experiment. Nothing is computed or changed.
 
     Args:
         run: a results folder, for its latest run; or ``"FOLDER:NUMBER"`` as listed by ``i2vbench runs``.
-        suite: which suite to load from a sweep that has several. :func:`load_sweep` loads all of them.
+        suite: which test set to load from a sweep that has several. :func:`load_sweep` loads all of them.
 
     Raises:
         I2VBenchError: if the folder has no results.
@@ -157,7 +157,7 @@ def load(run: PathLike, *, suite: str | None = None) -> Result:
 
 
 def load_sweep(folder: PathLike) -> SweepResult:
-    """Loads the latest results of every suite in the results folder of a sweep."""
+    """Loads the latest results of every test set in the results folder of a sweep."""
     runs = _current_runs(folder)
     if not runs:
         raise ValueError(f"{folder} does not contain a sweep; use load()")
@@ -165,14 +165,14 @@ def load_sweep(folder: PathLike) -> SweepResult:
 
 
 def _current_runs(folder: PathLike) -> dict[str, dict[str, Any]]:
-    """The run of each suite of the last experiment, by the suite's name. Empty if the folder is not that of a sweep."""
+    """The run of each test set of the last experiment, by name. Empty if the folder is not that of a sweep."""
     runs = json.loads(execute(["runs", "--json", "--", os.path.abspath(folder)], progress=False)[0])
     runs.sort(key=lambda run: run.get("position", 0))
     return {run["name"]: run for run in runs if run.get("suite_status") and run.get("report_folder")}
 
 
 def _load(reference: str, listed: Mapping[str, Any] | None = None) -> Result:
-    """Loads a run. ``listed`` is its entry in ``i2vbench runs``, which knows the other suites and unmerged shards."""
+    """Loads a run. ``listed`` is its entry in ``i2vbench runs``, which knows the other test sets and unmerged shards."""
     # The program would take a folder that is named like a number for the number of a run.
     output, _ = execute(["show", "--summary", "--", os.path.abspath(reference)], progress=False)
     record = json.loads(output)

@@ -1,4 +1,4 @@
-"""The published weights of metrics and generators."""
+"""The published weights of metrics and models."""
 
 from __future__ import annotations
 

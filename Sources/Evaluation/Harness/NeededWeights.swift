@@ -201,7 +201,7 @@ package struct NeededWeights: Sendable {
         settings.retry.limit = 2
         let purpose =
             metrics.isEmpty
-            ? "the generator"
+            ? "the model"
             : metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
         let subject = files == [.vbenchPrompts] ? "VBench's list of prompts" : "weights for \(purpose)"
         observer.note("downloading \(subject): \(summary) (--offline skips this)")
@@ -241,7 +241,7 @@ package struct NeededWeights: Sendable {
 
     private var adviceWithoutGenerator: String {
         """
-        The generator needs this file, so the run stops here.
+        The model needs this file, so the command stops here.
         On a machine with internet access, run `\(command)` and `i2vbench weights export FOLDER`. Then copy that folder \
         here and run `i2vbench weights import FOLDER`, or serve it as a mirror and set I2VBENCH_MIRROR to its address.
         To try the command with small built-in weights, use \(generatorOption) demo.

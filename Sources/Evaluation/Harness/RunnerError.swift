@@ -66,7 +66,8 @@ extension RunnerError: UserFacingError {
                 "command": "--help", "metric": "list metrics", "generator": "list generators",
                 "weight file": "weights list",
             ][kind]
-            let start = "unknown \(kind) “\(id)”. \(hint)"
+            let noun = kind == "generator" ? "model" : kind
+            let start = "unknown \(noun) “\(id)”. \(hint)"
             if let listing, !hint.isEmpty, known.count > 12 {
                 return start + "`i2vbench \(listing)` shows all names."
             }
@@ -82,10 +83,10 @@ extension RunnerError: UserFacingError {
             return "\(name): expected \(expected), found “\(found)”. \(advice)"
         case .notAblatable(let generator):
             return
-                "the generator “\(generator)” does not support ablations."
+                "the model “\(generator)” does not support ablations."
         case .noFrameInit(let generator):
             return
-                "the generator “\(generator)” does not use FrameInit. Use the generator consisti2v."
+                "the model “\(generator)” does not use FrameInit. Use consisti2v."
         case .unwritable(let path, let found):
             return
                 "\(path): cannot be written (\(found)). Check permissions and free space, or choose "
@@ -108,7 +109,7 @@ extension RunnerError: UserFacingError {
                 + "`i2vbench import --data`."
         case .noSystems(let suite):
             return
-                "nothing to score on “\(suite)”: there is no generator and no imported model. Name "
+                "nothing to score on “\(suite)”: there is no model. Name "
                 + "imported models, as in `i2vbench run \(suite) --generator none --systems NAME`."
         case .sameLabel(let label):
             return

@@ -27,7 +27,7 @@ package struct GeneratedFirstFrame: Sendable {
         GeneratorOption(
             weightsOption, .text,
             help:
-                "Weights for --first-frame generate (default: the generator's; official if those are a folder)."
+                "Weights for --first-frame generate (default: the model's; official if those are a folder)."
         ),
         GeneratorOption(
             stepsOption, .integer,

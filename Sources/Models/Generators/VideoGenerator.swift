@@ -177,9 +177,9 @@ extension GeneratorError: UserFacingError {
         case .modelFile(let path, let expected, let found, let advice):
             "\(path): expected \(expected), found \(found). \(advice)"
         case .unknownGenerator(let id, let known):
-            "generator \(id): expected one of \(known.joined(separator: ", ")). Check the spelling."
+            "model \(id): expected one of \(known.joined(separator: ", ")). Check the spelling."
         case .unknownOption(let name, let generator, let known):
-            "--\(name) is not an option of the generator \(generator). Its options: "
+            "--\(name) is not an option of the model \(generator). Its options: "
                 + known.map { "--\($0)" }.joined(separator: ", ")
                 + ". `i2vbench list generators --verbose` describes them."
         case .notFinite(let step):

@@ -45,7 +45,7 @@ extension CacheCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove the oldest features until the cache is no larger than --max-size.",
             discussion: """
-                Scores and reports do not change. A later run recomputes features that it needs from the \
+                Scores and reports do not change. A later command recomputes features that it needs from the \
                 videos.
                 """)
 

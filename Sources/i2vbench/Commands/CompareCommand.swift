@@ -5,13 +5,13 @@ import Statistics
 
 struct CompareCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "compare", abstract: "Test whether a run is better or worse than a baseline run.",
+        commandName: "compare", abstract: "Test whether an experiment is better or worse than a baseline.",
         discussion: """
             Videos of the same sample and seed are paired. For each metric, the result has the mean \
             difference with its confidence interval, the p value of a permutation test with Holm's \
             correction, and a verdict: better, worse, equivalent (the interval lies within --margin), or \
             not enough data. FVD and other distribution metrics are compared with a paired jackknife if both \
-            runs have the same samples, seeds and reference videos. --out and --json add the results by category.
+            experiments have the same samples, seeds and reference videos. --out and --json add the results by category.
 
             Models with the same name are compared. To compare others, name them with --system and \
             --baseline. Each test set of a sweep is compared separately, and all must be current to pass.
@@ -33,16 +33,17 @@ struct CompareCommand: ExampleCommand {
     var first: RunReference
 
     @Argument(
-        help: .value("baseline-run", "Baseline run (default: the same run, with --system and --baseline)."))
+        help: .value("baseline-run", "Baseline (default: the same experiment, with --system and --baseline).")
+    )
     var second: RunReference?
 
     @Option(help: .value("file", "Database to use when runs are given by number."))
     var store: String?
 
-    @Option(name: [.long, .customLong("variant")], help: .value("title", "Model of the first run."))
+    @Option(name: [.long, .customLong("variant")], help: .value("title", "Model or variant to test."))
     var system: String?
 
-    @Option(help: .value("title", "Model of the second run."))
+    @Option(help: .value("title", "Model or variant to compare it with."))
     var baseline: String?
 
     @OptionGroup var margin: MarginOption
@@ -78,7 +79,7 @@ struct CompareCommand: ExampleCommand {
         try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
         if first == second ?? first, system == nil || system == baseline {
             throw ValidationError(
-                "to compare two models of one run, name them with --system and --baseline.")
+                "to compare two variants of one experiment, name them with --system and --baseline.")
         }
         if (system == nil) != (baseline == nil) {
             throw ValidationError("--system and --baseline must be given together.")
@@ -113,7 +114,7 @@ struct CompareCommand: ExampleCommand {
         } else {
             print(Self.text(result))
             for matching in united.compactMap(\.matching).uniqued() {
-                print("samples of the runs were matched \(matching)")
+                print("samples of the experiments were matched \(matching)")
             }
             if let out { print("comparison: \(out)/report.md") }
         }
@@ -246,7 +247,7 @@ struct CompareCommand: ExampleCommand {
         let tables = comparison.pairs.compactMap { table(of: $0, in: comparison) }
         let nothing =
             comparison.findings.isEmpty && comparison.gaps.isEmpty
-            ? ["the runs have no samples in common"] : []
+            ? ["the experiments have no samples in common"] : []
         return
             (tables + comparison.legend + nothing
             + (comparison.unlikeScores + comparison.unpairedModels).map(\.withoutControlCharacters)

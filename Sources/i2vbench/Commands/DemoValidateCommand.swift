@@ -15,7 +15,7 @@ extension DemoCommand {
                 the table says whether its value changes in the expected direction: at every step (yes), \
                 only from no corruption to the strongest (at the end), or not (no).
 
-                With --generator, the demo generator makes videos from the first frames of the demo clips. \
+                With --generator, the demo model makes videos from the first frames of the demo clips. \
                 The table compares them with static videos, shuffled frames and noise.
                 """)
 
@@ -45,7 +45,7 @@ extension DemoCommand {
                 """)
         var weights: String?
 
-        @Flag(help: "Validate the demo generator instead of the metrics.")
+        @Flag(help: "Validate the demo model instead of the metrics.")
         var generator = false
 
         @Option(

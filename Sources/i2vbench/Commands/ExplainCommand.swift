@@ -139,8 +139,8 @@ extension CellExplanation {
                 "reference",
                 metric.reference.map { $0 + (metric.referenceHash.map { ", SHA-256 \($0)" } ?? "") }
             ),
-            ("row", "\(generator.system) (\(generator.kind))"),
-            ("generator", "\(generator.id) version \(generator.version), identity \(generator.hash)"),
+            ("variant", "\(generator.system) (\(generator.kind))"),
+            ("model", "\(generator.id) version \(generator.version), identity \(generator.hash)"),
             ("made by", generator.code.map { "i2vbench \($0)" }),
             ("settings", settings.isEmpty ? nil : settings.joined(separator: " ")),
         ]

@@ -30,10 +30,10 @@ struct GenerateCommand: ExampleCommand {
     @Option(help: "Input image, or a video whose first frame is used.")
     var image: String?
 
-    @Option(help: "Text prompt; optional for some generators.")
+    @Option(help: "Text prompt; optional for some models.")
     var prompt: String?
 
-    @Option(help: "Id of the generator; see `i2vbench list generators`.")
+    @Option(help: "Id of the model; see `i2vbench list generators`.")
     var generator = ConsistI2VGenerator.id
 
     @Option(help: "Negative prompt.")
@@ -121,7 +121,7 @@ struct GenerateCommand: ExampleCommand {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
         try require(
-            generation.hasFirstFrame, "--image is missing: the generator \(generator) needs a first frame.")
+            generation.hasFirstFrame, "--image is missing: the model \(generator) needs a first frame.")
         try report(generation.run(to: output, observer: console, interruption: interruption), of: generation)
     }
 
@@ -129,7 +129,7 @@ struct GenerateCommand: ExampleCommand {
         let type = try GeneratorRegistry.generator(generator)
         try require(
             prompt != nil || !type.descriptor.needsPrompt,
-            "--prompt is missing: the generator \(type.id) needs one (\"\" is allowed).")
+            "--prompt is missing: the model \(type.id) needs one (\"\" is allowed).")
         var options = sampling.values
         if image == nil, !generatesFirstFrame { options["layout-first-frame"] = .flag(true) }
         let setup = GeneratorSetup(

@@ -69,7 +69,7 @@ struct ImportCommand: ExampleCommand {
             name: name, videos: videos, rule: match, folder: SystemFolder(out: out, suite: choice).make()
         ) { progress.update(done: $0, of: $1) }
         progress.finish("\(outcome.system.videos.count) imported")
-        try messages.show(outcome.json, outcome.text(all: messages.verbose))
+        try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))
         if let warning = outcome.system.warning { printToStandardError("warning: \(warning)") }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
     }
@@ -162,7 +162,7 @@ extension SystemImport.Outcome {
         ]
     }
 
-    fileprivate func text(all: Bool) -> String {
+    fileprivate func text(testSet: String, all: Bool) -> String {
         let lists = [
             ("samples without a video", match.samplesWithout),
             ("videos without a sample", match.strays.map { "\($0.file): \($0.reason)" }),
@@ -172,7 +172,7 @@ extension SystemImport.Outcome {
         let count = CountText.text(system.videos.count, "video")
         var lines =
             [
-                "\(file): \(count) of \(system.name) for \(system.suite), \(rule)", match.files.summary,
+                "\(file): \(count) of \(system.name) for \(testSet), \(rule)", match.files.summary,
             ] + match.files.notes
         for (title, names) in lists where !names.isEmpty { lines += titled(title, names, all: all) }
         return lines.joined(separator: "\n")

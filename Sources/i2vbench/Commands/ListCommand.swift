@@ -13,7 +13,7 @@ struct ListCommand: ExampleCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "List networks, metrics, generators, adapters for other models, or test sets.")
+        abstract: "List networks, metrics, bundled models, adapters for other models, or test sets.")
 
     static let examples = """
         i2vbench list metrics
@@ -38,14 +38,15 @@ struct ListCommand: ExampleCommand {
                 MetricRegistry.all.map { Listed($0.descriptor) })
         case .generators:
             try messages.show(
-                ["id", "generator", "description", "networks", "sizes"],
+                ["id", "model", "description", "networks", "sizes"],
                 GeneratorRegistry.all.map { Listed($0) })
         case .adapters:
             try messages.show(
                 ["name", "description", "file"], WorkerProgram.adapterNames.map { Listed(adapter: $0) })
         case .suites:
             try messages.show(
-                ["id", "suite", "version", "samples", "needs"], own.registry().definitions.map { Listed($0) })
+                ["id", "test set", "version", "samples", "needs"],
+                own.registry().definitions.map { Listed($0) })
         }
     }
 }

@@ -5,9 +5,9 @@ import Store
 
 struct ReportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "report", abstract: "Regenerate or combine the reports of finished runs.",
+        commandName: "report", abstract: "Regenerate or combine the reports of experiments.",
         discussion: """
-            The folder of a sweep gets the report of each test set and one for all. Several runs over the same samples are combined into one report. Runs on different test sets, such \
+            The folder of a sweep gets the report of each test set and one for all. Several experiments over the same samples are combined into one report. Those on different test sets, such \
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
             Every table is also a Markdown file in the report's tables folder. --table prints one of them, and \
@@ -34,7 +34,7 @@ struct ReportCommand: ExampleCommand {
     @Option(
         help: .value(
             "folder",
-            "Output folder (default: the results folder; for an earlier run or experiment, one in its history/)."
+            "Output folder (default: the results folder; for an earlier experiment, one in its history/)."
         ))
     var out: String?
 
@@ -153,11 +153,12 @@ struct ReportCommand: ExampleCommand {
             let strangers = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
             let names = strangers.prefix(3).joined(separator: ", ") + (strangers.count > 3 ? ", …" : "")
             throw RunnerError.option(
-                "runs", expected: "runs over the same samples",
+                "runs", expected: "experiments over the same samples",
                 found: names.isEmpty
                     ? "others"
                     : common.isEmpty
-                        ? "no sample that all runs have" : "samples that some runs lack: \(names)",
+                        ? "no sample that all experiments have"
+                        : "samples that some experiments lack: \(names)",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
         let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
@@ -173,7 +174,7 @@ struct ReportCommand: ExampleCommand {
                     return [try Report(joined.content)]
                 }
             } catch let error as ReportError {
-                printToStandardError("note: the runs on \(suite) are not ranked together: \(error)")
+                printToStandardError("note: the experiments on \(suite) are not ranked together: \(error)")
             }
             return try own.map { try $0.report.report(withPublished: true) }
         }
@@ -224,7 +225,8 @@ extension ReportCommand {
             guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
             guard let joined = try JoinedReport(runs, withPublished: withPublished) else {
                 throw RunnerError.option(
-                    "runs", expected: "runs over the same samples", found: "others in the test set \(name)",
+                    "runs", expected: "experiments over the same samples",
+                    found: "others in the test set \(name)",
                     advice: "Report the sweeps one by one.")
             }
             try runs[0].report.checkDestination(place)

@@ -6,15 +6,15 @@ import Store
 struct ReproduceCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "reproduce",
-        abstract: "Reproduce a run or a single number.",
+        abstract: "Reproduce an experiment or a single number.",
         discussion: """
-            Prints the command that repeats the run in a new folder. If the run's report includes results \
-            of earlier runs, their commands are printed first. For a single number, it prints the command \
+            Prints the command that repeats the experiment in a new folder. If its report includes results \
+            of earlier experiments, their commands are printed first. For a single number, it prints the command \
             that computed it, restricted to that model and metric. A sweep is repeated with the plan as it was run. With --execute, \
             the inputs are checked, the commands are run, and all numbers and videos are compared with the original ones.
 
             Exit codes: 0 all numbers are identical, 1 some differ, 64 usage, 65 bad or changed data, or the exit \
-            code of the repeated run.
+            code of the repeated command.
             """)
 
     static let examples = """
@@ -24,7 +24,7 @@ struct ReproduceCommand: ExampleCommand {
         i2vbench reproduce runs/my-videos --execute
         """
 
-    @Argument(help: .value("run", "A run, or a single number given as " + CellReference.help))
+    @Argument(help: .value("run", "An experiment, or a single number given as " + CellReference.help))
     var target: String
 
     @Option(help: .value("file", "SQLite database to use when the run is given by number."))
@@ -33,7 +33,7 @@ struct ReproduceCommand: ExampleCommand {
     @Option(
         help: .value(
             "folder",
-            "Folder for the new run (default: reproduced-RUN in the original's results folder, or in "
+            "Folder for the new results (default: reproduced-RUN in the original's results folder, or in "
                 + "the current folder if that is read-only)."))
     var out: String?
 
@@ -46,7 +46,7 @@ struct ReproduceCommand: ExampleCommand {
     func run() throws {
         let cell = CellReference(argument: target)
         guard let reference = cell?.run ?? RunReference(argument: target) else {
-            throw ValidationError("expected a run or RUN:TABLE:CELL, found “\(target)”.")
+            throw ValidationError("expected an experiment or RUN:TABLE:CELL, found “\(target)”.")
         }
         let runs = try cell == nil ? reference.openAll(store: store).runs : [reference.open(store: store)]
         let jobs = try runs.flatMap { run in
@@ -87,7 +87,7 @@ struct ReproduceCommand: ExampleCommand {
             case .total(let total): place = (total.system, total.terms.map(\.metric))
             case .published(let published):
                 throw RunnerError.option(
-                    "cell", expected: "a number that the run computed",
+                    "cell", expected: "a number that the experiment computed",
                     found: "a published number from \(published.citation)",
                     advice: "`i2vbench explain` shows its source.")
             }

@@ -5,9 +5,9 @@ import Store
 
 struct RunsCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "runs", abstract: "List runs and experiments, and what changed between them.",
+        commandName: "runs", abstract: "List experiments, and what changed between them.",
         discussion:
-            "Other commands take a run as FOLDER:NUMBER, and an experiment with all its test sets as FOLDER@NUMBER."
+            "An experiment has one run for each test set. Other commands take an experiment as FOLDER@NUMBER, and a run as FOLDER:NUMBER."
     )
 
     static let examples = """
@@ -28,7 +28,7 @@ struct RunsCommand: ExampleCommand {
 
     func run() throws {
         var table = ConsoleTable(
-            ["run", "suite", "state", "started"], numbers: ["videos", "failed", "models", "metrics"],
+            ["run", "test set", "state", "started"], numbers: ["videos", "failed", "models", "metrics"],
             ["status"])
         var records: [JSONObject] = []
         var experiments: [String] = []

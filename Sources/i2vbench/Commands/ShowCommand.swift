@@ -6,8 +6,8 @@ import Store
 
 struct ShowCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Print the results of a run, or of all test sets of a sweep.",
-        discussion: "`i2vbench runs` lists all runs.")
+        commandName: "show", abstract: "Print the results of an experiment.",
+        discussion: "`i2vbench runs` lists all experiments.")
 
     static let examples = """
         i2vbench demo render --count 1 --out my-videos

@@ -19,10 +19,10 @@ struct StatsCommand: ExampleCommand {
 
     struct Build: ExampleCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Compute the feature statistics of reference videos once, for later FVD and FID runs.",
+            abstract: "Compute the feature statistics of reference videos once, for FVD and FID.",
             discussion: """
                 Pass the file as --reference. It records the protocol, network, weights and number of \
-                videos, and runs with different settings reject it. If it holds a single metric, \
+                videos, and commands with different settings reject it. If it holds a single metric, \
                 pytorch-fid and clean-fid can also read it.
 
                 Exit codes: 0 success, 1 failure, 2 some videos failed, 64 usage, 65 bad data, 69 weights \

@@ -9,8 +9,8 @@ struct StudyCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "study", abstract: "Run a human evaluation (blind user study) in a browser.",
         discussion: """
-            `study create` builds a study from finished runs, and `study serve` shows it to raters in a \
-            browser. `study report` adds the results to the run's report, with the correlation between \
+            `study create` builds a study from finished experiments, and `study serve` shows it to raters in a \
+            browser. `study report` adds the results to their report, with the correlation between \
             each metric and the ratings.
             """,
         subcommands: [
@@ -32,7 +32,7 @@ struct StudyCommand: ExampleCommand {
 
     /// A study as commands name it: its own folder, or that of the run it was made from.
     struct Folder: ParsableArguments {
-        @Argument(help: .value("study", "Folder of the study, or of its run."))
+        @Argument(help: .value("study", "Folder of the study, or of the results that it was made from."))
         var study: String
 
         func url() throws -> URL {
@@ -48,7 +48,7 @@ struct StudyCommand: ExampleCommand {
                 return usual
             }
             throw RunnerError.option(
-                "study", expected: "the folder of a study, or of a run with one", found: study,
+                "study", expected: "the folder of a study, or a results folder with one", found: study,
                 advice: "Create one with `i2vbench study create RUN`.")
         }
     }
@@ -57,7 +57,7 @@ struct StudyCommand: ExampleCommand {
 extension StudyCommand {
     struct Create: ExampleCommand {
         static let configuration = CommandConfiguration(
-            commandName: "create", abstract: "Create a study from the videos of finished runs.",
+            commandName: "create", abstract: "Create a study from the videos of finished experiments.",
             discussion: """
                 Samples are drawn evenly from all categories. Every page shows one sample. Its videos get \
                 the same size and length, random names, and a different order for each rater. Attention \
@@ -96,7 +96,7 @@ extension StudyCommand {
         @Option(
             help: .value(
                 "folder",
-                "Folder of good clips for the attention checks (default: the run's reference videos, "
+                "Folder of good clips for the attention checks (default: the test set's reference videos, "
                     + "or else videos of the study)."))
         var real: String?
 
@@ -111,7 +111,7 @@ extension StudyCommand {
         var seed: UInt64 = 0
 
         @Option(
-            help: .value("folder", "Folder of the study (default: in the same folder as the run's database).")
+            help: .value("folder", "Folder of the study (default: in the same folder as the database).")
         )
         var out: String?
 

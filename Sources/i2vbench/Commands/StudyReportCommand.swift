@@ -7,7 +7,7 @@ import Studies
 extension StudyCommand {
     struct Results: ExampleCommand {
         static let configuration = CommandConfiguration(
-            commandName: "report", abstract: "Evaluate the answers and add them to the run's report.",
+            commandName: "report", abstract: "Evaluate the answers and add them to the experiment's report.",
             discussion: """
                 Shows how often each model was preferred, how well the raters agree, how many more answers \
                 are needed to separate the models, and which metrics agree with the raters. You can run it \
@@ -25,7 +25,7 @@ extension StudyCommand {
         @Option(
             help: .value(
                 "folder",
-                "Folder for the report (default: the run's folder, or the study's if it has several runs)."
+                "Folder for the report (default: the results folder, or the study's if it covers several experiments)."
             ))
         var out: String?
 

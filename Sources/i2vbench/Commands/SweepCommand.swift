@@ -17,13 +17,13 @@ struct SweepCommand: ShortHelpCommand {
               seeds: 0..2
               ablations: paper          # or factorial, or [full, FrameInit, T.Cond+S.Cond]
               metrics: [FVD, CLIPSIM]   # default: the test set's
-              options:                  # generator options, as on the command line
+              options:                  # the models' options, as on the command line
                 steps: 25
                 text-guidance: [1, 4]   # a list gives a variant for each value
 
             Further keys: name, weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
             lossless, device, precision, exact, match, match_size, match_length, workers, free_gpu, time_limit. A test set can have its own name, \
-            categories, prompts, reference, annotations, metrics, ablations and options. A model under systems is a bundled generator, a script, a control \
+            categories, prompts, reference, annotations, metrics, ablations and options. A model under systems is a bundled one, a script, a control \
             such as still, a folder of videos, or imported videos such as systems/SEINE.json. It can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
             relative to the plan. Options that select frames and files are keys too, such as crop and exclude.
@@ -153,7 +153,7 @@ struct MergeCommand: ShortHelpCommand {
         commandName: "merge", abstract: "Merge the shards of a plan and write its reports.",
         discussion: """
             All shards must be present and have the same plan, weights, protocols and version of i2vbench. \
-            The results are identical to those of an unsplit run. If options of `i2vbench sweep` changed the plan, \
+            The results are identical to those of an unsplit sweep. If options of `i2vbench sweep` changed the plan, \
             such as --limit or --steps, repeat them here.
 
             Exit codes: 0 success, 2 some samples or metrics are missing, 64 usage, 65 shards that do not \

@@ -4,10 +4,10 @@ import Server
 
 struct ViewCommand: ExampleCommand, AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "view", abstract: "Watch running evaluations in a browser.",
+        commandName: "view", abstract: "Watch running experiments in a browser.",
         discussion: """
             Shows the progress and remaining time, the newest videos, the scores so far, failures, \
-            comparisons of any two runs, and the reports. It does not change any results. For a run on \
+            comparisons of any two runs, and the reports. It does not change any results. For a sweep on \
             another machine, start `i2vbench view` there and forward the port: ssh -L 8420:localhost:8420 \
             HOST.
             """)

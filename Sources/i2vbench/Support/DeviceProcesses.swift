@@ -100,7 +100,7 @@ struct DeviceRole {
         if devices.count > 1, let custom = generators.first(where: { !GeneratorRegistry.ids.contains($0.id) })
         {
             throw RunnerError.option(
-                "--device", expected: "a single device for the custom generator \(custom.id)",
+                "--device", expected: "a single device for the custom model \(custom.id)",
                 found: list.name,
                 advice:
                     "To run it on several GPUs, use `i2vbench run --workers N`, or “workers: N” in a plan.")

@@ -32,7 +32,7 @@ struct GenerationOptions: ParsableArguments {
     @Option(
         help: .value(
             "a,b",
-            "Generators to run, separated by commas: ids from `i2vbench list generators`, custom models "
+            "Models to run, separated by commas: ids from `i2vbench list generators`, custom models "
                 + "such as my_model.py, or none to score only imported models."))
     var generator = ConsistI2VGenerator.id
 
@@ -58,7 +58,8 @@ struct GenerationOptions: ParsableArguments {
     @Option(help: .value("seeds", "Seeds such as 0, 0..2 or 1,5,9."))
     var seeds = "0"
 
-    @Option(help: .value("weights", "Weights of the generator (default: as --weights)."))
+    @Option(
+        help: .value("weights", "Weights of the model that generates the videos (default: as --weights)."))
     var generatorWeights: String?
 
     @Option(help: "Negative prompt.")

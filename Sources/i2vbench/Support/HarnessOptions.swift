@@ -9,7 +9,7 @@ import Tensor
 
 /// What to do with files that the program has crashed on.
 struct CrashOption: ParsableArguments {
-    @Flag(help: "Retry files that crashed i2vbench in an earlier run.")
+    @Flag(help: "Retry files that crashed i2vbench in an earlier command.")
     var retryCrashed = false
 }
 

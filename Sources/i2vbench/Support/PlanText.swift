@@ -169,7 +169,7 @@ struct PlanText {
         var lines: [String] = []
         if !DemoSuites.ids.contains(plan.suite.id), plan.systems.contains(where: { $0.weights == .demo }) {
             lines.append(
-                "note: the demo generator was trained only on the toy scenes of `i2vbench demo "
+                "note: the demo model was trained only on the toy scenes of `i2vbench demo "
                     + "render`, so it gives poor videos for photographs")
         }
         if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {

@@ -81,7 +81,7 @@ struct RunTables {
         guard !videos.isEmpty else { return nil }
         let total = content.systems.reduce(0) { $0 + content.suite.videos(of: $1) }
         return "unfinished: \(videos.count) of \(CountText.text(total, "video")) not scored yet. "
-            + "If the run was interrupted, repeat its command to resume."
+            + "If the experiment was interrupted, repeat its command to resume."
     }
 
     private var notes: [Notice] {

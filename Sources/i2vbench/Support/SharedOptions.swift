@@ -25,7 +25,7 @@ struct ComputeOptionsFor<Devices: DeviceArgument>: ParsableArguments {
     @Option(
         help: """
             Numeric precision. bf16 needs a CPU with AVX512_BF16. fp16 needs a GPU, where it is the \
-            default for generators. Metrics on a GPU always use fp32.
+            default for generating. Metrics on a GPU always use fp32.
             """)
     var precision: Precision?
 

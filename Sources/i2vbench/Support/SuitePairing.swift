@@ -13,7 +13,7 @@ struct SuitePairing {
         var caution: String? {
             // An earlier run that is named by its number can be the baseline, but an outdated one never passes.
             let status = run.statusToday == .outdated ? .outdated : run.status
-            if status != .current { return "the results of the first run are \(status.label)" }
+            if status != .current { return "the results of the first experiment are \(status.label)" }
             return baseline.status == .current
                 ? nil : "the results of the baseline are \(baseline.status.label)"
         }
@@ -41,12 +41,14 @@ struct SuitePairing {
                 pairs.append(Pair(suite: old.name, run: unnamed.remove(at: index), baseline: old))
             } else if !new.isOneSuiteOfSweep, !new.missingSuites.contains(old.name) {
                 gaps.append(
-                    .init(suite: old.name, reason: "the first run has no results in it", isRequired: true))
+                    .init(
+                        suite: old.name, reason: "the first experiment has no results in it", isRequired: true
+                    ))
             }
         }
         guard !pairs.isEmpty else {
             throw ReportError.incomparable(
-                what: "the two runs", expected: "a test set that both have",
+                what: "the two experiments", expected: "a test set that both have",
                 found: [new, baseline].map { $0.runs.map(\.name).joined(separator: ", ") }.joined(
                     separator: " and "),
                 advice: "Name the folders of two test sets, such as FOLDER/\(baseline.runs[0].name).")

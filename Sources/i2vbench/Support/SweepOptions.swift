@@ -80,13 +80,13 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("weights", HarnessOptions.weightsHelp + "."))
     var weights: String?
 
-    @Option(help: .value("weights", "Weights of the generators, if they differ."))
+    @Option(help: .value("weights", "Weights of the models that generate videos (default: as --weights)."))
     var generatorWeights: String?
 
     @OptionGroup(title: "Reference videos") var references: ReferenceOptions
     @OptionGroup(title: "Frames") var frames: FrameArguments
 
-    @Option(help: .value("seconds", "Time limit of custom generators and metrics for one video."))
+    @Option(help: .value("seconds", "Time limit of custom models and metrics for one video."))
     var timeLimit: Double?
 
     @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions

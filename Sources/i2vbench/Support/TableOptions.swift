@@ -11,7 +11,7 @@ struct TableOptions: ParsableArguments {
                 + "name of a file in the report's tables folder."))
     var table: String?
 
-    @Option(help: .value("a,b", "The metrics of that table, separated by commas (default: all of the run)."))
+    @Option(help: .value("a,b", "The metrics of that table, separated by commas (default: all)."))
     var metrics: String?
 
     @Flag(help: "Print that table in one piece, even if it is wider than a page on GitHub.")
@@ -71,7 +71,7 @@ struct TableOptions: ParsableArguments {
         let reason =
             switch name {
             case "ablation" where report != nil, "contrasts" where report != nil:
-                "This run has no variants that differ in a component, such as `full` and `wo_frameinit`. "
+                "This experiment has no variants that differ in a component, such as `full` and `wo_frameinit`. "
             case "categories" where report != nil:
                 "Tables by category need at least two categories and a metric with values for single videos. "
             default: ""

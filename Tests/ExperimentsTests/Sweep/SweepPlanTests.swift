@@ -86,7 +86,7 @@ struct SweepPlanTests {
             ("suites: dmo\nsystems: consisti2v", "1: unknown test set “dmo”; did you mean “demo”?"),
             (
                 "suites: demo\nsystems:\n  - consist2v",
-                "3: unknown generator “consist2v”; did you mean “consisti2v”?"
+                "3: unknown model “consist2v”; did you mean “consisti2v”?"
             ),
             (
                 "suites: demo\nsystems: consisti2v\nmetrics: [isim,\n  clipsm]",

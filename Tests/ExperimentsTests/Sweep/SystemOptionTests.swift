@@ -108,7 +108,7 @@ struct SystemOptionTests {
             ),
             (
                 "{system: consist2v, options: {steps: 3}}",
-                "2: unknown generator “consist2v”; did you mean “consisti2v”?"
+                "2: unknown model “consist2v”; did you mean “consisti2v”?"
             ),
             (
                 "[consisti2v,\n  {system: lookback, options: {tau: 3}}]",

@@ -44,7 +44,7 @@ package struct StudyMaker {
         }
         guard let joined = try JoinedReport(runs, withPeople: false) else {
             throw RunnerError.option(
-                "runs", expected: "runs over the same samples", found: "others",
+                "runs", expected: "experiments over the same samples", found: "others",
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
         let chosen = try chosenSystems(joined.content)
@@ -99,7 +99,7 @@ package struct StudyMaker {
         guard Set(ids).count > 1 || form == .scale else {
             throw RunnerError.option(
                 "--systems", expected: "at least two models to compare", found: ids.joined(separator: ", "),
-                advice: "Name several runs, or score several folders together.")
+                advice: "Name several experiments, or score several folders together.")
         }
         return ids
     }

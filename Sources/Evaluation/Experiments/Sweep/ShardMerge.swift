@@ -232,7 +232,7 @@ extension ShardMerge {
         ("the samples", { "\($0.selection.count): \($0.selection.joined(separator: ", "))" }),
         ("the seeds", { SeedList.describe($0.seeds) }), ("the weights", { $0.weights }),
         ("the variants", { $0.systems.map(\.id).joined(separator: ", ") }),
-        ("the generators' weights or settings", generators),
+        ("the models' weights or settings", generators),
         ("the video files", { $0.encoding }), ("the arithmetic", { $0.arithmetic }),
         ("the metrics", { $0.metrics.map { "\($0.id) \($0.version)" }.joined(separator: ", ") }),
         ("the metrics' weights", weights),

@@ -25,7 +25,7 @@ extension SweepPlanReader {
         -> [GivenSetting]
     {
         guard !models.isEmpty else {
-            problems.add("options: no generator under “systems” takes them", at: field.line)
+            problems.add("options: no model under “systems” takes them", at: field.line)
             return []
         }
         let types = models.compactMap(\.bundled)

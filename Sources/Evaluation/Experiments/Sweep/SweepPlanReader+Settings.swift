@@ -112,7 +112,7 @@ extension SweepPlanReader {
         }
         if generators.allSatisfy({ $0.choice.bundled?.descriptor.isControl == true }) {
             problems.add(
-                "ablations: no generator under “systems” supports them", at: fields.line(of: "ablations"))
+                "ablations: no model under “systems” supports them", at: fields.line(of: "ablations"))
         }
         var seen: [(study: Study, line: Int)] = []
         for name in names {

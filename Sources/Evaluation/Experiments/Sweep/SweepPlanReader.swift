@@ -124,7 +124,7 @@ extension SweepPlanReader {
         let generators = systems.generators
         let needsNoTestSet = !systems.folders.isEmpty && generators.isEmpty && systems.imported.isEmpty
         let implied = needsNoTestSet ? [Placed(value: Node.mapping([:]), line: fields.line)] : nil
-        guard let nodes = fields.node("suites") == nil ? implied : fields.entries("suites", of: "suite")
+        guard let nodes = fields.node("suites") == nil ? implied : fields.entries("suites", of: "test set")
         else {
             problems.add("suites: expected at least one test set, found none", at: fields.line)
             return []
@@ -299,7 +299,7 @@ extension SweepPlanReader {
                 folders += words(of: paths, id, own)
             } else {
                 problems.addUnknown(
-                    "generator", id.value, GeneratorRegistry.ids + WorkerProgram.adapterNames, at: id.line)
+                    "model", id.value, GeneratorRegistry.ids + WorkerProgram.adapterNames, at: id.line)
             }
         }
         nameByDifferences(&generators)

@@ -91,7 +91,9 @@ final class SweepStorage: ResultStorage {
                 observer.note("warning: the videos of \(source.path) cannot be reused: \(error)")
             }
         }
-        if count > 0 { observer.note("reusing \(CountText.text(count, "video")) of earlier shards and runs") }
+        if count > 0 {
+            observer.note("reusing \(CountText.text(count, "video")) of earlier shards and experiments")
+        }
     }
 
     func finish(_ store: Store) throws {

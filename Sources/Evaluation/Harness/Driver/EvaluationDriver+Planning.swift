@@ -130,7 +130,7 @@ extension EvaluationDriver {
         complete.spareFolders = context.spareFolders
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {
-            let effect = draft.hasStandInGenerator ? "the run would fail" : "they would not be used"
+            let effect = draft.hasStandInGenerator ? "the command would fail" : "they would not be used"
             warnings.append(
                 "official weights are missing and downloads are off, so \(effect); "
                     + "`\(draft.downloads.command)` downloads them")

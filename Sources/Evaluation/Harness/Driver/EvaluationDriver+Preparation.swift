@@ -138,7 +138,7 @@ extension EvaluationDriver {
         guard !changed.isEmpty else { return }
         let names = changed.prefix(3).map { ($0.path as NSString).lastPathComponent }.joined(separator: ", ")
         observer.note(
-            "note: \(changed.count) video\(changed.count == 1 ? " has" : "s have") changed since the last run and "
+            "note: \(changed.count) video\(changed.count == 1 ? " has" : "s have") changed since the last experiment and "
                 + "\(changed.count == 1 ? "is" : "are") scored again: \(names)\(changed.count > 3 ? ", …" : "")"
         )
     }
@@ -153,7 +153,7 @@ extension EvaluationDriver {
         let reference = store.path.hasSuffix("/store.sqlite") ? String(store.path.dropLast(13)) : store.path
         func note(_ what: String, _ run: Int64) {
             observer.note(
-                "note: \(folder.path) shows the latest run; for \(what), use `i2vbench report "
+                "note: \(folder.path) shows the latest experiment; for \(what), use `i2vbench report "
                     + "\(ShellText.quoted("\(reference):\(run)")) --out FOLDER`")
         }
         if let other = try store.runsByRequest().first(where: {
@@ -165,7 +165,7 @@ extension EvaluationDriver {
             note(
                 systems == report.plan.systems.map(\.title)
                     ? "the earlier one over \(CountText.text(plan.videoCount, "video"))"
-                    : "the run of \(systems.joined(separator: ", "))", other)
+                    : "the results of \(systems.joined(separator: ", "))", other)
         }
         if let other = carried.unlike {
             note("\(other.metrics.joined(separator: ", ")) with other weights or inputs", other.run)

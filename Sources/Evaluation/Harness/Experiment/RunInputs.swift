@@ -142,7 +142,7 @@ extension RunInputs {
 
     private func generatorChanges(in pair: Pair) -> [PlanChange] {
         guard let old = pair.old.generator, let new = pair.new.generator, old != new else { return [] }
-        guard old.id == new.id else { return Self.change(.variants, "generator", old.id, new.id) }
+        guard old.id == new.id else { return Self.change(.variants, "model", old.id, new.id) }
 
         var changes = Self.change(.version, "version of \(new.id)", "\(old.version)", "\(new.version)")
         changes += Self.weightChanges(of: new.id, old.weights, new.weights)
@@ -263,7 +263,7 @@ extension RunInputs {
         var changes = Self.change(
             .seeds, "seeds", SeedList.describe(old.seeds), SeedList.describe(plan.seeds))
         changes += Self.change(
-            .samples, "suite", "\(old.suite.id) \(old.suite.version)",
+            .samples, "test set", "\(old.suite.id) \(old.suite.version)",
             "\(plan.suite.id) \(plan.suite.version)")
         changes += Self.change(.settings, "encoding", old.encoding, plan.encoding)
         changes += Self.change(.settings, "arithmetic", old.arithmetic, plan.arithmetic)

@@ -85,7 +85,7 @@ extension EvaluationDriver {
         case let other:
             throw RunnerError.option(
                 Self.checksVariable, expected: "always or never", found: other,
-                advice: "Unset it to check long runs only.")
+                advice: "Unset it to check only before long commands.")
         }
         guard leavesDeviceToWorkers, case .coordinator(let processes) = context.role else {
             return try runChecks(of: plans, observer, interruption)
@@ -116,7 +116,7 @@ extension EvaluationDriver {
         for result in results where result.verdict == .warning {
             observer.note(
                 "warning: the check \(result.id) differs (\(result.problem)); it has not been validated in this form, "
-                    + "so the run goes on")
+                    + "so the command continues")
         }
         let skipped = results.filter { $0.verdict == .notChecked }
         if let first = skipped.first {

@@ -29,29 +29,31 @@ package struct Reproduction: Sendable {
         project = ProjectFolder(of: plan, in: store)
         var notices: [String] = []
         if let project, let recorded = plan.directory, project.path != recorded {
-            notices.append("the run was made in \(recorded), and is repeated in \(project.path)")
+            notices.append("the experiment was made in \(recorded), and is repeated in \(project.path)")
         }
         if plan.reportFolder != nil, plan.planText == nil {
             notices.append("that version did not record the plan file, so today's is used")
         }
         if record.codeVersion != codeVersion {
-            notices.append("the run was made with version \(record.codeVersion), this is \(codeVersion)")
+            notices.append(
+                "the experiment was made with version \(record.codeVersion), this is \(codeVersion)")
         }
         let before = try? CanonicalJSON.value(MachineDescription.self, record.machine)
         if let before, before.processor != machine.processor {
-            notices.append("the run was made on \(before.description), this is \(machine.description)")
+            notices.append("the experiment was made on \(before.description), this is \(machine.description)")
         }
         if let libraries = before?.libraries,
-            let note = LibraryVersions.differences(among: ["the run": libraries])
+            let note = LibraryVersions.differences(among: ["the experiment": libraries])
         {
             notices.append(note)
         }
         if plan.suite.isSuperseded {
             notices.append(
-                "the run is repeated with its own protocol, that of \(plan.suite.id) \(plan.suite.version)")
+                "the experiment is repeated with its own protocol, that of \(plan.suite.id) \(plan.suite.version)"
+            )
         }
         if record.state != .finished {
-            notices.append("the run is \(record.state.rawValue): missing results are not compared")
+            notices.append("the experiment is \(record.state.rawValue): missing results are not compared")
         }
         self.notices = notices
     }
@@ -62,7 +64,7 @@ package struct Reproduction: Sendable {
         var own = try Reproduction(store: store, run: run)
         if case let rows = report.unrepeatedRows, !rows.isEmpty {
             own.notices.append(
-                "results of other runs are not repeated: \(rows.sorted().joined(separator: ", "))")
+                "results of other experiments are not repeated: \(rows.sorted().joined(separator: ", "))")
         }
         return try report.earlierRuns.map {
             var earlier = try Reproduction(store: store, run: $0.id)
@@ -100,8 +102,8 @@ package struct Reproduction: Sendable {
         guard let words = recorded?.dropFirst().map({ project?.following($0) ?? $0 }), let name = words.first
         else {
             throw RunnerError.option(
-                "run", expected: "a run started from the command line", found: plan.command,
-                advice: "Runs started by other programs record no command.")
+                "run", expected: "an experiment started from the command line", found: plan.command,
+                advice: "Those started by other programs record no command.")
         }
         // What follows `--` is no option, whatever it looks like.
         let operands = words.drop { $0 != "--" }

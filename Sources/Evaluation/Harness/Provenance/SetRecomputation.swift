@@ -26,7 +26,7 @@ struct SetRecomputation {
             let planned = sets.planned(metric)
         else { throw Obstacle(text: "this version of the program computes \(id) differently") }
         guard let stored = report.sets.first(where: { $0.score.system == system && $0.score.metric == id })
-        else { throw Obstacle(text: "the run has no value for it") }
+        else { throw Obstacle(text: "the experiment has no value for it") }
         let videos = sets.set(of: system, metric)
         let (reference, words) = try reference(metric, stored.details)
         try requireFeatures(of: videos, metric)
@@ -71,19 +71,19 @@ struct SetRecomputation {
         switch planned.kind {
         case .realClips:
             guard let row = report.plan.systems.firstIndex(where: { $0.kind == .reference }) else {
-                throw Obstacle(text: "the run has no real clips")
+                throw Obstacle(text: "the experiment has no real clips")
             }
             return videos(sets.set(of: row, metric).members)
         case .videos:
             guard let members = details.reference else {
-                throw Obstacle(text: "the run did not record which reference videos were used")
+                throw Obstacle(text: "the experiment did not record which reference videos were used")
             }
             return videos(members)
         case .statistics:
             // The files, if they are still those that the run read.
             let files = planned.files ?? []
             guard !files.isEmpty else {
-                throw Obstacle(text: "the run did not record the location of \(planned.title)")
+                throw Obstacle(text: "the experiment did not record the location of \(planned.title)")
             }
             guard files.allSatisfy(FileManager.default.fileExists),
                 try PlanResolver.hash(ofFiles: files) == planned.hash

@@ -61,7 +61,7 @@ package struct JoinedReport {
         let contents = try reports.map { try $0.content(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents) else { return nil }
         content.notes += trials
-        if let matching { content.notes.append("Samples of the runs were matched \(matching)") }
+        if let matching { content.notes.append("Samples of the experiments were matched \(matching)") }
         // Commands take the names that a run has given itself.
         for (source, (run, place)) in systems.enumerated() {
             content.sources?[source].title = runs[run].report.plan.systems[place].title

@@ -16,7 +16,8 @@ extension RunReport {
                 var counts = counts
                 if plan.stopping != nil, areFinished, units.count < plan.videoCount {
                     counts.note(
-                        "the run stopped early and needed only \(units.count { !$0.isAbsent }) of them")
+                        "the experiment stopped early and needed only \(units.count { !$0.isAbsent }) of them"
+                    )
                 }
                 guard areFinished else {
                     let made = Set(units.filter { $0.status != .failed }.map(\.sample))

@@ -152,7 +152,7 @@ package struct RunReport {
         let overwritten = try OverwrittenVideos(among: units, of: plan, in: store)
         let videos = Set(overwritten.units.map(\.video))
         for index in units.indices where videos.contains(units[index].video) { units[index].file = nil }
-        return overwritten.warning(consequence: "cannot be shown until the run's command is repeated")
+        return overwritten.warning(consequence: "cannot be shown until the experiment's command is repeated")
     }
 
     /// The report, without new pictures of videos.

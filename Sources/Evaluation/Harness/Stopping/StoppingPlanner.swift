@@ -33,7 +33,8 @@ struct StoppingPlanner {
             }
             guard !computed.isEmpty else {
                 throw Self.rejection(
-                    "metrics that this run computes", found: name, "Add it to --metrics, or choose another.")
+                    "metrics that this experiment computes", found: name,
+                    "Add it to --metrics, or choose another.")
             }
             deciding = (deciding + computed.map(Self.decidingID)).uniqued()
         }

@@ -143,7 +143,7 @@ public final class Runner {
         if recorded.wasFinished {
             for path in try recorded.changedFiles() {
                 share.observer.note(
-                    "note: \(path) changed after it was scored; the run keeps the values of the file as it was"
+                    "note: \(path) changed after it was scored; the experiment keeps the values of the file as it was"
                 )
             }
         }

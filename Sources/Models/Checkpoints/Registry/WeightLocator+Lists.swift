@@ -58,7 +58,7 @@ extension WeightLocator {
             guard let first = earlier.first else {
                 if ofMetrics?.sources.contains(source) == true { continue }
                 throw CheckpointError.malformed(
-                    file: "weights \(choice)", expected: "a network of the generator in \(path)",
+                    file: "weights \(choice)", expected: "a network of the model in \(path)",
                     found: "none", advice: "Correct the path, or remove it from the list.")
             }
             guard !held.contains(main) || held.count == networks.count else {

@@ -100,7 +100,7 @@ struct ArrayValues {
         guard video.isFinite else {
             throw MediaError.unsupported(
                 path: path, found: "an array with values that are infinite or not a number",
-                advice: "Make the video again; its generator's result was not finite.")
+                advice: "Make the video again; its model's result was not finite.")
         }
         switch range {
         case .unit? where video.isSmall: return .unit

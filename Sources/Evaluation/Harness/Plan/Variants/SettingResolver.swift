@@ -95,7 +95,7 @@ struct SuiteSettings {
             } else {
                 warnings.append(
                     "the test set's column “\(column)” is not used, because its values differ: all samples share one "
-                        + "negative prompt; give it as a setting of the run")
+                        + "negative prompt; give it as the setting negative-prompt")
             }
         }
         if let negativePrompt, !negativePrompt.isEmpty {
@@ -120,7 +120,7 @@ extension BundledGenerator {
             VariantSetting.stopFrequency, .number,
             help: "FrameInit: stop frequency in space and time, 0 to 1.")
         return options + (hasFrameInit ? [stopFrequency] : []) + [
-            GeneratorOption(VariantSetting.weights, .text, help: "Weights of the generator."),
+            GeneratorOption(VariantSetting.weights, .text, help: "Weights of the model."),
             GeneratorOption(VariantSetting.negativePrompt, .text, help: "Negative prompt."),
         ]
     }

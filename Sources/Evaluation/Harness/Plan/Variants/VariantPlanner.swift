@@ -234,7 +234,7 @@ extension VariantPlanner {
             "--generator-option",
             expected: known.isEmpty
                 ? "a program under --generator that has options" : "one of \(known.joined(separator: ", "))",
-            found: name, advice: "Options of bundled generators have names of their own, such as --steps.")
+            found: name, advice: "Options of bundled models have names of their own, such as --steps.")
     }
 
     /// Rows of one table are told apart by their names, so they should not be the same videos.
