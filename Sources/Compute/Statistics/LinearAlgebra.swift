@@ -127,6 +127,8 @@ package enum LinearAlgebraLibrary {
     }
 
     /// Version, build and CPU kernels, such as `0.3.21 … Cooperlake MAX_THREADS=64`.
+    ///
+    /// Unlike `release`, this ends the program with advice if the library is missing, which `doctor` relies on.
     package static var version: String {
         String(cString: openblas_description()).split(separator: " ").dropFirst().joined(separator: " ")
     }
