@@ -70,7 +70,7 @@ package struct RegressionGate: Sendable {
         let compared = comparison.pairs.flatMap { pair in directed.map { Check($0, of: pair, in: comparison) }
         }
         let absent = comparison.missingModels.map {
-            RunComparison.Apart(system: $0, baseline: $0, reason: "the first experiment has no model “\($0)”")
+            RunComparison.Apart(system: $0, baseline: $0, reason: "only the baseline has “\($0)”")
         }
         let incomparable = (comparison.apart + absent).flatMap { apart in
             directed.map {

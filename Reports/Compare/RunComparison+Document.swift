@@ -140,9 +140,10 @@ extension RunComparison {
 
     /// Names the models that only one of the runs has.
     package var unpairedModels: [String] {
-        zip(["baseline", "first experiment"], [missingModels, newModels]).filter { !$1.isEmpty }.map {
-            "Only the \($0) has \(ReportSections.listed($1))."
-        }
+        zip(["Only the baseline has", "The baseline lacks"], [missingModels, newModels])
+            .compactMap { start, models in
+                models.isEmpty ? nil : "\(start) \(ReportSections.listed(models))."
+            }
     }
 
     private var unpaired: [Block] {

@@ -120,7 +120,7 @@ struct BrokenModelTests {
             try run("score old \(name) --metrics flicker --out runs/\(name)")
         }
         let text = try run("compare runs/step_2000 runs/step_1000 --fail-if-worse", status: 4)
-        #expect(text.contains("no model “step_1000”") && text.contains("“step_2000”"))
+        #expect(text.contains("only the baseline has “step_1000”") && text.contains("“step_2000”"))
     }
 
     /// The interval and the uncorrected p value of the first finding or comparison in some JSON.

@@ -28,7 +28,7 @@ struct RunsCommand: ExampleCommand {
 
     func run() throws {
         var table = ConsoleTable(
-            ["run", "test set", "state", "started"], numbers: ["videos", "failed", "models", "metrics"],
+            ["run", "test set", "state", "started"], numbers: ["videos", "failed", "variants", "metrics"],
             ["status"])
         var records: [JSONObject] = []
         var experiments: [String] = []

@@ -13,7 +13,7 @@ struct SuitePairing {
         var caution: String? {
             // An earlier run that is named by its number can be the baseline, but an outdated one never passes.
             let status = run.statusToday == .outdated ? .outdated : run.status
-            if status != .current { return "the results of the first experiment are \(status.label)" }
+            if status != .current { return "the results to test are \(status.label)" }
             return baseline.status == .current
                 ? nil : "the results of the baseline are \(baseline.status.label)"
         }
@@ -42,7 +42,7 @@ struct SuitePairing {
             } else if !new.isOneSuiteOfSweep, !new.missingSuites.contains(old.name) {
                 gaps.append(
                     .init(
-                        suite: old.name, reason: "the first experiment has no results in it", isRequired: true
+                        suite: old.name, reason: "only the baseline has results in it", isRequired: true
                     ))
             }
         }
