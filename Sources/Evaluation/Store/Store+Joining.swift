@@ -455,13 +455,18 @@ extension Store {
 
     /// Writes a copy of all finished results to `path`. Other processes may continue to write to this store. An
     /// existing copy is replaced atomically.
-    public func copy(to path: String) throws {
+    public func copy(to path: String) throws { _ = try copy(to: path) { true } }
+
+    /// Takes a snapshot, and then puts it at `path` if `isReady` agrees. Returns whether it did.
+    package func copy(to path: String, if isReady: () throws -> Bool) throws -> Bool {
         do {
             let partial = try PartialFile(for: path)
             try outsideTransaction { database in
                 try database.execute(sql: "VACUUM INTO ?", arguments: [partial.path])
             }
+            guard try isReady() else { return false }
             try partial.commit(isDurable: true)
+            return true
         } catch let failure as PartialFile.Failure {
             throw StoreError.notWritable(path: path, found: failure.reason)
         }

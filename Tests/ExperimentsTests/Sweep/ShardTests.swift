@@ -5,6 +5,7 @@ import Reports
 import HarnessTestSupport
 import I2VBenchKit
 import Store
+import Synchronization
 import Testing
 import TestSupport
 
@@ -329,5 +330,37 @@ struct ShardTests {
         let outcome = try next.run()
         #expect(outcome.work.generated == 16 - interrupted.finishedVideos)
         #expect(try next.contents() == whole.contents())
+    }
+
+    @Test func aBackupDuringGenerationHasEveryVideoThatItNames() throws {
+        let bench = try Bench(samples: 16)
+        let store = try SweepFolder(bench.folder).open(.whole)
+        let saved = SweepFolder(bench.folder + "/saved")
+        let archive = try SweepArchive(
+            of: SweepFolder(bench.folder), .init(folder: saved, interval: 0), plans: [bench.plan().plan],
+            part: .whole)
+        let isRunning = Mutex(true)
+        let problems = Mutex<[String]>([])
+        let stopped = DispatchSemaphore(value: 0)
+
+        Thread.detachNewThread {
+            defer { stopped.signal() }
+            do {
+                repeat {
+                    try archive.save(store)
+                    let found = try Store(path: saved.store, access: .readOnly).problems()
+                    problems.withLock { $0 += found }
+                } while isRunning.withLock({ $0 })
+            } catch {
+                problems.withLock { $0.append("\(error)") }
+            }
+        }
+        let outcome = Result { try bench.run(store: store) }
+        isRunning.withLock { $0 = false }
+        stopped.wait()
+
+        #expect(try outcome.get().finishedVideos == 64)
+        let found = problems.withLock { $0 }
+        #expect(found.isEmpty)
     }
 }

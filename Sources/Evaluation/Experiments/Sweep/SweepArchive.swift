@@ -121,7 +121,8 @@ package final class SweepArchive: Sendable {
         try store.record(renamed)
     }
 
-    private func saveVideos(of store: Store) throws {
+    /// Returns the videos that got another name.
+    private func saveVideos(of store: Store) throws -> [Store.RenamedFile] {
         let known = state.withLock(\.savedVideos)
         let stamps = Dictionary(
             uniqueKeysWithValues: work.videoFiles.map { ($0, FileStamp(path: "\(work.videos)/\($0)")) })
@@ -131,6 +132,7 @@ package final class SweepArchive: Sendable {
         try work.addNames(of: renamed)
         try store.record(renamed)
         state.withLock { $0.savedVideos = Set(stamps.values.compactMap(\.self)) }
+        return renamed
     }
 
     /// Both sides have generated the same video with different bytes, as two GPUs may. One set of numbers cannot have both, so the
@@ -164,8 +166,14 @@ package final class SweepArchive: Sendable {
             $0.known = $0.known ?? FileStamp(path: saved.store, text: "")
         }
         try restore(into: store)
-        try saveVideos(of: store)
-        try store.copy(to: saved.store)
+        try RunnerError.makeFolder(saved.path)
+
+        // Other threads keep finishing videos, so the files are listed after the snapshot that refers to them. A renamed
+        // video needs a new snapshot.
+        var isSaved = false
+        while !isSaved {
+            isSaved = try store.copy(to: saved.store) { try saveVideos(of: store).isEmpty }
+        }
         state.withLock { $0.known = FileStamp.current(saved.store) }
     }
 
