@@ -1,4 +1,4 @@
-# Two commands: `make demo` builds and ends with a report; `make test` runs the tests.
+# Two commands: `make demo` builds and ends with a report; `make test` checks this installation.
 
 SHELL := /bin/bash
 CONFIGURATION := release
@@ -13,9 +13,8 @@ FORMATTED := Package.swift Sources Tests Metrics Benchmarks Reports
 help:
 	@printf '%s\n' \
 	    'make demo        set up, build, run the demo benchmark, print the path of its report' \
-	    'make test        set up and run the tests' \
-	    'make test-all    the same with the exhaustive ones, as CI does' \
-	    'make test-quick  the tests that need no full-size network and start no program' \
+	    'make test        set up and check every kernel, network, metric and main command once' \
+	    'make test-all    set up and run all tests, as CI does' \
 	    'make build       set up and build' \
 	    'make program     set up and build the program alone, as the demo does' \
 	    'make archive     pack the program with all its libraries, for any Linux' \
@@ -49,15 +48,12 @@ demo: program
 	@scripts/demo.sh "$(BUILD)/i2vbench"
 
 test: setup
-	@scripts/test.sh $(CONFIGURATION)
+	@scripts/test.sh $(CONFIGURATION) --filter InstallationTests
 
-# Adds the tests and suites that are marked `.exhaustive`.
+test-quick: test
+
 test-all: setup
-	@I2VBENCH_TESTS=all scripts/test.sh $(CONFIGURATION)
-
-# Leaves out the tests and suites that are marked `.slow`.
-test-quick: setup
-	@I2VBENCH_TESTS=quick scripts/test.sh $(CONFIGURATION)
+	@scripts/test.sh $(CONFIGURATION)
 
 gpu-placement: setup
 	scripts/gpu-placement.sh $(CONFIGURATION)

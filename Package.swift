@@ -242,10 +242,19 @@ let package = Package(
 
         .target(name: "PrivateHome", path: "Tests/PrivateHome"),
         .target(
-            name: "TestSupport", dependencies: ["Tensor", "Checkpoints", "Store", "PrivateHome"],
+            name: "TestSupport",
+            dependencies: ["Tensor", "Checkpoints", "Statistics", "Store", "PrivateHome"],
             path: "Tests/TestSupport", swiftSettings: testSettings("TestSupport")),
+        // Inputs and helpers that `make test` has in common with the other tests.
+        .target(
+            name: "SharedCases", dependencies: ["KernelCases", "Metrics", "TestSupport"],
+            path: "Tests/SharedCases", swiftSettings: testSettings("SharedCases")),
+        // `make test` builds only this target, and `make test-all` all of them.
+        tests(
+            "InstallationTests",
+            ["Generators", "SharedCases", "CKernels", .product(name: "GRDB", package: "GRDB.swift")]),
         tests("SamplesTests", ["Samples"]),
-        tests("TensorTests", ["KernelCases", "Tensor", "CKernels", "Hashing"]),
+        tests("TensorTests", ["KernelCases", "Tensor", "CKernels", "Hashing", "SharedCases"]),
         tests(
             "AcceleratorTests", ["Accelerator", "KernelCases", "Networks", "Checkpoints", "Tensor"],
             exclude: ["StandIn"]),
@@ -255,15 +264,15 @@ let package = Package(
         tests(
             "StatisticsTests", ["Statistics", "Checkpoints", "Tensor"], resources: [.copy("Fixtures")]),
         tests(
-            "NetworksTests", ["Networks", "Tensor", "Media", "Checkpoints"], resources: [.copy("Fixtures")]),
+            "NetworksTests", ["Networks", "Tensor", "Media", "Checkpoints", "SharedCases"],
+            resources: [.copy("Fixtures")]),
         tests(
             "GeneratorsTests",
             ["Generators", "Networks", "Tensor", "Media", "Checkpoints", "Benchmarks", "DemoClips"],
             resources: [.copy("Fixtures")]),
         tests(
             "MetricsTests",
-            ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints"],
-            resources: [.copy("Fixtures")]),
+            ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
         tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests("StoreTests", ["Records", "Store", .product(name: "GRDB", package: "GRDB.swift")]),
         tests("ReportsTests", ["Records", "Reports", "Statistics"], resources: [.copy("Fixtures")]),
@@ -276,7 +285,7 @@ let package = Package(
             "CommandLineTests",
             [
                 "i2vbench", "I2VBenchKit", "Benchmarks", "Store", "Media", "Networks", "Checkpoints",
-                "Downloads", "Hashing", "Tensor",
+                "Downloads", "Hashing", "Tensor", "SharedCases",
                 .product(name: "GRDB", package: "GRDB.swift"),
             ], resources: [.copy("Fixtures")]),
     ],

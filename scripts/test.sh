@@ -4,19 +4,22 @@
 # With I2VBENCH_TEST_STRICT=1, a skip whose reason is not in Tests/allowed-skips.txt fails the run.
 # Usage: scripts/test.sh CONFIGURATION [more arguments of swift test]
 #
-# `--filter` includes the tests of `make test-all`. If it begins with a test target, as in `--filter ReportsTests` or
-# `--filter ReportsTests.TableTests`, only that target and the modules below it are built.
+# If the filter begins with a test target, as in `--filter ReportsTests` or `--filter ReportsTests.TableTests`, only that
+# target and the modules below it are built.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 readonly configuration="${1:?usage: scripts/test.sh CONFIGURATION [more arguments of swift test]}"
 shift
 
+# shellcheck source=scripts/direct-python.sh
+source scripts/direct-python.sh
+
 # A crash names the functions that led to it.
 export SWIFT_BACKTRACE="${SWIFT_BACKTRACE:-enable=yes,interactive=no,color=no,threads=crashed,registers=none,images=none,limit=40,top=0}"
 
 log="$(mktemp)"
-# Tests with the trait `.slow` or `.exhaustive` write their durations here.
+# Tests with the trait `.slow` write their durations here.
 I2VBENCH_TEST_TIMES="$(mktemp)"
 export I2VBENCH_TEST_TIMES
 trap 'rm -f "$log" "$I2VBENCH_TEST_TIMES"' EXIT
@@ -28,7 +31,6 @@ for argument; do
     [[ $argument != --filter=* ]] || filters+=("${argument#*=}")
     previous="$argument"
 done
-((${#filters[@]} == 0)) || export I2VBENCH_TESTS="${I2VBENCH_TESTS:-all}"
 if ((${#filters[@]} == 1)) && [[ ${filters[0]} =~ ^([A-Za-z]+Tests)(\.[^|]*)?$ && -d Tests/${BASH_REMATCH[1]} ]]; then
     export I2VBENCH_TEST_TARGET="${BASH_REMATCH[1]}"
 fi
@@ -37,8 +39,8 @@ build_and_test() {
     local options=(--skip-build)
     # Tests use no testable imports; without them, the build and the tests share their products.
     [[ $configuration != release ]] || options+=(--disable-testable-imports)
-    # `swift test` would build both programs. Only the tests of the command line start one of them.
-    if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} == CommandLineTests ]]; then
+    # `swift test` would build both programs. Only two test targets start one of them.
+    if [[ ${I2VBENCH_TEST_TARGET:-CommandLineTests} =~ ^(CommandLine|Installation)Tests$ ]]; then
         scripts/swift.sh build "$configuration" --product i2vbench || return
     fi
     scripts/swift.sh build "$configuration" --product i2vbenchPackageTests || return

@@ -71,7 +71,7 @@ jobs:
           cache: debian
       - run: .ci/run ${{ matrix.job }}
 
-  # The demo and the quick tests, after the set-up alone.
+  # The README's two commands, after the set-up alone.
   ubuntu:
     strategy:
       fail-fast: false
@@ -89,14 +89,14 @@ jobs:
         with:
           cache: ${{ matrix.release }}
       - run: make demo
-      - run: make test-quick
+      - run: make test
       - if: steps.prepare.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5
         with:
           path: .build
           key: ${{ steps.prepare.outputs.key }}
 
-  # The README's two commands with the oldest and the newest supported libraries.
+  # The demo and all tests with the oldest and the newest supported libraries.
   libraries:
     strategy:
       fail-fast: false
@@ -130,6 +130,6 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
       - run: .ci/run demo packages
-      - run: scripts/test.sh release --filter TensorTests
+      - run: make test && scripts/test.sh release --filter TensorTests
         env:
           I2VBENCH_STRICT: "1"

@@ -28,7 +28,7 @@ struct BackupTests {
     }
 
     private func contents(_ folder: String) throws -> [String] {
-        try RunProcessTests.contents(workspace.path(folder))
+        try DemoRun.contents(workspace.path(folder))
     }
 
     private func rows(_ folder: String, _ query: String) throws -> [String] {
@@ -114,7 +114,7 @@ struct BackupTests {
         #expect(try contents("here") == contents("there"))
         #expect(try contents("here/replaced/1") == local)
         #expect(
-            try RunProcessTests.files(workspace.path("here/replaced/1")).count { $0.hasSuffix(".y4m") } == 1)
+            try DemoRun.files(workspace.path("here/replaced/1")).count { $0.hasSuffix(".y4m") } == 1)
     }
 
     @Test("The results folder cannot be its own backup")

@@ -139,7 +139,7 @@ struct DriverProcessTests {
         ]
         let status = try Tool.stop(
             arguments + ["--device", "cpu,cpu"], with: SIGINT,
-            once: { RunProcessTests.done(out + "/store.sqlite") >= 1 },
+            once: { DemoRun.done(out + "/store.sqlite") >= 1 },
             reset: { try FileManager.default.removeItem(atPath: out) })
         #expect(status == 130)
         #expect(!FileManager.default.fileExists(atPath: out + "/store.sqlite-claims"))

@@ -146,7 +146,7 @@ struct FrameValueTests {
         #expect(report.content.curves.isEmpty)
     }
 
-    @Test(.exhaustive) func theCamerasMovementsComeFromAPartThatHasNoFrames() throws {
+    @Test func theCamerasMovementsComeFromAPartThatHasNoFrames() throws {
         try project.put("pans/camera pans left.npy", 1, frames: 8)
         try project.run([
             "score", "pans", "--metrics", "camera_motion", "--weights", "synthetic", "--out", "out",

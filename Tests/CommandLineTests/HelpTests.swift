@@ -42,7 +42,7 @@ import Testing
         return try ChildProcess.run(["/bin/sh", "-c", script], environment: environment)
     }
 
-    @Test(.exhaustive, arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
+    @Test(arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
         let workspace = try Workspace()
         let lines = try examples(command)
         let serves = lines.contains { $0.contains("i2vbench view") || $0.contains("i2vbench study serve") }
@@ -56,7 +56,7 @@ import Testing
     private static let defaultPort = NSLock()
 
     /// A hub of the test's own has the generator; metrics' files are there already.
-    @Test(.exhaustive) func examplesOfWeightsWork() throws {
+    @Test func examplesOfWeightsWork() throws {
         let workspace = try Workspace()
         try SafetensorsWriter.write([SafetensorsEntry("w", Tensor([1], [1]))], to: workspace.path("w"))
         let tensors = [UInt8](try #require(FileManager.default.contents(atPath: workspace.path("w"))))
@@ -94,7 +94,7 @@ import Testing
     }
 
     /// Data sets that look like the released ones; all of their clips are one.
-    @Test(.exhaustive) func examplesOfDataSetsWork() throws {
+    @Test func examplesOfDataSetsWork() throws {
         let workspace = try Workspace()
         let clip = try workspace.clip("clip.mkv", frames: 16, width: 16, height: 16)
         func add(_ path: String) throws {
@@ -132,7 +132,7 @@ import Testing
     }
 
     /// The cluster is a script that takes jobs and forgets them.
-    @Test(.exhaustive) func examplesOfJobsWork() throws {
+    @Test func examplesOfJobsWork() throws {
         let workspace = try Workspace()
         let commands = ["sbatch": "echo 7", "squeue": "exit 0", "scontrol": "exit 1"]
         for (name, script) in commands {

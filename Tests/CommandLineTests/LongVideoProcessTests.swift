@@ -93,7 +93,7 @@ import Testing
         #expect(try videos("whole").isEmpty == false)
     }
 
-    @Test(.exhaustive) func memoryDoesNotGrowWithTheNumberOfChunks() throws {
+    @Test func memoryDoesNotGrowWithTheNumberOfChunks() throws {
         func peak(_ chunks: Int) throws -> Int {
             let run = try Tool.run(
                 arguments(chunks: chunks, to: folder.path("\(chunks).mp4")) + ["--json", "--threads", "1"])

@@ -12,7 +12,6 @@ struct MetricProcessTests {
 
     @Test(
         "Twelve real clips: one decode a clip, one forward for every input and network, none the second time",
-        .exhaustive,
         .needsThirdPartyFiles)
     func sharedWork() throws {
         let arguments = [
@@ -40,8 +39,7 @@ struct MetricProcessTests {
     }
 
     @Test(
-        "What does not fit into memory fails by name of the network, and the rest is computed, every time",
-        .exhaustive)
+        "What does not fit into memory fails by name of the network, and the rest is computed, every time")
     func largeFrames() throws {
         try FileManager.default.createDirectory(
             atPath: workspace.path("clips"), withIntermediateDirectories: true)

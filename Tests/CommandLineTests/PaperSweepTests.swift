@@ -52,7 +52,7 @@ struct PaperSweepTests {
             to: "data/i2v-bench/annotation.csv")
     }
 
-    @Test("A dry run needs neither datasets nor weights, and counts shared videos once", .exhaustive)
+    @Test("A dry run needs neither datasets nor weights, and counts shared videos once")
     func dryRun() throws {
         let suites = try estimates(["paper"])
         #expect(suites.map { $0["videos"] as? Int } == [2048, 2990, 2951, 8192, 2990])
@@ -119,7 +119,7 @@ struct PaperSweepTests {
         #expect(all.status == 0, "\(all.errors)")
         let generated = all.errors.matches(of: #/(\d+) videos generated/#).map(\.1)
         #expect(generated == ["0", "2", "2", "0", "2"])
-        #expect(try RunProcessTests.files(workspace.path("runs/paper")).count { $0.hasSuffix(".mp4") } == 14)
+        #expect(try DemoRun.files(workspace.path("runs/paper")).count { $0.hasSuffix(".mp4") } == 14)
         func ourRows(_ number: Int) throws -> [Substring] {
             let text = try String(
                 contentsOfFile: workspace.path("runs/paper/table-\(number).md"), encoding: .utf8)

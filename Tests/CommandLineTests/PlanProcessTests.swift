@@ -59,18 +59,6 @@ struct PlanProcessTests {
         #expect(ablation.status == 64)
     }
 
-    @Test("The doctor finds this machine fit")
-    func doctor() throws {
-        let result = try Tool.run(["doctor"])
-        #expect(result.status == 0, "\(result.output)")
-        for check in [
-            "SHA-256", "random numbers", "matrix product", "image resize", "tokenizer", "lossless video",
-        ] {
-            #expect(result.output.contains("ok       \(check)"))
-        }
-        #expect(result.output.contains("libavcodec") && result.output.contains("SQLite"))
-    }
-
     @Test("The doctor reports a store whose video is gone")
     func doctorStore() throws {
         let workspace = try Workspace()

@@ -83,9 +83,9 @@ struct ScoreProcessTests {
                 result.output.contains("failed: decode of 1 video (\(name)): \(workspace.path(name)).mp4"))
             #expect(!result.errors.contains("failed: \(name)"))
         }
-        #expect(!result.output.contains("failed: good"))
+        #expect(result.output.ranges(of: "failed: ").count == 3)
         let store = try Store(path: workspace.path("out/store.sqlite"), access: .readOnly)
-        #expect(try store.rows("SELECT sample, status FROM scores_long WHERE value IS NOT NULL").count == 1)
+        #expect(try store.rows("SELECT sample FROM scores_long WHERE value IS NOT NULL") == [#""good""#])
     }
 
     @Test("A file that the system does not let read costs only itself")
@@ -214,32 +214,6 @@ struct ScoreProcessTests {
         #expect(result.errors.contains("full") || result.errors.contains("No space left"))
         #expect(result.errors.contains(disk))
         #expect(!result.output.contains("report.md"))
-    }
-
-    @Test("A second run decodes nothing, and JSON holds the same numbers as the table")
-    func json() throws {
-        let clip = try workspace.clip("clip.mp4")
-        let first = try score([clip, "--metrics", "temporal_flickering", "--json", "--quiet"])
-        #expect(first.status == 0 && first.errors.isEmpty)
-        // Another prompt makes another plan over the same file.
-        try FileManager.default.removeItem(atPath: workspace.path("out/report.md"))
-        let second = try score([clip, "--metrics", "temporal_flickering", "--json", "--quiet"])
-        func scores(_ text: String) throws -> NSArray? {
-            let printed = try #require(
-                try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
-            let metrics = try #require(printed["metrics"] as? [String: [String: Any]])
-            #expect(metrics["temporal_flickering"]?["n"] as? Int == 1 && printed["videos"] as? Int == 1)
-            #expect((printed["left_out"] as? [Any])?.isEmpty == true)
-            #expect((printed["failures"] as? [Any])?.isEmpty == true)
-            let file = URL(fileURLWithPath: try #require(printed["report"] as? String))
-            let record = try JSONSerialization.jsonObject(with: Data(contentsOf: file)) as? [String: Any]
-            let scores = (record?["content"] as? [String: Any])?["scores"] as? NSArray
-            let value = (scores?.firstObject as? [String: Any])?["value"] as? Double
-            #expect(value != nil && metrics["temporal_flickering"]?["value"] as? Double == value)
-            return scores
-        }
-        #expect(try scores(first.output) == scores(second.output))
-        #expect(try scores(first.output)?.count == 1)
     }
 
     @Test("Several folders are several systems in one table, to which later metrics are added")

@@ -19,11 +19,11 @@ struct SweepPartTests {
     private static let finished = Swift.Result { () throws -> SweepFixture in
         let fixture = try SweepFixture(text)
         let result = try fixture.sweep("out")
-        guard result.status == 0 else { throw RunProcessTests.UnexpectedStatus(result: result) }
+        guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
         return fixture
     }
 
-    @Test("Published tables stand beside its numbers as `report --with-published` sets them", .exhaustive)
+    @Test("Published tables stand beside its numbers as `report --with-published` sets them")
     func published() throws {
         let fixture = try Self.finished.get()
         let out = fixture.path("out")
@@ -48,8 +48,8 @@ struct SweepPartTests {
         let expected = try SweepFixture.report(out + "/aquarium")
         for name in ["report.md", "report.json"] {
             #expect(
-                SweepProcessTests.withoutPath(files[name] ?? Data())
-                    == SweepProcessTests.withoutPath(expected[name] ?? Data()), "\(name)")
+                SweepFixture.withoutPath(files[name] ?? Data())
+                    == SweepFixture.withoutPath(expected[name] ?? Data()), "\(name)")
         }
     }
 

@@ -7,33 +7,6 @@ import Testing
 /// Plans as processes: in one piece, by several processes at once, and in shards.
 @Suite("A sweep as a process", .slow)
 struct SweepProcessTests {
-    /// One undisturbed sweep that the others are compared with.
-    static let undisturbed = Swift.Result { try finished(SweepFixture.text) }
-
-    /// Runs a plan and returns its folder, the contents of its store and the files of its report.
-    static func finished(_ plan: String) throws -> (SweepFixture, [String], [String: Data]) {
-        let fixture = try SweepFixture(plan)
-        let result = try fixture.sweep("out")
-        guard result.status == 0 else { throw RunProcessTests.UnexpectedStatus(result: result) }
-        let out = fixture.path("out")
-        return (fixture, try RunProcessTests.contents(out), try SweepFixture.report(out + "/demo"))
-    }
-
-    @Test("It ends with a report for every suite, and the same command again changes nothing")
-    func twice() throws {
-        let (fixture, contents, report) = try Self.undisturbed.get()
-        #expect(report.keys.contains("report.md") && report.keys.contains("scores.csv"))
-        let text = String(decoding: report["details.md"] ?? Data(), as: UTF8.self)
-        #expect(text.contains("i2vbench sweep") && text.contains("demo weights"))
-        let page = fixture.path("out/demo/report.html")
-        let written = FileStamp(path: page)
-        let again = try fixture.sweep("out")
-        #expect(written != nil && FileStamp(path: page) == written)
-        #expect(again.status == 0 && again.output.hasSuffix("/out/demo/report.md\n"))
-        #expect(try RunProcessTests.contents(fixture.path("out")) == contents)
-        #expect(try SweepFixture.report(fixture.path("out") + "/demo") == report)
-    }
-
     @Test("A report is written again where it would differ, or where a part of it is gone")
     func rewriting() throws {
         let fixture = try SweepFixture(
@@ -52,46 +25,17 @@ struct SweepProcessTests {
         #expect(try isRewritten() && !isRewritten())
     }
 
-    @Test(.exhaustive) func threeShards() throws { try shards(count: 3) }
-
-    @Test("Shards that are joined end in the same rows and the same bytes of the report", arguments: [2])
-    func shards(count: Int) throws {
-        let (_, contents, report) = try Self.undisturbed.get()
-        let fixture = try SweepFixture()
-        for position in 1...count {
-            let result = try fixture.shard(position, of: count, "shard \(position)")
-            #expect(result.status == 0, "\(result.errors)")
-            #expect(result.output.hasPrefix("shard \(position)/\(count): "))
-            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/demo")))
-        }
-        let result = try fixture.merge((1...count).map { "shard \($0)" }, "out")
-        #expect(result.status == 0, "\(result.errors)")
-        let out = fixture.path("out")
-        #expect(result.output.hasSuffix("/out/demo/report.md\n"))
-        #expect(try RunProcessTests.contents(out) == contents)
-        let merged = try SweepFixture.report(out + "/demo")
-        #expect(merged.keys.sorted() == report.keys.sorted())
-        for (name, bytes) in merged {
-            #expect(Self.withoutPath(bytes) == Self.withoutPath(report[name] ?? Data()), "\(name)")
-        }
-    }
-
-    /// The text of a report's file without the folders of its plan and its run, which stand in its commands.
-    static func withoutPath(_ bytes: Data) -> String {
-        String(decoding: bytes, as: UTF8.self)
-            .replacing(#/i2vbench sweep [^`"\n]*plan\.yaml'?/#, with: "i2vbench sweep")
-            .replacing(#/\\?\/[^:"'`&<>|\n]*\/out:/#, with: "out:")
-    }
+    @Test func threeShards() throws { try SweepFixture.expectTheUndisturbedResult(ofShards: 3) }
 
     @Test("A process that is killed leaves its claims to the others, which finish the run")
     func killed() throws {
-        let (_, contents, report) = try Self.undisturbed.get()
+        let (_, contents, report) = try SweepFixture.undisturbed.get()
         let fixture = try SweepFixture()
         let arguments = ["sweep", fixture.plan, "--out", fixture.path("out"), "--threads", "1"]
         let store = fixture.path("out/store.sqlite")
         var second = try Tool.start(arguments)
         let status = try Tool.stop(
-            arguments, with: SIGKILL, once: { RunProcessTests.done(store) >= 2 },
+            arguments, with: SIGKILL, once: { DemoRun.done(store) >= 2 },
             reset: {
                 _ = try second.wait()
                 try FileManager.default.removeItem(atPath: fixture.path("out"))
@@ -99,14 +43,14 @@ struct SweepProcessTests {
             })
         #expect(status == -SIGKILL)
         #expect(try second.wait() == 0)
-        #expect(try RunProcessTests.contents(fixture.path("out")) == contents)
+        #expect(try DemoRun.contents(fixture.path("out")) == contents)
         let left = try SweepFixture.report(fixture.path("out/demo"))
         #expect(left.keys.sorted() == report.keys.sorted())
     }
 
     @Test("A shard whose disk is lost goes on from its copy")
     func saved() throws {
-        let (_, contents, _) = try Self.undisturbed.get()
+        let (_, contents, _) = try SweepFixture.undisturbed.get()
         let fixture = try SweepFixture()
         let saved = fixture.path("saved")
         let process = try Tool.start([
@@ -114,12 +58,12 @@ struct SweepProcessTests {
             "--save-to", saved, "--save-every", "0",
         ])
         let deadline = Date().addingTimeInterval(600)
-        while try process.isRunning(), Date() < deadline, RunProcessTests.done(saved + "/store.sqlite") < 2 {
+        while try process.isRunning(), Date() < deadline, DemoRun.done(saved + "/store.sqlite") < 2 {
             Thread.sleep(forTimeInterval: 0.02)
         }
         try process.send(SIGKILL)
         _ = try process.wait()
-        let kept = RunProcessTests.done(saved + "/store.sqlite")
+        let kept = DemoRun.done(saved + "/store.sqlite")
         #expect(kept >= 2)
         #expect(try Store(path: saved + "/store.sqlite", access: .readOnly).problems().isEmpty)
         try FileManager.default.removeItem(atPath: fixture.path("lost"))
@@ -127,7 +71,7 @@ struct SweepProcessTests {
         #expect(again.status == 0, "\(again.errors)")
         let merged = try fixture.merge(["saved"], "out")
         #expect(merged.status == 0, "\(merged.errors)")
-        #expect(try RunProcessTests.contents(fixture.path("out")) == contents)
+        #expect(try DemoRun.contents(fixture.path("out")) == contents)
     }
 
     @Test("Shards of other plans are refused, naming both sides")

@@ -9,30 +9,6 @@ struct VariantProcessTests {
         "--limit", "2", "--steps", "1", "--frames", "4", "--threads", "1", "--quiet",
     ]
 
-    @Test("An ablation has its tables, no published rows, and says that two samples are too few")
-    func ablation() throws {
-        let workspace = try Workspace()
-        let out = workspace.path("out")
-        let result = try Tool.run(
-            ["ablate", "demo", "--metrics", "temporal_flickering,subject_consistency", "--out", out]
-                + Self.common)
-        #expect(result.status == 0, "\(result.errors)")
-        let report = try String(contentsOfFile: out + "/details.md", encoding: .utf8)
-        for heading in ["## Ablation", "## Differences between variants", "## Runtime"] {
-            #expect(report.contains(heading), "\(heading)")
-        }
-        #expect(!report.contains("(published)"))
-        #expect(!report.contains("Compared with the paper"))
-        // Two samples can never be told apart at 0.05.
-        #expect(report.contains("2 samples cannot show a significant difference; at least 7 are needed"))
-        #expect(!report.contains(", p = "))
-        // The same plan by the other command: everything is there.
-        let again = try Tool.run(
-            ["run", "demo", "--ablate", "--metrics", "temporal_flickering,subject_consistency", "--out", out]
-                + Self.common.filter { $0 != "--quiet" } + ["--verbose"])
-        #expect(again.status == 0 && again.errors.contains("0 videos generated"))
-    }
-
     @Test("A dry run says how many samples the contrasts need")
     func tooFewSamples() throws {
         func dryRun(_ options: [String]) throws -> String {

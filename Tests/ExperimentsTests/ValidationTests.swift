@@ -26,7 +26,7 @@ import TestSupport
         #expect(Set(ValidationClaim.all).count == ValidationClaim.all.count)
     }
 
-    @Test(.exhaustive) func metricsGoTheWayTheyShould() throws {
+    @Test func metricsGoTheWayTheyShould() throws {
         let claims =
             claims(of: "temporal_flickering", [.noise, .jitter, .shuffle, .freeze])
             + claims(of: "motion_smoothness", [.noise, .jitter, .shuffle])
@@ -56,7 +56,7 @@ import TestSupport
     }
 
     /// A generator that returns the real clip: its row is the clips' own, and all wrong sets are farther away.
-    @Test(.exhaustive) func setsOfVideosAreToldApart() throws {
+    @Test func setsOfVideosAreToldApart() throws {
         let locator = WeightLocator(
             environment: [:], home: URL(fileURLWithPath: "/nowhere"), demoFolder: DemoWeights.folder)
         let validation = try GeneratorValidation(

@@ -13,16 +13,6 @@ import Testing
 
     struct Hashes: Decodable { let clips: [String: ClipHashes] }
 
-    @Test func clipOfTheFixtures() throws {
-        let frames = try MediaDecoder().frames(at: fixture("clip05.mp4"))
-        #expect(frames.count == 16)
-        #expect(sha256(frames[0]) == "c4af3f7545a0a58ef04629890eff41b703609f006a601e7fb6a19da9e4fdbc4c")
-        #expect(sha256(frames[15]) == "a8746bac71cc866f0875143b1b0915e7e240af03e9dfd7be0fa5010624ab9653")
-        #expect(
-            sha256(try MediaDecoder().image(at: fixture("clip05.jpg")))
-                == "37a0501a0eeae8a561608979fcb96350d32055e6f846a6fb5c55cff284f22c6f")
-    }
-
     @Test(.needsThirdPartyFiles) func everyFrameOfEveryClip() throws {
         let text = try Data(
             contentsOf: URL(fileURLWithPath: SharedParity.path("parity/preprocess/frame_hashes.json")))

@@ -41,7 +41,7 @@ import Testing
         ISIM(.average), ISIM(.decay),
     ]
 
-    @Test(.exhaustive, .needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
         let path = SharedParity.path("parity/metrics_vbench.json")
         let goldens = try JSONDecoder().decode(
             Goldens.self, from: Data(contentsOf: URL(fileURLWithPath: path)))

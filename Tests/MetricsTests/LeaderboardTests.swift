@@ -20,7 +20,7 @@ import Testing
 
     private static let frames = 3
 
-    @Test(.exhaustive, .needsThirdPartyFiles) func scoresMatchTheReference() throws {
+    @Test(.slow, .needsThirdPartyFiles) func scoresMatchTheReference() throws {
         let file = URL(fileURLWithPath: SharedParity.path("parity/metrics_vbench_i2v.json"))
         let goldens = try JSONDecoder().decode(Goldens.self, from: Data(contentsOf: file))
         let expected = try #require(goldens.per_video["3"])

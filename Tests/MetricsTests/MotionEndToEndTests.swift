@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test(.exhaustive, .needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
+    @Test(.needsThirdPartyFiles) func scoresOfRealClipsMatchTheReference() throws {
         let goldens = try JSONDecoder().decode(
             Goldens.self,
             from: Data(contentsOf: URL(fileURLWithPath: SharedParity.path("parity/metrics_vbench.json"))))

@@ -2,6 +2,7 @@ import Checkpoints
 import Foundation
 import Media
 import Metrics
+import SharedCases
 import TestSupport
 import Tensor
 import Testing
@@ -26,15 +27,6 @@ import Testing
         var pairs: [String: Pair]
     }
 
-    private struct ImageGoldens: Decodable {
-        struct Single: Decodable {
-            var height, width: Int
-            var generated, real: String
-            var psnr, ssim: Double
-        }
-        var images: [String: Single]
-    }
-
     private static var goldens: Goldens {
         get throws {
             try JSONDecoder().decode(
@@ -43,22 +35,10 @@ import Testing
         }
     }
 
-    private let extractors = FeatureExtractors(weights: { _ in SyntheticWeights() })
-
-    private func clip(_ pairs: [(RGBImage, RGBImage)], _ keys: [FeatureKey]) throws -> ClipFeatures {
-        let metadata = VideoMetadata(
-            width: pairs[0].0.width, height: pairs[0].0.height, frames: pairs.count, framesPerSecond: 8)
-        let accumulator = try extractors.begin(keys, of: metadata)
-        for (frame, real) in pairs { accumulator.append([frame]) { PairedFrame.joined($0, real) } }
-        let found = accumulator.finish()
-        for failure in found.failures.values { throw failure }
-        return ClipFeatures(sampleID: "pair", metadata: metadata, frames: found.features)
-    }
-
     @Test(.needsThirdPartyFiles) func videosMatchTheReference() throws {
         for (name, pair) in try Self.goldens.pairs {
             let frames = try zip(Self.frames(pair.generated), Self.frames(pair.real)).map { ($0, $1) }
-            let clip = try clip(frames, [.pairedPSNR, .pairedSSIM])
+            let clip = try ClipFeatures.paired(frames, [.pairedPSNR, .pairedSSIM])
             for (measure, values) in [(PairedMetric.Measure.psnr, pair.psnr), (.ssim, pair.ssim)] {
                 let score = try PairedMetric(measure).checkedScore(clip)
                 let all = try PairedMetric(measure, countsFirst: true).checkedScore(clip)
@@ -67,19 +47,6 @@ import Testing
                 let worst = zip(score.parts["per_frame"] ?? [], values.frames).map { abs($0 - $1) }.max() ?? 1
                 #expect(worst < 1e-10, "\(name) \(measure): \(worst)")
             }
-        }
-    }
-
-    @Test func singleImagesMatchTheReference() throws {
-        for (name, image) in try Parity.json("metrics/psnr_ssim.json", as: ImageGoldens.self).images {
-            let (width, height) = (image.width, image.height)
-            let one = try #require(Self.picture(image.generated, width, height), "\(name)")
-            let other = try #require(Self.picture(image.real, width, height), "\(name)")
-            let clip = try clip([(one, other)], [.pairedPSNR, .pairedSSIM])
-            let psnr = try PairedMetric(.psnr, countsFirst: true).score(clip).value
-            let ssim = try PairedMetric(.ssim, countsFirst: true).score(clip).value
-            #expect(
-                abs(psnr - image.psnr) < 1e-10 && abs(ssim - image.ssim) < 1e-10, "\(name): \(psnr) \(ssim)")
         }
     }
 
@@ -94,7 +61,7 @@ import Testing
             let images = [bytes.prefix(bytes.count / 2), bytes.suffix(bytes.count / 2)].map {
                 RGBImage(width: shape[2], height: shape[1], pixels: Array($0))
             }
-            let clip = try clip([(images[0], images[1])], [key])
+            let clip = try ClipFeatures.paired([(images[0], images[1])], [key])
             let score = try PairedMetric(measure, countsFirst: true).score(clip)
             #expect(abs(score.value - Double(golden.tensor("distance").values[0])) < 6e-8, "\(file)")
         }
@@ -155,8 +122,8 @@ import Testing
 
     @Test func tooSmallFramesAndSingleOnesFail() throws {
         let small = RGBImage(width: 10, height: 10, pixels: [UInt8](repeating: 9, count: 300))
-        #expect(throws: MetricError.self) { try clip([(small, small)], [.pairedSSIM]) }
-        let single = try clip([(small, small)], [.pairedPSNR])
+        #expect(throws: MetricError.self) { try ClipFeatures.paired([(small, small)], [.pairedSSIM]) }
+        let single = try ClipFeatures.paired([(small, small)], [.pairedPSNR])
         #expect(throws: MetricError.self) { try PairedMetric(.psnr).score(single) }
         #expect(try PairedMetric(.psnr, countsFirst: true).score(single).value == 100)
     }
@@ -186,27 +153,5 @@ import Testing
             images[index] = RGBImage(width: columns.count, height: rows.count, pixels: pixels)
         }
         return images
-    }
-
-    /// `pattern x`, `255 - pattern x`, `constant 7` and `constant 7, first two bytes 8`; nil for other descriptions.
-    private static func picture(_ text: String, _ width: Int, _ height: Int) -> RGBImage? {
-        let words = text.split(separator: " ").map(String.init)
-        if let found = text.wholeMatch(of: #/constant (\d+)(?:, first (byte|two bytes) (\d+))?/#),
-            let byte = UInt8(found.1)
-        {
-            var pixels = [UInt8](repeating: byte, count: width * height * 3)
-            if let odd = found.3.flatMap({ UInt8($0) }) {
-                for place in 0..<(found.2 == "byte" ? 1 : 2) { pixels[place] = odd }
-            }
-            return RGBImage(width: width, height: height, pixels: pixels)
-        }
-        guard words.contains("pattern"), let name = words.last, text.hasSuffix("pattern \(name)") else {
-            return nil
-        }
-        let bytes = SyntheticWeights.unit("input:paired/\(name)", shape: [height, width, 3]).values.map {
-            UInt8(Int((Double($0) + 1) * 8_388_608) >> 16)
-        }
-        return RGBImage(
-            width: width, height: height, pixels: text.hasPrefix("255 -") ? bytes.map { 255 - $0 } : bytes)
     }
 }

@@ -2,53 +2,19 @@ import Checkpoints
 import Foundation
 import Media
 import Networks
+import SharedCases
 import TestSupport
 import Tensor
 import Testing
 
 @Suite(.slow) struct C3DTests {
-    private func check(_ name: String, _ actual: Tensor, _ expected: Tensor, tolerance: Float) {
-        let closeness = Closeness(name, actual, expected, tolerance: tolerance)
-        print(closeness)
-        #expect(closeness.holds, "\(closeness)")
-    }
-
-    static let mean = SyntheticWeights.unit("input:c3d_a/mean", shape: [3, 16, 128, 171])
-        .mapped { 96 + 24 * $0 }
-
-    @Test func thePublishedNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(parity: "c3d_ucf101/c3d_a.safetensors")
-        let outputs = try NetworkRegistry.network("c3d_ucf101").extract(
-            weights: SyntheticWeights(),
-            inputs: NamedTensors([
-                "x": .real(SyntheticWeights.unit("input:c3d_a/x", shape: [2, 3, 16, 96, 128])),
-                "mean": .real(Self.mean),
-            ]), trace: true)
-        let stages: [(String, channels: Int, frames: Int, side: Int, Float)] = [
-            ("pre", 1, 5, 9, 1e-2), ("conv1a", 16, 5, 14, 3e-2), ("pool1", 16, 5, 7, 3e-2),
-            ("pool2", 16, 3, 7, 3e-2), ("pool3", 32, 1, 4, 3e-2), ("pool4", 32, 1, 3, 3e-2),
-            ("pool5", 16, 1, 1, 3e-2),
-        ]
-        for (name, channels, frames, side, tolerance) in stages {
-            let stage = try #require(outputs[name], "\(name)")
-            check(
-                name, stage.every([1, channels, frames, side, side]), golden.tensor(name),
-                tolerance: tolerance)
-        }
-        for (name, tolerance) in [("fc6", Float(2e-2)), ("fc7", 1e-2), ("fc8", 6e-3)] {
-            check(name, try #require(outputs[name]), golden.tensor(name), tolerance: tolerance)
-        }
-        let scaled = C3D.probabilities(try #require(outputs["fc8"]) * Float(1.0 / 64))
-        check("prob_scaled", scaled, golden.tensor("prob_scaled"), tolerance: 5e-6)
-    }
-
     @Test func preparedClipsAndRawVideosGiveTheSame() throws {
         var config = C3DConfig()
         (config.stageWidths, config.hiddenWidth, config.classes) = ([8, 8, 16, 16, 32], 24, 6)
         config.imageSize = 32
         let json = try JSONEncoder().encode(config)
         let video = SyntheticWeights.unit("input:c3d_small/x", shape: [2, 3, 16, 20, 28])
-        let mean = Tensor([3, 16, 40, 45], Self.mean.values.prefix(3 * 16 * 40 * 45))
+        let mean = Tensor([3, 16, 40, 45], C3DCase.mean.values.prefix(3 * 16 * 40 * 45))
         let network = try NetworkRegistry.network("c3d_ucf101")
         let raw = try network.extract(
             configJSON: json, weights: SyntheticWeights(),
@@ -77,7 +43,7 @@ import Testing
         #expect {
             try network.extract(
                 weights: SyntheticWeights(),
-                inputs: NamedTensors(["x": .real(video), "mean": .real(Self.mean)]))
+                inputs: NamedTensors(["x": .real(video), "mean": .real(C3DCase.mean)]))
         } throws: {
             "\($0)".contains("16 frames") && "\($0)".contains("15")
         }

@@ -30,31 +30,6 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(parity: "clip_vit_b32/full.safetensors")
-        let tokens = NamedTensors.Value.integer(
-            shape: golden.shape("tokens"), values: golden.integers("tokens").map(Int64.init))
-        let outputs = try NetworkRegistry.network("clip_vit_b32").extract(
-            weights: SyntheticWeights(),
-            inputs: NamedTensors([
-                "image": .real(syntheticInput("clip_vit_b32/image", [2, 3, 224, 224])),
-                "tokens": tokens,
-            ]), trace: true)
-        let tolerances: KeyValuePairs<String, Float> = [
-            "image.conv1": 1e-4, "image.ln_pre": 6e-5, "image.block0": 7e-5, "image.block11": 2e-4,
-            "image.ln_post": 3e-5, "image.features": 5e-5, "text.block0": 2e-5, "text.ln_final": 3e-5,
-            "text.features": 3e-5, "cosine.image_text": 7e-7,
-        ]
-        for (name, tolerance) in tolerances {
-            let expected = golden.tensor(name)
-            var actual = try #require(outputs[name])
-            if name == "image.conv1" { actual = actual.reshaped([2 * 768, 7, 7]) }
-            let closeness = Closeness(name, actual.corner(expected.shape), expected, tolerance: tolerance)
-            print(closeness)
-            #expect(closeness.holds, "\(closeness)")
-        }
-    }
-
     @Test func theShortLastLayerMatchesTheGolden() throws {
         let golden = try GoldenFile(parity: "clip_vit_b32/full.safetensors")
         let outputs = try NetworkRegistry.network("clip_vit_b32").extract(

@@ -3,33 +3,9 @@ import Networks
 import Testing
 
 @Suite struct CLIPTokenizerTests {
-    struct Vectors: Decodable {
-        struct Case: Decodable, Sendable {
-            let text, cleaned: String
-            let ids, context77, context32: [Int32]
-        }
-        let cases: [Case]
-    }
-
     struct Mixture: Decodable {
         let text, cleaned: String
         let pieces: [String]
-    }
-
-    /// The one vector that needs mojibake repair, which is left out (see `TextRepair`).
-    static let mojibake = "fix me: Ã©tÃ© â€œmojibakeâ€\u{9D}"
-
-    @Test func vectorsMatch() throws {
-        let vectors = try fixture("clip_bpe.json", as: Vectors.self)
-        let tokenizer = try CLIPTokenizer()
-        let compared = vectors.cases.filter { $0.text != Self.mojibake }
-        #expect(vectors.cases.count == 24 && compared.count == 23)
-        for vector in compared {
-            #expect(scalars(CLIPTokenizer.cleaned(vector.text)) == scalars(vector.cleaned))
-            #expect(tokenizer.encode(vector.text) == vector.ids, "\(vector.text)")
-            #expect(tokenizer.tokens(vector.text) == vector.context77, "\(vector.text)")
-            #expect(tokenizer.tokens(vector.text, context: 32) == vector.context32, "\(vector.text)")
-        }
     }
 
     @Test func randomMixturesAreCleanedAsByTheReference() throws {

@@ -6,35 +6,6 @@ import TestSupport
 import Tensor
 import Testing
 
-/// Synthetic weights as the goldens of CoTracker take them.
-///
-/// Displacements reach the transformer multiplied by up to 968.75, so these inputs are damped; raw weights would amplify
-/// rounding errors to several pixels. The two tables are not synthetic: the network computes them.
-struct CoTrackerWeights: WeightSource {
-    let base: ScaledWeights
-
-    /// - Parameter visibility: factor of the visibility's weights.
-    init(visibility: Float) {
-        base = ScaledWeights { name, _ in
-            if name.hasPrefix("updateformer.flow_head.") { return 0.0625 }
-            return name.hasPrefix("vis_predictor.0.") ? visibility : 1
-        }
-    }
-
-    var identity: WeightIdentity { base.identity }
-    var names: Set<String>? { nil }
-
-    func shape(of name: String) -> [Int]? { nil }
-
-    func tensor(_ name: String, shape: [Int]) -> Tensor {
-        let tensor = base.tensor(name, shape: shape)
-        guard name == "updateformer.input_transform.weight" else { return tensor }
-        return .joined([
-            tensor.columns(0..<2), tensor.columns(2..<130) * 0.03125, tensor.columns(130..<shape[1]),
-        ])
-    }
-}
-
 @Suite(.slow) struct CoTrackerTests {
     /// The complete feature network with a small transformer.
     private static let reduced: CoTrackerConfig = {
@@ -178,40 +149,6 @@ struct CoTrackerWeights: WeightSource {
 }
 
 @Suite(.slow) struct CameraMotionTests {
-    /// The decisions of VBench's code.
-    private struct Decisions: Decodable {
-        struct Case: Decodable {
-            let name: String
-            let height: Int
-            let width: Int
-            let displacement: [[Double]]
-            let labels: [String]
-        }
-
-        let cases: [Case]
-        /// Names of files, and the movement that each asks for.
-        let types: [[String?]]
-    }
-
-    @Test func decisionsAreTheOfficialOnes() throws {
-        let golden = try GoldenFile(parity: "cotracker2/classification.safetensors")
-        let decisions = try Parity.json("cotracker2/classification.json", as: Decisions.self)
-        let (first, last) = (golden.tensor("first"), golden.tensor("last"))
-        #expect(decisions.cases.count == first.shape[0])
-        for (index, item) in decisions.cases.enumerated() {
-            let motion = CameraMotion(
-                from: first[index..<index + 1].reshaped([100, 2]),
-                to: last[index..<index + 1].reshaped([100, 2]), height: item.height, width: item.width)
-            #expect(motion.displacements == item.displacement.map { SIMD2($0[0], $0[1]) }, "\(item.name)")
-            let labels = motion.movements.map(\.rawValue).sorted()
-            #expect((labels.isEmpty ? ["None"] : labels) == item.labels, "\(item.name)")
-        }
-        for type in decisions.types {
-            let name = try #require(type[0])
-            #expect(CameraMovement(requestedBy: name)?.rawValue == type[1], "\(name)")
-        }
-    }
-
     @Test func pointsThatMoveApartAreAZoom() {
         let first = CoTracker.grid(side: 10, height: 256, width: 256)
         let last = first.mapped { 1.04 * ($0 - 128) + 128 }

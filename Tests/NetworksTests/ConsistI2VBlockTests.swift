@@ -1,6 +1,7 @@
 import Checkpoints
 import Foundation
 import Networks
+import SharedCases
 import Tensor
 import TestSupport
 import Testing
@@ -154,7 +155,7 @@ struct ConsistI2VBlockTests {
 
     @Test func tail() throws {
         let x = draw("tail/x", [2, 32, 4, 6]).channelsLast * 0.00390625
-        try expect("small.tail", ConsistI2VUNetTests.tiny().tail(x).channelsFirst)
+        try expect("small.tail", ConsistI2VCase.tiny().tail(x).channelsFirst)
     }
 }
 

@@ -25,27 +25,6 @@ import Testing
         #expect(outputs.count == 2)
     }
 
-    @Test func fullNetworkMatchesItsGolden() throws {
-        let golden = try GoldenFile(parity: "dino_vitb16/full.safetensors")
-        let outputs = try NetworkRegistry.network("dino_vitb16").extract(
-            weights: SyntheticWeights(),
-            inputs: NamedTensors([
-                "image": .real(syntheticInput("dino_vitb16/image", [2, 3, 224, 224])),
-                "wide": .real(syntheticInput("dino_vitb16/wide", [1, 3, 224, 398])),
-            ]), trace: true)
-        let tolerances: KeyValuePairs<String, Float> = [
-            "patch_embed": 3e-5, "block0": 4e-5, "block11": 9e-5, "cls": 3e-5, "wide.pos_embed": 2e-7,
-            "wide.tokens": 4e-5, "wide.cls": 3e-5,
-        ]
-        for (name, tolerance) in tolerances {
-            let expected = golden.tensor(name)
-            let actual = try #require(outputs[name]).corner(expected.shape)
-            let closeness = Closeness(name, actual, expected, tolerance: tolerance)
-            print(closeness)
-            #expect(closeness.holds, "\(closeness)")
-        }
-    }
-
     @Test func theShortLastLayerMatchesTheGolden() throws {
         let golden = try GoldenFile(parity: "dino_vitb16/full.safetensors")
         let outputs = try NetworkRegistry.network("dino_vitb16").extract(

@@ -5,7 +5,6 @@ import TestSupport
 import Tensor
 import Testing
 
-/// LPIPS and the image towers of CLIP ViT-L/14.
 @Suite(.slow) struct LPIPSTests {
     @Test(
         .needsThirdPartyFiles,
@@ -25,19 +24,5 @@ import Testing
             print(closeness)
             #expect(closeness.holds, "\(closeness)")
         }
-    }
-}
-
-@Suite(.slow) struct CLIPLargeTests {
-    @Test(arguments: [("clip_vit_l14", 2, 224, 5e-5 as Float), ("clip_vit_l14_336", 1, 336, 4e-5)])
-    func featuresMatchTheReference(_ id: String, _ count: Int, _ side: Int, _ tolerance: Float) throws {
-        let golden = try GoldenFile(parity: "\(id)/full.safetensors")
-        let outputs = try NetworkRegistry.network(id).extract(
-            weights: SyntheticWeights(),
-            inputs: NamedTensors(["image": .real(syntheticInput("\(id)/image", [count, 3, side, side]))]))
-        let found = try #require(outputs["features"])
-        let closeness = Closeness(id, found, golden.tensor("features"), tolerance: tolerance)
-        print(closeness)
-        #expect(closeness.holds, "\(closeness)")
     }
 }

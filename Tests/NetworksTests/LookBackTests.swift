@@ -1,5 +1,6 @@
 import Checkpoints
 import Networks
+import SharedCases
 import Tensor
 import TestSupport
 import Testing
@@ -7,83 +8,33 @@ import Testing
 /// The look-back U-Net against a PyTorch implementation written apart from it
 /// (`Benchmarks/Performance/torch_reference/lookback.py`) and against diffusers' image model.
 @Suite(.slow) struct LookBackTests {
-    /// Goldens with a tolerance beside each.
-    private struct Goldens {
-        let file: GoldenFile
-
-        init() throws { file = try GoldenFile(path: fixturePath("lookback_unet.safetensors")) }
-
-        func compare(_ name: String, _ actual: Tensor, with other: String? = nil) -> Closeness {
-            let golden = other ?? name
-            let tolerance = file.tensor(golden + "/tolerance").values[0]
-            return Closeness(name, actual, file.tensor(golden), tolerance: tolerance)
-        }
-    }
-
-    private static let tiny: LookBackConfig = {
-        var config = LookBackConfig()
-        (config.blockOutChannels, config.attentionHeadDim) = ([16, 24, 32], [2, 3, 4])
-        (config.layersPerBlock, config.normNumGroups, config.crossAttentionDim) = (1, 8, 20)
-        config.downBlockTypes = ["CrossAttnDownBlock2D", "CrossAttnDownBlock2D", "DownBlock2D"]
-        config.upBlockTypes = ["UpBlock2D", "CrossAttnUpBlock2D", "CrossAttnUpBlock2D"]
-        return config
-    }()
-
-    private static func network(_ weights: any WeightSource = SyntheticWeights()) throws -> LookBackUNet {
-        try LookBackUNet.load(tiny, from: weights)
-    }
-
-    private static let sample = ConsistI2VGoldens.draw("lookback/sample", [2, 4, 7, 8, 12])
-    private static let text = ConsistI2VGoldens.draw("lookback/text", [2, 5, 20])
-
-    private static func forward(
-        _ network: LookBackUNet, _ sample: Tensor = sample, _ text: Tensor = text, timestep: Int = 681,
-        holdsFirstFrame: Bool = false, trace: Trace? = nil
-    ) throws -> Tensor {
-        try network(
-            sample: sample.channelsLast, text: network.prepare(text: text), timestep: timestep,
-            holdsFirstFrame: holdsFirstFrame, trace: trace
-        ).channelsFirst
-    }
-
-    private func expect(_ closeness: Closeness) {
-        print(closeness)
-        #expect(closeness.holds, "\(closeness)")
-    }
-
-    @Test func outputsAndStages() throws {
-        let (goldens, trace, network) = (try Goldens(), Trace(), try Self.network())
-        expect(goldens.compare("out", try Self.forward(network, trace: trace)))
-        for (name, stage) in trace.tensors {
-            expect(goldens.compare(name, Tensor.stacked([0, 1, 6, 9].map { stage[$0..<$0 + 1] })))
-        }
-        #expect(trace.tensors.count == 8)
-    }
-
     @Test func aHeldFirstFrameAndOddSizes() throws {
-        let (goldens, network) = (try Goldens(), try Self.network())
-        expect(goldens.compare("out_held", try Self.forward(network, holdsFirstFrame: true)))
-        let odd = Self.sample.corner([1, 4, 3, 6, 10])
-        expect(goldens.compare("out_odd", try Self.forward(network, odd, Self.text[0..<1], timestep: 21)))
+        let (goldens, network) = (try LookBackCase.Goldens(), try LookBackCase.network())
+        LookBackCase.expect(
+            goldens.compare("out_held", try LookBackCase.forward(network, holdsFirstFrame: true)))
+        let odd = LookBackCase.sample.corner([1, 4, 3, 6, 10])
+        LookBackCase.expect(
+            goldens.compare(
+                "out_odd", try LookBackCase.forward(network, odd, LookBackCase.text[0..<1], timestep: 21)))
     }
 
     @Test func theUntrainedNetworkIsTheImageModel() throws {
-        let (goldens, network) = (try Goldens(), try Self.network(Untrained()))
-        let output = try Self.forward(network)
-        expect(goldens.compare("untrained", output))
+        let (goldens, network) = (try LookBackCase.Goldens(), try LookBackCase.network(Untrained()))
+        let output = try LookBackCase.forward(network)
+        LookBackCase.expect(goldens.compare("untrained", output))
         // diffusers' UNet2DConditionModel on every frame, under its own weight names.
-        expect(goldens.compare("untrained", output, with: "image_model"))
-        #expect(try output.values == Self.forward(network, holdsFirstFrame: true).values)
+        LookBackCase.expect(goldens.compare("untrained", output, with: "image_model"))
+        #expect(try output.values == LookBackCase.forward(network, holdsFirstFrame: true).values)
     }
 
     @Test func aHeldFirstFrameIsTheImageModels() throws {
-        let frame = Self.sample.corner([1, 4, 1, 8, 12])
-        let text = Self.text[0..<1]
-        let held = try Self.forward(
-            Self.network(), Self.sample.corner([1, 4, 7, 8, 12]), text, holdsFirstFrame: true)
+        let frame = LookBackCase.sample.corner([1, 4, 1, 8, 12])
+        let text = LookBackCase.text[0..<1]
+        let held = try LookBackCase.forward(
+            LookBackCase.network(), LookBackCase.sample.corner([1, 4, 7, 8, 12]), text, holdsFirstFrame: true)
         #expect(
             held.corner([1, 4, 1, 8, 12]).values
-                == (try Self.forward(Self.network(Untrained()), frame, text)).values)
+                == (try LookBackCase.forward(LookBackCase.network(Untrained()), frame, text)).values)
     }
 
     /// The first module of the network by itself.
@@ -97,10 +48,11 @@ import Testing
     private static let frames = ConsistI2VGoldens.draw("lookback/module", [16, 16, 6, 5]).channelsLast
 
     @Test func aSingleModule() throws {
-        let (goldens, module) = (try Goldens(), try Self.module())
-        expect(goldens.compare("module.updated", module.updated(Self.frames, frames: 8).channelsFirst))
-        expect(goldens.compare("module.out", module(Self.frames, frames: 8).channelsFirst))
-        expect(
+        let (goldens, module) = (try LookBackCase.Goldens(), try Self.module())
+        LookBackCase.expect(
+            goldens.compare("module.updated", module.updated(Self.frames, frames: 8).channelsFirst))
+        LookBackCase.expect(goldens.compare("module.out", module(Self.frames, frames: 8).channelsFirst))
+        LookBackCase.expect(
             goldens.compare(
                 "module.held", module(Self.frames, frames: 8, holdsFirstFrame: true).channelsFirst))
     }
@@ -124,22 +76,24 @@ import Testing
     }
 
     @Test func videosThreadsAndGuidanceCopiesDoNotMatter() throws {
-        let network = try Self.network()
-        let together = try Self.forward(network)
+        let network = try LookBackCase.network()
+        let together = try LookBackCase.forward(network)
         for threads in [1, 2, 3] {
             let again = try Compute.$current.withValue(Compute(threads: threads)) {
-                try Self.forward(network)
+                try LookBackCase.forward(network)
             }
             #expect(again.values == together.values)
         }
         let alone = try (0..<2).map { video in
-            try Self.forward(network, Self.sample[video..<video + 1], Self.text[video..<video + 1])
+            try LookBackCase.forward(
+                network, LookBackCase.sample[video..<video + 1], LookBackCase.text[video..<video + 1])
         }
         #expect(Tensor.stacked(alone).values == together.values)
         // One video with two prompts: what comes before the first text attention is computed once.
-        let copies = try Self.forward(network, Self.sample[0..<1])
-        let repeated = try Self.forward(network, Tensor.stacked([Self.sample[0..<1], Self.sample[0..<1]]))
-        #expect(copies.values == repeated.values && copies.count == Self.sample.count)
+        let copies = try LookBackCase.forward(network, LookBackCase.sample[0..<1])
+        let repeated = try LookBackCase.forward(
+            network, Tensor.stacked([LookBackCase.sample[0..<1], LookBackCase.sample[0..<1]]))
+        #expect(copies.values == repeated.values && copies.count == LookBackCase.sample.count)
     }
 
     @Test func kernelsAndMatricesHoldTheSameNumbers() throws {
@@ -161,7 +115,7 @@ import Testing
             try network.extract(
                 configJSON: .init(json.utf8), weights: SyntheticWeights(),
                 inputs: NamedTensors([
-                    "sample": .real(Self.sample), "timestep": .integer(shape: [1], values: [1]),
+                    "sample": .real(LookBackCase.sample), "timestep": .integer(shape: [1], values: [1]),
                     "text": .real(Tensor([2, 5, 768], filledWith: 0)),
                 ]))
         }
@@ -179,8 +133,8 @@ import Testing
     /// Counted by hand from the layers, for the tiny network and the full one.
     @Test func parametersOfTheFullConfiguration() throws {
         let recorder = RecordedShapes()
-        _ = try LookBackUNet.load(Self.tiny, from: recorder)
-        #expect(Self.parameters(Self.tiny) == recorder.count)
+        _ = try LookBackUNet.load(LookBackCase.tiny, from: recorder)
+        #expect(Self.parameters(LookBackCase.tiny) == recorder.count)
         #expect(
             try NetworkRegistry.network(LookBackUNet.name).parameters == Self.parameters(LookBackConfig()))
     }

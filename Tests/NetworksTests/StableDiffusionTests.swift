@@ -22,23 +22,6 @@ struct AutoencoderTests {
         #expect(closeness.holds, "\(closeness)")
     }
 
-    @Test func encoderAndDecoder() throws {
-        let network = try loadWeights("vae", from: SyntheticWeights()) {
-            try StableDiffusionAutoencoder(config, weights: $0)
-        }
-        let moments = try network.encodeMoments(
-            ConsistI2VGoldens.unit("vae/image", [2, 3, 32, 48]).channelsLast)
-        expect("moments", moments.channelsFirst)
-        let (mean, deviation) = StableDiffusionAutoencoder.split(moments)
-        expect("mean", mean.channelsFirst)
-        expect("std", deviation.channelsFirst)
-        let latents = ConsistI2VGoldens.draw("vae/z", [2, 4, 4, 6]).channelsLast
-        let decoder = try loadWeights("vae", from: SyntheticWeights()) {
-            try AutoencoderDecoder(config, weights: $0)
-        }
-        expect("decoded", try decoder(latents).channelsFirst)
-    }
-
     @Test func singleModules() throws {
         let encoder = try loadWeights("vae", from: SyntheticWeights()) {
             try AutoencoderEncoder(config, weights: $0)
@@ -86,22 +69,6 @@ struct AutoencoderTests {
 
 @Suite(.slow)
 struct StableDiffusionTextEncoderTests {
-    @Test func lastHiddenState() throws {
-        let goldens = try ConsistI2VGoldens("text_encoder.safetensors")
-        let config = try JSONDecoder().decode(
-            TextEncoderConfig.self, from: ConsistI2VGoldens.json("text_tiny_config.json"))
-        let network = try loadWeights("sd_text_encoder", from: SyntheticWeights()) {
-            try StableDiffusionTextEncoder(config, weights: $0)
-        }
-        let ids = goldens.integers("input_ids")
-        let rows = stride(from: 0, to: ids.count, by: 77).map { ids[$0..<$0 + 77].map { Int32($0) } }
-        let closeness = try goldens.compare("last_hidden_state", network(rows))
-        print(closeness)
-        #expect(closeness.holds, "\(closeness)")
-        #expect(throws: NetworkError.self) { try network([[1000]]) }
-        #expect(throws: NetworkError.self) { try network([Array(repeating: 1, count: 78)]) }
-    }
-
     @Test func publishedConfigurationAsksForExactlyThePublishedTensors() throws {
         let keys = try KeyTable(Parity.path("keys/consisti2v_text_encoder.json"))
         _ = try loadWeights("sd_text_encoder", from: keys) {

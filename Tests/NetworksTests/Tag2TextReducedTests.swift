@@ -2,32 +2,20 @@ import Checkpoints
 import Foundation
 import Media
 import Networks
+import SharedCases
 import TestSupport
 import Tensor
 import Testing
 
 /// A small Tag2Text with words and tags of its own: shifted windows, shared layers, search.
 @Suite(.slow) struct Tag2TextReducedTests {
-    static let json = """
-        {"image_size": 64, "patch_size": 4, "embed_dim": 16, "depths": [2, 2, 2], "num_heads": [2, 2, 4],
-         "window_size": 4, "num_class": 30, "num_tagging_heads": 2, "threshold": 0.5, "delete_tag_index": [3],
-         "num_tag_tokens": 8, "vocab_size": 40, "hidden_size": 24, "num_hidden_layers": 3,
-         "num_attention_heads": 4, "intermediate_size": 48, "max_position_embeddings": 16, "num_beams": 2,
-         "max_length": 12, "min_length": 6, "prompt": "a photo of "}
-        """
-    static let tagTokens: [[Int32]] = [[39, 5, 6, 7, 2, 0, 0, 0], [39, 9, 2, 0, 0, 0, 0, 0]]
-
     let config: Tag2TextConfig
     let network: Tag2Text
     let image = syntheticInput("tag2text/reduced_image", [2, 3, 64, 64])
 
     init() throws {
-        config = try JSONDecoder().decode(Tag2TextConfig.self, from: Data(Self.json.utf8))
+        config = try JSONDecoder().decode(Tag2TextConfig.self, from: Data(Tag2TextCase.json.utf8))
         network = try Tag2Text.load(config, from: SyntheticWeights())
-    }
-
-    private func integers(_ rows: [[Int32]]) -> NamedTensors.Value {
-        .integer(shape: [rows.count, rows[0].count], values: rows.flatMap { $0.map(Int64.init) })
     }
 
     /// The words of the small network: 33 letters and pieces after the special ones, 38 and 39 being added.
@@ -40,30 +28,9 @@ import Testing
             tagList: TagList((0..<tags).map { "w\($0)" }))
     }
 
-    @Test func outputsMatchTheirGoldens() throws {
-        // Made with PyTorch, by the implementation that the benchmark compares with.
-        let golden = try GoldenFile(path: fixturePath("tag2text_reduced.safetensors"))
-        let outputs = try NetworkRegistry.network("tag2text_swinb").extract(
-            configJSON: Data(Self.json.utf8), weights: SyntheticWeights(),
-            inputs: NamedTensors([
-                "image": .real(image), "tag_tokens": integers(Self.tagTokens),
-                "tokens": integers([[38, 10, 11, 12, 13], [38, 20, 21, 22, 23]]),
-            ]))
-        for name in ["swin.embeds", "tag.logits", "enc.out", "dec.logits"] {
-            let closeness = Closeness(name, try #require(outputs[name]), golden.tensor(name), tolerance: 2e-5)
-            #expect(closeness.holds, "\(closeness)")
-        }
-        #expect(outputs["beam.ids"] == nil, "a network of other words has no published text")
-        let written = try network.write(try #require(outputs["enc.out"]), prompt: [38, 10], end: 3)
-        #expect(written.flatMap { $0.ids.map(Int.init) } == golden.integers("beam.ids"))
-        for (caption, score) in zip(written, golden.tensor("beam.score").values) {
-            #expect(abs(caption.score - score) <= 1e-5)
-        }
-    }
-
     @Test func keptKeysAndValuesChangeNothing() throws {
         let tokens = try network.image(image.transposed([0, 2, 3, 1]))
-        let states = try network.encode(Self.tagTokens, image: tokens)
+        let states = try network.encode(Tag2TextCase.tagTokens, image: tokens)
         let search = BeamSearch(
             beams: config.beams, minLength: config.minLength, maxLength: config.maxLength, end: 17)
         for entry in 0..<2 {
@@ -122,7 +89,7 @@ import Testing
             "\($0)".contains("64×64") && "\($0)".contains("60")
         }
         let tokens = try network.image(Tensor([1, 64, 64, 3], filledWith: 0))
-        #expect { try network.encode(Self.tagTokens, image: tokens) } throws: {
+        #expect { try network.encode(Tag2TextCase.tagTokens, image: tokens) } throws: {
             "\($0)".contains("each of 1 images")
         }
         #expect { try network.encode([[39, 40]], image: tokens) } throws: { "\($0)".contains("id 40") }
@@ -196,7 +163,8 @@ import Testing
                 configJSON: Data(json.utf8), weights: $0,
                 inputs: NamedTensors([
                     "image": .real(syntheticInput("tag2text/wrapped_image", [1, 3, 16, 16])),
-                    "tag_tokens": integers([[15, 4, 5, 2, 0, 0]]), "tokens": integers([[14, 7, 8]]),
+                    "tag_tokens": Tag2TextCase.integers([[15, 4, 5, 2, 0, 0]]),
+                    "tokens": Tag2TextCase.integers([[14, 7, 8]]),
                 ]))
         }
         for name in ["swin.embeds", "tag.logits", "enc.out", "dec.logits"] {

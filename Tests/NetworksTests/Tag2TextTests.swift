@@ -24,7 +24,7 @@ extension Tensor {
         return RGBImage(width: side, height: side, pixels: bytes)
     }
 
-    @Test(.exhaustive) func fullNetworkMatchesItsGolden() throws {
+    @Test func fullNetworkMatchesItsGolden() throws {
         let golden = try GoldenFile(parity: "tag2text/t2t_a.safetensors")
         let network = try Tag2Text.load(Tag2TextConfig(), from: loudTags)
         let captioner = try ImageCaptioner(network: network)

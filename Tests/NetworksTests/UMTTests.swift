@@ -81,27 +81,6 @@ import Testing
         }
     }
 
-    /// `Tests/Parity/make_umt.py` writes the file, with every 97th token of a stage.
-    @Test func everyStageMatchesVBenchsNetwork() throws {
-        let golden = try GoldenFile(parity: "umt/narrow.safetensors")
-        var config = UMTConfig()
-        config.width = 64
-        config.depth = 3
-        config.heads = 2
-        let video = SyntheticWeights.unit("input:umt/video", shape: [1, 16, 3, 224, 224])
-        let trace = Trace()
-        let logits = try UMT.load(config, from: SyntheticWeights())(
-            video.transposed([0, 1, 3, 4, 2]), trace: trace)
-        let stages = trace.tensors + [("logits", logits)]
-        #expect(stages.map(\.name).sorted() == golden.names)
-        for (name, tensor) in stages {
-            let kept = tensor.gathered(rows: Array(stride(from: 0, to: tensor.rows, by: 97)))
-            let closeness = Closeness(name, kept, golden.tensor(name), tolerance: 3e-5)
-            print(closeness)
-            #expect(closeness.holds, "\(closeness)")
-        }
-    }
-
     /// The names and shapes in the state dict of VBench's network.
     @Test(.slow) func thePublishedNetworkHasTheTensorsOfTheReference() throws {
         let table = try KeyTable(Parity.path("keys/umt_l16.json"))

@@ -69,7 +69,7 @@ struct SampleMatchingTests {
     }
 
     /// Comparing each name with all others would take hours.
-    @Test(.exhaustive) func manyVideosInFoldersOfTheirOwn() throws {
+    @Test(.slow) func manyVideosInFoldersOfTheirOwn() throws {
         let names = (0..<100_000).map { "\($0)/video.mp4" }
         let others = (50_000..<150_000).map { "out/\($0)/video.mp4" }
         let found = try SampleMatching([names, others].map { $0.map { .init($0) } }, for: .clips)

@@ -1,6 +1,7 @@
 import Statistics
 import Synchronization
 import Tensor
+import TestSupport
 import Testing
 
 /// A set whose rows are made when they are asked for, which remembers how many that was at once.

@@ -1,36 +1,8 @@
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct FrechetDistanceTests {
-    private func check(_ golden: Golden, _ found: FrechetDistance, _ name: String) {
-        let pairs = [
-            (found.value, golden.number("distance")), (found.meanTerm, golden.number("mean_term")),
-            (found.traces[0], golden.number("trace1")), (found.traces[1], golden.number("trace2")),
-            (found.rootTrace, golden.number("trace_sqrt")),
-        ]
-        #expect(worst(name, pairs.map { ($0.0 - $0.1) / $0.1 }, tolerance: 1e-12) <= 1e-12)
-    }
-
-    /// 40-digit results, two of them of sets with fewer vectors than dimensions.
-    @Test func equalsExactArithmetic() throws {
-        let cases = try StatisticsGoldens().cases("frechet")
-        #expect(cases.count == 4)
-        for golden in cases {
-            for (divisor, field) in [
-                (CovarianceDivisor.countMinusOne, "exact_unbiased"), (.count, "exact_biased"),
-            ] {
-                let expected = golden.inner(field)
-                let name = "\(golden.text("case")) \(field)"
-                check(
-                    expected, try FrechetDistance(golden.first, golden.second, divisor: divisor), name)
-                let moments = try [golden.first, golden.second].map {
-                    try FittedGaussian(FeatureMoments($0), divisor: divisor)
-                }
-                check(expected, try FrechetDistance(moments[0], moments[1]), name + " by moments")
-            }
-        }
-    }
-
     @Test(arguments: [(12, 40), (40, 12), (400, 30), (64, 64)])
     func aSetIsAtNoDistanceFromItself(_ rows: Int, _ columns: Int) throws {
         let features = StatisticsGoldens.first("self", rows, columns)

@@ -1,47 +1,9 @@
 import Foundation
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct InceptionScoreTests {
-    private func logits(_ golden: Golden) -> FeatureMatrix {
-        let (rows, columns) = (golden.integer("n"), golden.integer("classes"))
-        let scale = Float(golden.number("scale"))
-        return FeatureMatrix(
-            name: "logits", rows: rows, columns: columns,
-            values: StatisticsGoldens.unit(golden.text("case") + "/logits", rows, columns).map { $0 * scale })
-    }
-
-    @Test func equalsEveryTool() throws {
-        let cases = try StatisticsGoldens().cases("inception_score")
-        #expect(cases.count == 2)
-        for golden in cases {
-            let logits = logits(golden)
-            let name = golden.text("case")
-            func check(_ form: InceptionScoreForm, _ field: String, _ tolerance: Double) throws {
-                let found = try InceptionScore(logits: logits, form: form)
-                let expected = golden.inner(field)
-                let differences = [
-                    found.mean - expected.number("mean"),
-                    found.standardDeviation - expected.number("std"),
-                ]
-                #expect(worst("\(name) \(field)", differences, tolerance: tolerance) <= tolerance)
-            }
-            try check(.styleGAN, "ten_splits_in_order", 1e-9)
-            try check(.styleGANV, "stylegan_v_float64", 1e-9)
-            try check(.styleGANV, "stylegan_v", 1e-5)
-            try check(.torchFidelity, "torch_fidelity", 1e-9)
-            try check(.tganv2, "tganv2_eps", 1e-9)
-            let single = try InceptionScore(logits: logits, form: .init(splits: 1))
-            #expect(abs(single.mean - golden.number("single_split")) <= 1e-9)
-            #expect(single.standardDeviation == 0)
-            let tgan = try InceptionScore(logits: logits, form: .tgan)
-            #expect(worst("\(name) tgan", [tgan.mean - golden.number("tgan_v1")], tolerance: 1e-5) <= 1e-5)
-            let scores = try InceptionScore(logits: logits, form: .styleGAN).splitScores
-            let expected = golden.inner("ten_splits_in_order").numbers("scores")
-            #expect(zip(scores, expected).allSatisfy { abs($0 - $1) <= 1e-9 } && expected.count == 10)
-        }
-    }
-
     @Test func ordersAreTheStoredOnes() throws {
         for golden in try StatisticsGoldens().cases("inception_score") {
             for (seed, field) in [(UInt32(42), "stylegan_v_float64"), (2020, "torch_fidelity")] {
@@ -53,7 +15,7 @@ import Testing
 
     @Test func probabilitiesGiveTheScoreOfTheirLogits() throws {
         let golden = try #require(try StatisticsGoldens().cases("inception_score").last)
-        let logits = logits(golden)
+        let logits = golden.logits
         let values = (0..<logits.rows).flatMap { row -> [Float] in
             let exponentials = logits.row(row).map { exp(Double($0)) }
             let total = exponentials.reduce(0, +)

@@ -1,25 +1,9 @@
 import Foundation
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct KernelDistanceTests {
-    @Test func subsetsAreTorchFidelitys() throws {
-        let cases = try StatisticsGoldens().cases("kid")
-        #expect(cases.count == 2)
-        for golden in cases {
-            let (subsets, size) = (golden.integer("subsets"), golden.integer("subset_size"))
-            let expected = golden.inner("torch_fidelity")
-            let choices = SubsetKernelDistance.choices(
-                golden.integer("n1"), golden.integer("n2"), subsets: subsets, size: size, seed: 2020)
-            #expect(choices == expected.fields["subset_indices"] as? [[[Int]]])
-            let found = try SubsetKernelDistance(golden.first, golden.second, subsets: subsets, size: size)
-            let differences = [
-                found.mean - expected.number("mean"), found.standardDeviation - expected.number("std"),
-            ]
-            #expect(worst(golden.text("case"), differences, tolerance: 1e-5) <= 1e-5)
-        }
-    }
-
     @Test func theWholeSetIsExact() throws {
         for golden in try StatisticsGoldens().cases("kid") {
             let common = min(golden.integer("n1"), golden.integer("n2"))
@@ -103,40 +87,6 @@ import Testing
         #expect(throws: StatisticsError.self) {
             try KernelDistance(many, StatisticsGoldens.first("wide", 20, 5))
         }
-    }
-
-    /// Unit vectors in Double.
-    private struct UnitRows: FeatureSource {
-        let name: String
-        let rows: Int
-        let columns = 768
-        let offset: Double
-
-        func doubles(_ indices: [Int]) -> [Double] {
-            let values = StatisticsGoldens.unit(name, rows, columns)
-            return indices.flatMap { row -> [Double] in
-                var vector = values[row * columns..<(row + 1) * columns].map(Double.init)
-                vector[0] += offset
-                let length = vector.reduce(0) { $0 + $1 * $1 }.squareRoot()
-                return vector.map { $0 / length }
-            }
-        }
-    }
-
-    /// Values of the reference code in 64-bit floats.
-    @Test(arguments: [
-        (50, 0.0, 37, 0.0, 0.48048736136019343), (50, 0, 37, 10, 3.241121956215842),
-        (64, 5, 64, 30, 3.632158533126484),
-    ])
-    func gaussianKernelIsThatOfCMMD(
-        _ rows: Int, _ offset: Double, _ others: Int, _ otherOffset: Double, _ expected: Double
-    ) throws {
-        let found = try KernelDistance(
-            UnitRows(name: "cmmd/x", rows: rows, offset: offset),
-            UnitRows(name: "cmmd/y", rows: others, offset: otherOffset),
-            kernel: .gaussian(width: 10, scale: 1000))
-        #expect(worst("CMMD", [found.value - expected], tolerance: 1e-9) <= 1e-9)
-        #expect(found.standardError > 0)
     }
 }
 

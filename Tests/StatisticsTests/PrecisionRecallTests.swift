@@ -1,17 +1,8 @@
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct PrecisionRecallTests {
-    @Test func ratiosAreTorchFidelitys() throws {
-        let golden = try #require(try StatisticsGoldens().cases("precision_recall").first)
-        let found = try PrecisionRecall(
-            generated: golden.first, real: golden.second, neighbours: golden.integer("neighborhood"))
-        #expect(Float(found.precision) == Float(golden.number("precision")))
-        #expect(Float(found.recall) == Float(golden.number("recall")))
-        #expect(Float(found.fScore) == Float(golden.number("f_score")))
-        #expect(found.coveredGenerated.count { $0 } == 25 && found.coveredReal.count == 40)
-    }
-
     /// All distances by sums of squared differences.
     private func direct(_ inner: FeatureMatrix, within outer: FeatureMatrix, _ rank: Int) -> [Bool] {
         func distance(_ one: ArraySlice<Float>, _ other: ArraySlice<Float>) -> Double {

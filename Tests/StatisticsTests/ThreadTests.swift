@@ -1,5 +1,6 @@
 import Statistics
 import Tensor
+import TestSupport
 import Testing
 
 @Suite struct ThreadTests {

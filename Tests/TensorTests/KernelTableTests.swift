@@ -1,35 +1,28 @@
 import KernelCases
+import SharedCases
 import Tensor
-import Testing
 import TestSupport
+import Testing
 
-/// Every kernel case against its definition, on every instruction set of this machine.
+/// Kernels at large shapes, and their independence of threads and batches.
 @Suite struct KernelTableTests {
-    static let tiers = KernelTier.allCases.filter { $0 <= KernelTier.best }
-    static let small = KernelTable.all.filter { !$0.isLarge }
-
-    @Test(.slow, arguments: small, tiers)
-    func smallCasesMatchTheirDefinition(_ item: KernelCase, _ tier: KernelTier) {
-        Compute.$current.withValue(Compute(threads: 2, tier: tier)) { compare(item, samples: 400) }
-    }
-
     /// Large shapes on the best tier, with as many entries of the batch as keep the test short.
     @Test(.slow, arguments: KernelTable.all.filter(\.isLarge))
     func largeCasesMatchTheirDefinition(_ item: KernelCase) {
         Compute.$current.withValue(Compute(threads: 2)) {
             let share = min(1, 4e9 / max(item.operations, 10 * item.bytes))
-            compare(item, samples: 40, share: share)
+            item.expectItsDefinition(samples: 40, share: share)
         }
     }
 
-    @Test(arguments: small.filter { $0.name.hasPrefix("conv") })
+    @Test(arguments: KernelCase.small.filter { $0.name.hasPrefix("conv") })
     func exactConvolutionsAreAsCloseAsPlainSums(_ item: KernelCase) {
         Compute.$current.withValue(Compute(threads: 2, allowsWinograd: false)) {
-            compare(item, samples: 400, tolerance: 1e-6)
+            item.expectItsDefinition(samples: 400, tolerance: 1e-6)
         }
     }
 
-    @Test(.slow, arguments: small, tiers)
+    @Test(.slow, arguments: KernelCase.small, KernelTier.runnable)
     func threadsDoNotChangeABit(_ item: KernelCase, _ tier: KernelTier) {
         let results = [1, 2, 3].map { threads in
             Compute.$current.withValue(Compute(threads: threads, tier: tier)) {
@@ -42,7 +35,7 @@ import TestSupport
             "\(item.description)")
     }
 
-    @Test(.slow, arguments: small, tiers)
+    @Test(.slow, arguments: KernelCase.small, KernelTier.runnable)
     func theBatchDoesNotChangeABit(_ item: KernelCase, _ tier: KernelTier) {
         Compute.$current.withValue(Compute(threads: 2, tier: tier)) {
             let work = item.prepare()
@@ -51,13 +44,5 @@ import TestSupport
             let parts = [0..<1, 1..<max(1, cut), max(1, cut)..<work.batch].filter { !$0.isEmpty }
             #expect(parts.flatMap { work.run($0).values }.elementsEqual(whole), "\(item.description)")
         }
-    }
-
-    /// Relative RMS error over evenly spread elements.
-    private func compare(_ item: KernelCase, samples: Int, share: Double = 1, tolerance: Double? = nil) {
-        let work = item.prepare()
-        let result = work.run(0..<max(1, Int(Double(work.batch) * share)))
-        let relative = work.error(of: result, samples: samples)
-        #expect(relative <= tolerance ?? item.tolerance, "\(item.description): relative error \(relative)")
     }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import Tensor
+import Testing
 
 /// How far a tensor is from its golden.
 public struct Closeness: CustomStringConvertible, Sendable {
@@ -28,4 +29,14 @@ public struct Closeness: CustomStringConvertible, Sendable {
             ? "\(name): largest difference \(worst), tolerance \(tolerance), ratio \(worst / tolerance)"
             : "\(name): shape \(shapes.actual), golden \(shapes.expected)"
     }
+}
+
+/// Expects a tensor within the tolerance of its golden, and prints how close it is.
+package func expectClose(
+    _ name: String, _ actual: Tensor, _ expected: Tensor, tolerance: Float,
+    sourceLocation: SourceLocation = #_sourceLocation
+) {
+    let closeness = Closeness(name, actual, expected, tolerance: tolerance)
+    print(closeness)
+    #expect(closeness.holds, "\(closeness)", sourceLocation: sourceLocation)
 }

@@ -15,11 +15,7 @@ public struct SlowTrait: TestTrait, SuiteTrait, TestScoping {
         ProcessInfo.processInfo.environment["I2VBENCH_TEST_TIMES"].flatMap(FileHandle.init(forWritingAtPath:))
     )
 
-    let condition: ConditionTrait
-
     public var isRecursive: Bool { true }
-
-    public func prepare(for test: Test) async throws { try await condition.prepare(for: test) }
 
     public func provideScope(
         for test: Test, testCase: Test.Case?, performing function: @Sendable () async throws -> Void

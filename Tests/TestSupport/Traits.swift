@@ -2,20 +2,11 @@ import Foundation
 import Testing
 
 extension Trait where Self == SlowTrait {
-    /// For tests that take seconds: `make test-quick` leaves them out.
-    public static var slow: Self {
-        SlowTrait(condition: .disabled(if: selection == "quick", "slow; `make test` runs it"))
-    }
+    /// For tests that take seconds or wait.
+    public static var slow: Self { SlowTrait() }
 
-    /// For costly tests of code that a cheaper test covers too, such as further cases at full size. Only
-    /// `make test-all` runs them.
-    public static var exhaustive: Self {
-        SlowTrait(
-            condition: .enabled(
-                if: selection == "all", "exhaustive; `make test-all` or I2VBENCH_TESTS=all runs it"))
-    }
-
-    private static var selection: String? { ProcessInfo.processInfo.environment["I2VBENCH_TESTS"] }
+    /// Another name for `slow`.
+    public static var exhaustive: Self { slow }
 }
 
 extension Trait where Self == ConditionTrait {

@@ -12,7 +12,7 @@ from common.run import Run
 from common.weights import as_shipped, write_weights
 
 WEIGHTS = ROOT / "Metrics" / "Features" / "Resources" / "demo"
-GOLDENS = ROOT / "Tests" / "MetricsTests" / "Fixtures"
+GOLDENS = ROOT / "Tests" / "Parity" / "demo"
 
 
 class Training:
@@ -83,7 +83,7 @@ class Training:
             digests[str(path.relative_to(ROOT))] = digest
         if golden:
             GOLDENS.mkdir(parents=True, exist_ok=True)
-            path = GOLDENS / f"demo_{self.name}.safetensors"
+            path = GOLDENS / f"{self.name}.safetensors"
             save_file({name: value.detach().contiguous().clone() for name, value in golden.items()}, path)
         notes = list(notes)
         if not self.run.finished and self.looks_at_test:

@@ -7,7 +7,7 @@ import TestSupport
 @Suite(.slow) struct DemoFlowTests {
     /// Warping the next frame back by the flow gives this frame, wherever a surface is seen in both. Pictures three
     /// times as large keep the blur of the warping itself small; what is left must grow for any other flow.
-    @Test(.exhaustive, arguments: DemoClip.categories)
+    @Test(arguments: DemoClip.categories)
     func warpingReproducesTheFrame(category: String) throws {
         for number in 0..<4 {
             let clip = try #require(

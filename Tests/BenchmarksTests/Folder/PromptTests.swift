@@ -305,7 +305,7 @@ struct PromptTests {
     }
 
     /// Names are looked up; comparing each with all others would take hours.
-    @Test(.exhaustive) func twoHundredThousandNames() throws {
+    @Test(.slow) func twoHundredThousandNames() throws {
         try videos(["v7.mkv"])
         let names = (0..<200_000).map { "\"v\($0)\": \"prompt \($0)\"" }.joined(separator: ",\n")
         try folder.write("{\(names)}", to: "prompts.json")

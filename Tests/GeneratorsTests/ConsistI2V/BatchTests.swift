@@ -29,7 +29,6 @@ import Testing
     }
 
     @Test(
-        .exhaustive,
         arguments: [("none", 1.0, 1.0, 0.0, 1), ("both", 7.5, 2, 0.5, 1), ("long", 7.5, 1, 0, 2)])
     func bytesDoNotDependOnBatches(
         name: String, text: Double, image: Double, eta: Double, chunks: Int

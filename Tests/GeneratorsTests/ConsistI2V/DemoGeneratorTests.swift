@@ -53,7 +53,7 @@ import Testing
         #expect(mean >= 28)
     }
 
-    @Test(.exhaustive) func generatedClipsMoveAsCaptioned() throws {
+    @Test func generatedClipsMoveAsCaptioned() throws {
         let generator = try ConsistI2VGenerator(model: .demo(), settings: ConsistI2VSettings(preset: .demo))
         var right: [String] = []
         for (index, clip) in Self.clips.enumerated() {

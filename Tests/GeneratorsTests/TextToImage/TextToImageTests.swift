@@ -46,23 +46,6 @@ import Testing
         }
     }
 
-    @Test func unetMatchesDiffusers() throws {
-        let network = try unet()
-        let text = draw("t2i/text", [2, 7, 48])
-        compare(
-            "unet.out",
-            try network(
-                sample: draw("t2i/sample", [2, 4, 8, 12]).channelsLast, text: network.prepare(text: text),
-                timestep: 681
-            ).channelsFirst)
-        compare(
-            "unet.out_odd_size",
-            try network(
-                sample: draw("t2i/odd", [1, 4, 6, 10]).channelsLast,
-                text: network.prepare(text: text[0..<1]), timestep: 21
-            ).channelsFirst)
-    }
-
     /// Names and shapes that diffusers' class has at the published size.
     @Test func publishedSizeHasThePublishedNames() throws {
         let url = try #require(Bundle.module.resourceURL)

@@ -1,9 +1,40 @@
+import Checkpoints
+import Foundation
 import Generators
 import Media
 import Networks
 import Tensor
 import TestSupport
 import Testing
+
+/// The three networks of the pipeline goldens: tiny configurations, synthetic weights.
+private struct TinyModel: Sendable {
+    let unet: ConsistI2VUNet
+    let autoencoder: StableDiffusionAutoencoder
+    let textEncoder: StableDiffusionTextEncoder
+
+    init() throws {
+        unet = try Self.load("unet_tiny_config.json") { try ConsistI2VUNet($0, weights: $1) }
+        autoencoder = try Self.load("vae_tiny_config.json") {
+            try StableDiffusionAutoencoder($0, weights: $1)
+        }
+        textEncoder = try Self.load("text_tiny_config.json") {
+            try StableDiffusionTextEncoder($0, weights: $1)
+        }
+    }
+
+    private static func load<Config: Decodable, Network>(
+        _ file: String, _ build: (Config, WeightScope) throws -> Network
+    ) throws -> Network {
+        let config = try Parity.json("consisti2v/\(file)", as: Config.self)
+        return try loadWeights(file, from: SyntheticWeights()) { try build(config, $0) }
+    }
+
+    /// The embedding of ids padded with zeros to 77: `[1, 77, D]`.
+    func embed(_ ids: [Int32]) throws -> Tensor {
+        try textEncoder([ids + [Int32](repeating: 0, count: 77 - ids.count)])
+    }
+}
 
 /// One line of the pipeline case list.
 struct PipelineCase: Sendable, CustomStringConvertible {
@@ -44,15 +75,15 @@ struct PipelineCase: Sendable, CustomStringConvertible {
 struct PipelineTests {
     static let individual = [1, 4, 6, 8, 16]
 
-    private func goldens() throws -> GoldenFile { try GoldenFile(parity: "pipeline.safetensors") }
+    private func goldens() throws -> GoldenFile { try GoldenFile(parity: "consisti2v/pipeline.safetensors") }
 
     private func noises(_ names: [String]) -> InjectedNormals {
         InjectedNormals(
             names.map { name in
                 switch name {
-                case "vae_noise": draw("pipeline/vae_noise", [1, 4, 8, 16]).values
-                case "base", "base1": draw("pipeline/\(name)", [1, 4, 1, 8, 16]).values
-                default: draw("pipeline/\(name)", Self.individual).values
+                case "vae_noise": ConsistI2VGoldens.draw("pipeline/vae_noise", [1, 4, 8, 16]).values
+                case "base", "base1": ConsistI2VGoldens.draw("pipeline/\(name)", [1, 4, 1, 8, 16]).values
+                default: ConsistI2VGoldens.draw("pipeline/\(name)", Self.individual).values
                 }
             })
     }
@@ -69,7 +100,7 @@ struct PipelineTests {
     }
 
     private func firstLatent(_ model: TinyModel, random: inout InjectedNormals) throws -> Tensor {
-        let image = unit("pipeline/image", [1, 3, 64, 128]).channelsLast
+        let image = ConsistI2VGoldens.unit("pipeline/image", [1, 3, 64, 128]).channelsLast
         return try model.autoencoder.latents(of: image, random: &random)
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import SharedCases
 import TestSupport
 import Testing
 

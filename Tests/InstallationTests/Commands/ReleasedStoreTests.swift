@@ -1,9 +1,11 @@
 import Foundation
+import Hashing
+import SharedCases
 import Store
 import TestSupport
 import Testing
 
-/// `Fixtures/stores-5eafb50e.tar.gz` holds a project in the store format `10-faults`, made by commit 5eafb50e with demo weights:
+/// `stores-5eafb50e.tar.gz` holds a project in the store format `10-faults`, made by commit 5eafb50e with demo weights:
 ///
 /// - `carried`: three runs of `score A B`, for CLIPSIM and subject consistency, for PSNR and FVD against `real`, and for
 ///   flickering. Its report shows the rows of all three.
@@ -17,7 +19,7 @@ struct ReleasedStoreTests {
 
     init() throws {
         workspace = try Workspace()
-        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-5eafb50e.tar.gz").path
+        let archive = Fixture.path("stores-5eafb50e.tar.gz", of: "CommandLineTests")
         let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", workspace.folder])
         try #require(unpacked.status == 0)
     }
@@ -37,6 +39,14 @@ struct ReleasedStoreTests {
         return rows.dropFirst().map { row in indices.map { row[$0] } }
     }
 
+    /// The value of a metric over all videos, in a new report of the folder's current experiment.
+    private func value(of metric: String, in folder: String) throws -> Double {
+        try run(["report", folder, "--out", "again", "--formats", "csv"])
+        let rows = try cells("again/aggregates.csv", ["metric", "category", "mean"])
+        let row = try #require(rows.first { $0[0] == metric && $0[1].isEmpty }, "\(rows)")
+        return try #require(Double(row[2]))
+    }
+
     @Test(
         "Reports have the values that they had, also those of earlier runs",
         arguments: ["carried", "judge", "dataset"])
@@ -52,19 +62,20 @@ struct ReleasedStoreTests {
 
     @Test("The judge is not asked again")
     func judge() throws {
-        let result = try run(["score", "A", "--metrics", "judge.py", "--weights", "demo", "--out", "judge"])
-        #expect(result.output.contains("79.00"))
+        try run(["score", "A", "--metrics", "judge.py", "--weights", "demo", "--out", "judge"])
+        #expect(try value(of: "size@external", in: "judge") == 79)
         #expect(!FileManager.default.fileExists(atPath: project + "/judge-calls.txt"))
     }
 
     @Test("The dataset's run continues without generating a video")
     func dataset() throws {
-        let result = try run([
+        let stamps = try DemoRun.videoStamps(project + "/dataset")
+        try run([
             "run", "ucf-101", "ucf.json", "--metrics", "fvd@i3d-tats,temporal_flickering", "--steps", "1",
-            "--width", "64", "--height", "64", "--weights", "demo", "--out", "dataset", "--verbose",
+            "--width", "64", "--height", "64", "--weights", "demo", "--out", "dataset",
         ])
-        #expect(result.errors.contains("0 videos generated"), "\(result.errors)")
-        #expect(result.output.contains("40.20"), "\(result.output)")
+        #expect(try DemoRun.videoStamps(project + "/dataset") == stamps)
+        #expect(abs(try value(of: "fvd@i3d-tats", in: "dataset") - 40.20) <= 0.005)
     }
 
     @Test(

@@ -3,7 +3,7 @@ import Tensor
 import Testing
 
 /// A clip whose features are given as numbers.
-func clip(
+private func clip(
     _ frames: [FeatureKey: Tensor], count: Int, image: [Float]? = nil, text: [Float]? = nil
 ) -> ClipFeatures {
     ClipFeatures(

@@ -7,14 +7,14 @@ import Testing
 /// Resizes and preprocessing of clip 05 against torch and Pillow. The fixture holds the first rows of each
 /// golden, the shared folder all of them.
 @Suite struct ResizeParityTests {
-    static let sources = [fixture("preprocess.safetensors")]
+    static let sources = [Fixture.path("preprocess.safetensors", of: "MediaTests")]
 
     let frame: RGBImage
     let firstFrame: RGBImage
 
     init() throws {
-        frame = try MediaDecoder().image(at: fixture("clip05.mp4"))
-        firstFrame = try MediaDecoder().image(at: fixture("clip05.jpg"))
+        frame = try MediaDecoder().image(at: Fixture.path("clip05.mp4", of: "MediaTests"))
+        firstFrame = try MediaDecoder().image(at: Fixture.path("clip05.jpg", of: "MediaTests"))
     }
 
     /// Frame 0 without its upper 38 and lower 38 rows: 256×180.
@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test(arguments: sources) func pillowIsExact(_ source: String) throws {
-        let goldens = try GoldenFile(source)
+        let goldens = try GoldenFile(path: source)
         let cases: [(String, Resize, width: Int, height: Int)] = [
             ("pil_bicubic_224", .pilBicubic, 224, 224), ("pil_bicubic_97x131", .pilBicubic, 131, 97),
             ("pil_bilinear_224", .pilBilinear, 224, 224),
@@ -75,7 +75,7 @@ import Testing
     ]
 
     @Test(arguments: sources) func torchFloat(_ source: String) throws {
-        let goldens = try GoldenFile(source)
+        let goldens = try GoldenFile(path: source)
         for (name, resize, tolerance) in Self.torchCases {
             let (height, width) = name.contains("300x341") ? (300, 341) : (97, 131)
             let result = resize(frame.tensor, height: height, width: width)
@@ -86,7 +86,7 @@ import Testing
     }
 
     @Test(arguments: sources) func preprocessing(_ source: String) throws {
-        let goldens = try GoldenFile(source)
+        let goldens = try GoldenFile(path: source)
         let cases: [(String, Tensor, tolerance: Float)] = [
             ("clip_float", Preprocessing.vbenchFloat(frame), 6e-4),
             ("dino_float", Preprocessing.dinoFloat(frame), 5e-4),
@@ -111,7 +111,7 @@ import Testing
 
     /// Float rounding decides a few ties: ±1 on at most 0.1 % of the bytes.
     @Test(arguments: sources) func roundedBytes(_ source: String) throws {
-        let goldens = try GoldenFile(source)
+        let goldens = try GoldenFile(path: source)
         let result = Resize.torchBicubic(frame, width: 224, height: 224)
         let golden = goldens.tensor("clip_uint8_resized")
         #expect(worst(result.tensor, golden) <= 1)

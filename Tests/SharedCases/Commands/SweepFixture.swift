@@ -1,14 +1,15 @@
 import Foundation
 import Store
 import TestSupport
+import Testing
 
 /// A folder with a plan of the demo suite: three samples, two seeds, two rows of a generator, one step and four frames each, real
 /// clips, metrics of videos and of sets.
-struct SweepFixture {
-    let workspace: Workspace
-    let plan: String
+package struct SweepFixture: Sendable {
+    package let workspace: Workspace
+    package let plan: String
 
-    static let text = """
+    package static let text = """
         name: small
         suites: [{ suite: demo, limit: 3 }]
         systems: consisti2v
@@ -18,29 +19,29 @@ struct SweepFixture {
         options: { steps: 1, frames: 4 }
         """
 
-    init(_ text: String = Self.text) throws {
+    package init(_ text: String = Self.text) throws {
         workspace = try Workspace()
         try workspace.write(text, to: "plan.yaml")
         plan = workspace.path("plan.yaml")
     }
 
-    func path(_ name: String) -> String { workspace.path(name) }
+    package func path(_ name: String) -> String { workspace.path(name) }
 
-    func sweep(_ out: String, _ more: [String] = []) throws -> ChildProcess {
+    package func sweep(_ out: String, _ more: [String] = []) throws -> ChildProcess {
         try Tool.run(["sweep", plan, "--out", path(out), "--threads", "1", "--quiet"] + more)
     }
 
-    func shard(_ position: Int, of count: Int, _ out: String) throws -> ChildProcess {
+    package func shard(_ position: Int, of count: Int, _ out: String) throws -> ChildProcess {
         try sweep(out, ["--shard", "\(position)/\(count)"])
     }
 
-    func merge(_ shards: [String], _ out: String) throws -> ChildProcess {
+    package func merge(_ shards: [String], _ out: String) throws -> ChildProcess {
         try Tool.run(
             ["merge", plan] + shards.map(path) + ["--out", path(out), "--threads", "1", "--quiet"])
     }
 
     /// Files of a report with their bytes; what is measured or dated is taken out of those that hold it.
-    static func report(_ folder: String) throws -> [String: Data] {
+    package static func report(_ folder: String) throws -> [String: Data] {
         var files: [String: Data] = [:]
         for name in try FileManager.default.subpathsOfDirectory(atPath: folder) {
             guard let bytes = FileManager.default.contents(atPath: "\(folder)/\(name)") else { continue }
@@ -65,6 +66,47 @@ struct SweepFixture {
             }
         }
         return files
+    }
+
+    /// One undisturbed sweep that the others are compared with.
+    package static let undisturbed = Swift.Result { try finished(text) }
+
+    /// Runs a plan and returns its folder, the contents of its store and the files of its report.
+    package static func finished(_ plan: String) throws -> (SweepFixture, [String], [String: Data]) {
+        let fixture = try SweepFixture(plan)
+        let result = try fixture.sweep("out")
+        guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
+        let out = fixture.path("out")
+        return (fixture, try DemoRun.contents(out), try SweepFixture.report(out + "/demo"))
+    }
+
+    /// The text of a report's file without the folders of its plan and its run, which stand in its commands.
+    package static func withoutPath(_ bytes: Data) -> String {
+        String(decoding: bytes, as: UTF8.self)
+            .replacing(#/i2vbench sweep [^`"\n]*plan\.yaml'?/#, with: "i2vbench sweep")
+            .replacing(#/\\?\/[^:"'`&<>|\n]*\/out:/#, with: "out:")
+    }
+
+    /// Runs the plan in shards, merges them, and expects the rows and the report of `undisturbed`.
+    package static func expectTheUndisturbedResult(ofShards count: Int) throws {
+        let (_, contents, report) = try undisturbed.get()
+        let fixture = try SweepFixture()
+        for position in 1...count {
+            let result = try fixture.shard(position, of: count, "shard \(position)")
+            #expect(result.status == 0, "\(result.errors)")
+            #expect(result.output.hasPrefix("shard \(position)/\(count): "))
+            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/demo")))
+        }
+        let result = try fixture.merge((1...count).map { "shard \($0)" }, "out")
+        #expect(result.status == 0, "\(result.errors)")
+        let out = fixture.path("out")
+        #expect(result.output.hasSuffix("/out/demo/report.md\n"))
+        #expect(try DemoRun.contents(out) == contents)
+        let merged = try SweepFixture.report(out + "/demo")
+        #expect(merged.keys.sorted() == report.keys.sorted())
+        for (name, bytes) in merged {
+            #expect(withoutPath(bytes) == withoutPath(report[name] ?? Data()), "\(name)")
+        }
     }
 
     private static let measured: Set = ["seconds", "seconds_per_video", "peak_memory", "date"]

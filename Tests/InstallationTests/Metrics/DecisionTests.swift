@@ -2,7 +2,6 @@ import Foundation
 import Metrics
 import Networks
 import Records
-import Statistics
 import Tensor
 import TestSupport
 import Testing
@@ -61,38 +60,6 @@ import Testing
                     width: golden.width, height: golden.height, frames: golden.frames, framesPerSecond: 8),
                 frames: [.raftFlow8: Tensor([golden.scores.count, 2], rows)])
             #expect(try DynamicDegree(.binary).checkedScore(clip).value == (golden.moving ? 1 : 0))
-        }
-    }
-
-    /// Pairs are looked at until the answer is certain; the rest, whatever it is, must not change it.
-    @Test func motionIsDecidedAsSoonAsItIsCertain() throws {
-        var random = SplitMix64(seed: 7)
-        for frames in 2...40 {
-            for share in [0.0, 0.2, 0.3, 1] {
-                let rows: [Float] = (1..<frames).flatMap { _ in
-                    [Double.random(in: 0..<1, using: &random) < share ? 9 : 1, 0] as [Float]
-                }
-                func value(_ rows: [Float]) throws -> Double {
-                    try DynamicDegree(.binary).checkedScore(
-                        ClipFeatures(
-                            sampleID: "clip",
-                            metadata: VideoMetadata(
-                                width: 256, height: 256, frames: frames, framesPerSecond: 8),
-                            frames: [.raftMotion8: Tensor([rows.count / 2, 2], rows)])
-                    ).value
-                }
-                func open(_ seen: Int) -> Int {
-                    DynamicDegree.openPairs(
-                        after: (0..<seen).map { Double(rows[2 * $0]) }, of: frames - 1, threshold: 6)
-                }
-                let needed = (0..<frames).first { open($0) == 0 } ?? frames
-                #expect(needed >= 1 && needed < frames, "\(frames) frames")
-                #expect(
-                    try value(Array(rows.prefix(2 * needed))) == value(rows), "\(frames) frames, \(share)")
-                // One pair fewer leaves it open.
-                if needed > 1 { #expect(open(needed - 1) == 1) }
-                if share == 1, frames > 4 { #expect(needed == DynamicDegree.requiredPairs(frames: frames)) }
-            }
         }
     }
 
@@ -160,5 +127,39 @@ import Testing
     @Test func textSurvivesAsFeatures() {
         let lines = ["", "naïve café 🐈", "teddy bear\ncat"]
         #expect(FeatureText.decode(FeatureText.encode(lines)) == lines)
+    }
+
+    /// The decisions of VBench's code.
+    private struct Decisions: Decodable {
+        struct Case: Decodable {
+            let name: String
+            let height: Int
+            let width: Int
+            let displacement: [[Double]]
+            let labels: [String]
+        }
+
+        let cases: [Case]
+        /// Names of files, and the movement that each asks for.
+        let types: [[String?]]
+    }
+
+    @Test func cameraMotionIsDecidedLikeTheReference() throws {
+        let golden = try GoldenFile(parity: "cotracker2/classification.safetensors")
+        let decisions = try Parity.json("cotracker2/classification.json", as: Decisions.self)
+        let (first, last) = (golden.tensor("first"), golden.tensor("last"))
+        #expect(decisions.cases.count == first.shape[0])
+        for (index, item) in decisions.cases.enumerated() {
+            let motion = CameraMotion(
+                from: first[index..<index + 1].reshaped([100, 2]),
+                to: last[index..<index + 1].reshaped([100, 2]), height: item.height, width: item.width)
+            #expect(motion.displacements == item.displacement.map { SIMD2($0[0], $0[1]) }, "\(item.name)")
+            let labels = motion.movements.map(\.rawValue).sorted()
+            #expect((labels.isEmpty ? ["None"] : labels) == item.labels, "\(item.name)")
+        }
+        for type in decisions.types {
+            let name = try #require(type[0])
+            #expect(CameraMovement(requestedBy: name)?.rawValue == type[1], "\(name)")
+        }
     }
 }

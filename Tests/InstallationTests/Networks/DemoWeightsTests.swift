@@ -12,8 +12,7 @@ private struct DemoGolden {
     let file: GoldenFile
 
     init(_ network: String) throws {
-        let name = "Fixtures/demo_\(network).safetensors"
-        file = try GoldenFile(path: Bundle.module.bundleURL.appendingPathComponent(name).path)
+        file = try GoldenFile(parity: "demo/\(network).safetensors")
     }
 
     /// Frames `[N, H, W, 3]` or clips `[N, F, H, W, 3]`, one list for each N.
