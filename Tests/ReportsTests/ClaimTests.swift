@@ -1,6 +1,7 @@
 import Foundation
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 /// Plants a truth in scores with normal noise, and checks the claims of the page.
@@ -41,22 +42,27 @@ import Testing
         }
     }
 
-    @Test func noiseRarelyMakesAClaimAndAnEffectLeadsThePage() throws {
-        let designs = [
-            Self.pair, Self.chain, VerdictContent.variants(Ablation.factorialRows),
-            FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2]),
-            (1...9).map { System(id: "step_\($0)00") },
-        ]
-        let metrics = [Self.subject, "clipsim", "motion_smoothness"]
-        let falsePages = try (0..<100).count { seed in
-            try page(planted(designs[seed % 5], metrics: metrics, samples: 12, seed: seed)).claims.contains(
-                where: \.assertsDifference)
-        }
-        #expect(falsePages <= 9)
+    private static let designs = [
+        pair, chain, VerdictContent.variants(Ablation.factorialRows),
+        FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2]),
+        (1...9).map { System(id: "step_\($0)00") },
+    ]
+    private static let threeMetrics = [subject, "clipsim", "motion_smoothness"]
 
+    /// The promise is at most 5 % of pages. These seeds give 3.6 %, and it takes 500 pages to tell that from twice as many.
+    @Test(.slow) func noiseRarelyMakesAClaim() throws {
+        let falsePages = try (0..<500).count { seed in
+            let content = planted(Self.designs[seed % 5], metrics: Self.threeMetrics, samples: 12, seed: seed)
+            return try page(content).claims.contains(where: \.assertsDifference)
+        }
+        #expect(falsePages <= 25)
+    }
+
+    @Test func anEffectLeadsThePage() throws {
         let found = try (0..<10).count { seed in
-            let winner = designs[seed % 5][1].id
-            let content = planted(designs[seed % 5], metrics: metrics, seed: seed) { system, metric, _ in
+            let winner = Self.designs[seed % 5][1].id
+            let content = planted(Self.designs[seed % 5], metrics: Self.threeMetrics, seed: seed) {
+                system, metric, _ in
                 system.id == winner && metric == 0 ? 0.8 : 0
             }
             return try page(content).claims.contains {
