@@ -28,51 +28,109 @@ struct Palette {
         var mean: SIMD3<Double> { sum / count }
     }
 
+    /// Neighbours in the array of all cells.
     private struct Box {
-        let cells: [Cell]
+        let range: Range<Int>
         let mean: SIMD3<Double>
         /// The sum of squared distances from the mean, in each channel.
         let error: SIMD3<Double>
 
-        init(_ cells: [Cell]) {
-            self.cells = cells
-            let mean = cells.reduce(SIMD3<Double>.zero) { $0 + $1.sum } / cells.reduce(0) { $0 + $1.count }
-            self.mean = mean
-            error = cells.reduce(.zero) { $0 + ($1.mean - mean) * ($1.mean - mean) * $1.count }
+        init(_ range: Range<Int>, of cells: [Cell]) {
+            self.range = range
+            var sum = SIMD3<Double>.zero
+            var count = 0.0
+            for position in range {
+                sum += cells[position].sum
+                count += cells[position].count
+            }
+            mean = sum / count
+            var error = SIMD3<Double>.zero
+            for position in range {
+                let distance = cells[position].mean - mean
+                error += distance * distance * cells[position].count
+            }
+            self.error = error
         }
     }
+
+    private static let cellCount = 1 << 18
 
     /// As `0xAARRGGBB`.
     private(set) var colours: [UInt32] = []
     /// The colour of each cell.
-    private var entries = [UInt8](repeating: 0, count: 1 << 18)
+    private var entries = [UInt8](repeating: 0, count: cellCount)
 
     init(_ images: [RGBImage]) {
-        var cells = entries.indices.map { Cell(index: $0) }
-        for image in images {
-            let pixels = image.pixels
-            for start in stride(from: 0, to: pixels.count, by: 3) {
-                let index = Self.cell(pixels[start], pixels[start + 1], pixels[start + 2])
-                cells[index].count += 1
-                cells[index].sum += SIMD3(
-                    Double(pixels[start]), Double(pixels[start + 1]), Double(pixels[start + 2]))
-            }
-        }
-        var boxes = [Box(cells.filter { $0.count > 0 })]
+        var cells = Self.occupiedCells(of: images)
+        var boxes = [Box(cells.indices, of: cells)]
+        var high: [Cell] = []
+        high.reserveCapacity(cells.count)
         while boxes.count < 256,
             let worst = boxes.indices.max(by: { boxes[$0].error.sum() < boxes[$1].error.sum() })
         {
             let box = boxes[worst]
             let channel = (0..<3).max { box.error[$0] < box.error[$1] } ?? 0
-            let low = box.cells.filter { $0.mean[channel] <= box.mean[channel] }
-            guard !low.isEmpty, low.count < box.cells.count else { break }
-            boxes[worst] = Box(low)
-            boxes.append(Box(box.cells.filter { $0.mean[channel] > box.mean[channel] }))
+            // Both halves keep their order, which the rounding of their errors depends on.
+            var middle = box.range.lowerBound
+            high.removeAll(keepingCapacity: true)
+            for position in box.range {
+                let cell = cells[position]
+                if cell.sum[channel] / cell.count <= box.mean[channel] {
+                    cells[middle] = cell
+                    middle += 1
+                } else {
+                    high.append(cell)
+                }
+            }
+            cells.replaceSubrange(middle..<box.range.upperBound, with: high)
+            guard !high.isEmpty, high.count < box.range.count else { break }
+            boxes[worst] = Box(box.range.lowerBound..<middle, of: cells)
+            boxes.append(Box(middle..<box.range.upperBound, of: cells))
         }
         for (entry, box) in boxes.enumerated() {
             let colour = SIMD3<UInt32>(box.mean.rounded(.toNearestOrEven))
             colours.append(0xFF00_0000 | colour.x << 16 | colour.y << 8 | colour.z)
-            for cell in box.cells { entries[cell.index] = UInt8(entry) }
+            for position in box.range { entries[cells[position].index] = UInt8(entry) }
+        }
+    }
+
+    /// The cells that have a pixel, in the order of their indices. Most pictures leave most cells empty.
+    private static func occupiedCells(of images: [RGBImage]) -> [Cell] {
+        var counts = [Int32](repeating: 0, count: cellCount)
+        forEachRun(in: images) { colour, length in counts[cell(colour.x, colour.y, colour.z)] += Int32(length)
+        }
+        var cells: [Cell] = []
+        cells.reserveCapacity(counts.count { $0 > 0 })
+        var positions = consume counts
+        for index in positions.indices where positions[index] > 0 {
+            cells.append(Cell(index: index, count: Double(positions[index])))
+            positions[index] = Int32(cells.count - 1)
+        }
+        forEachRun(in: images) { colour, length in
+            let values = SIMD3(Double(colour.x), Double(colour.y), Double(colour.z))
+            cells[Int(positions[cell(colour.x, colour.y, colour.z)])].sum += Double(length) * values
+        }
+        return cells
+    }
+
+    /// Visits runs of equal pixels, since backgrounds make up much of a picture.
+    @inline(__always)
+    private static func forEachRun(in images: [RGBImage], _ visit: (SIMD3<UInt8>, _ length: Int) -> Void) {
+        for image in images {
+            image.pixels.withUnsafeBufferPointer { pixels in
+                var start = 0
+                while start < pixels.count {
+                    var end = start + 3
+                    while end < pixels.count, pixels[end] == pixels[start],
+                        pixels[end + 1] == pixels[start + 1],
+                        pixels[end + 2] == pixels[start + 2]
+                    {
+                        end += 3
+                    }
+                    visit(SIMD3(pixels[start], pixels[start + 1], pixels[start + 2]), (end - start) / 3)
+                    start = end
+                }
+            }
         }
     }
 
