@@ -60,10 +60,27 @@ public struct DemoSuite: Suite {
 
     /// Hash of the definition, the samples and the pixels of every input image.
     public var hash: String {
+        get throws { try Self.bundledHashes[hashWithoutPixels] ?? renderedHash }
+    }
+
+    package var hashWithoutPixels: String {
+        get throws { try SuiteHash.digest(definition: definition, samples: samples, inputs: []) }
+    }
+
+    /// `hash`, by drawing every input image, which takes longer than a small run.
+    package var renderedHash: String {
         get throws {
-            var inputs: [String] = []
-            for sample in samples { inputs.append(SHA256.hex(of: try firstFrame(of: sample).pixels)) }
+            let inputs = try samples.map { SHA256.hex(of: try firstFrame(of: $0).pixels) }
             return try SuiteHash.digest(definition: definition, samples: samples, inputs: inputs)
         }
     }
+
+    /// The hashes of `demo` and `demo-56`, by `hashWithoutPixels`. Every machine draws the same bytes, and a test
+    /// compares these with `renderedHash`.
+    package static let bundledHashes: [String: String] = [
+        "1175f6b9024511caad0b51225cb70bc1affee376ac8d66c24cbd4160acaa0a13":
+            "9173165b0fc1dbe378fa52f8c94e61f61944fe3064e1b7c9efef89928bea3207",
+        "d173e294ea27bd612ae6395d453d96d2e5781fac497fa2cffa4508d670f3f5e1":
+            "598f730bc27232402cc2c652dba4d0fb266d1894da002ddd5dddb5e541e19c2f",
+    ]
 }

@@ -62,6 +62,13 @@ struct DemoSuiteTests {
         #expect(try DemoSuite(definition: definition).hash != suite.hash)
     }
 
+    @Test(arguments: ["demo", "demo-56"]) func bundledHashesAreThoseOfTheImages(id: String) throws {
+        let demo = try #require(try SuiteRegistry().suite(id) as? DemoSuite)
+        let key = try demo.hashWithoutPixels
+        let rendered = try demo.renderedHash
+        #expect(DemoSuite.bundledHashes[key] == rendered, "bundledHashes needs \"\(key)\": \"\(rendered)\"")
+    }
+
     @Test func captionsArePinned() {
         let captions = suite.samples.compactMap(\.prompt).joined(separator: "\n")
         #expect(
