@@ -14,11 +14,30 @@ static size_t weight_row(size_t panel, size_t lane, size_t n, int gated) {
     return column >= half ? n : lane < LINE ? column : half + column;
 }
 
+/* A panel of a linear layer in which every lane has a row. Nearly all weights of a transformer take this way. */
+static void pack_whole_panel(const float *weight, size_t n, size_t depth, int gated, size_t panel, float *to) {
+    /* Rows of 2^k numbers share their cache sets, so only a few are read at a time. */
+    enum { LANES = 4 };
+    for (size_t start = 0; start < depth; start += DEPTH_STEP) {
+        const size_t end = start + DEPTH_STEP < depth ? start + DEPTH_STEP : depth;
+        for (size_t lane = 0; lane < CK_PANEL; lane += LANES) {
+            const float *from = weight + weight_row(panel, lane, n, gated) * depth;
+            for (size_t c = start; c < end; c++) {
+                for (size_t i = 0; i < LANES; i++) to[c * CK_PANEL + lane + i] = from[i * depth + c];
+            }
+        }
+    }
+}
+
 void ck_pack_weights(const float *weight, size_t n, size_t channels, size_t taps, int gated, size_t first,
                      size_t last, float *panels) {
     const size_t depth = channels * taps;
     for (size_t panel = first; panel < last; panel++) {
         float *to = panels + panel * depth * CK_PANEL;
+        if (taps == 1 && weight_row(panel, CK_PANEL - 1, n, gated) < n) {
+            pack_whole_panel(weight, n, channels, gated, panel, to);
+            continue;
+        }
         /* A few channels at a time, so that the scattered stores stay in the nearest cache. */
         for (size_t start = 0; start < channels; start += DEPTH_STEP) {
             const size_t end = start + DEPTH_STEP < channels ? start + DEPTH_STEP : channels;

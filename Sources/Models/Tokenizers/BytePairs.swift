@@ -159,7 +159,7 @@ package struct BytePairVocabulary: Sendable {
 
 // Where vocabularies come from.
 extension BytePairVocabulary {
-    /// The vocabulary published with CLIP, included in this package.
+    /// The vocabulary published with CLIP. The included file ends with the last merge that CLIP uses.
     package static func embedded() throws -> BytePairVocabulary { try loadedEmbedded.get() }
 
     private static let loadedEmbedded = Result {
@@ -177,7 +177,8 @@ extension BytePairVocabulary {
         tokens += tokens.map { $0 + "</w>" }
         tokens += pairs.map { $0.left + $0.right }
         tokens += [Self.startOfText, Self.endOfText]
-        let ids = Dictionary(zip(tokens, Int32(0)...)) { _, later in later }
+        var ids = [String: Int32](minimumCapacity: tokens.count)
+        for (id, token) in tokens.enumerated() { ids[token] = Int32(id) }
         try self.init(ids: ids, pairs: pairs, file: path)
     }
 
@@ -199,13 +200,15 @@ extension BytePairVocabulary {
         let lines = try Array(
             TextLines.bytes(file).lazy.filter { !$0.isEmpty }.dropFirst().prefix(mergeCount))
         let pairs = try lines.map { line in
-            let symbols = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
-            guard symbols.count == 2, !symbols[0].isEmpty, !symbols[1].isEmpty else {
+            let space = UInt8(ascii: " ")
+            let left = line.prefix { $0 != space }
+            let right = line.dropFirst(left.count + 1)
+            guard !left.isEmpty, !right.isEmpty, !right.contains(space) else {
                 throw TokenizerError.vocabulary(
                     file: file, expected: "merges of two symbols",
                     found: "the line \"\(String(line: line).prefix(60))\"")
             }
-            return (left: String(line: symbols[0]), right: String(line: symbols[1]))
+            return (left: String(line: left), right: String(line: right))
         }
         guard !pairs.isEmpty else {
             throw TokenizerError.vocabulary(file: file, expected: "a line for every merge", found: "none")

@@ -134,7 +134,7 @@ public struct WordPieceVocabulary: Sendable {
     /// - Parameter file: origin of the pieces, for error messages.
     /// - Throws: `TokenizerError.vocabulary` if a piece occurs twice or a required piece is missing.
     package init(pieces: [String], file: String) throws {
-        var ids: [ArraySlice<UInt8>: Int32] = [:]
+        var ids = [ArraySlice<UInt8>: Int32](minimumCapacity: pieces.count)
         for (id, piece) in pieces.enumerated() {
             guard ids.updateValue(Int32(id), forKey: Array(piece.utf8)[...]) == nil else {
                 throw TokenizerError.vocabulary(

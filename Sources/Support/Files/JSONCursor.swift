@@ -28,8 +28,8 @@ package struct JSONCursor {
         return position < bytes.count ? bytes[position] : nil
     }
 
-    private mutating func take(_ mark: Character) -> Bool {
-        guard next() == mark.asciiValue else { return false }
+    private mutating func take(_ mark: Unicode.Scalar) -> Bool {
+        guard next() == UInt8(ascii: mark) else { return false }
         position += 1
         return true
     }
@@ -78,7 +78,7 @@ package struct JSONCursor {
 
     /// What stands between two marks, with commas in between.
     package mutating func items(
-        _ open: Character, _ close: Character, _ item: (inout JSONCursor) throws -> Void
+        _ open: Unicode.Scalar, _ close: Unicode.Scalar, _ item: (inout JSONCursor) throws -> Void
     ) throws {
         guard take(open) else { throw fault("“\(open)”") }
         if take(close) { return }
@@ -91,8 +91,10 @@ package struct JSONCursor {
         _ = next()
         let text = String(
             decoding: bytes[position...].prefix { byte in
-                let letter = Character(Unicode.Scalar(byte))
-                return "+-.E".contains(letter) || ("a"..."z").contains(letter) || ("0"..."9").contains(letter)
+                switch Unicode.Scalar(byte) {
+                case "+", "-", ".", "E", "a"..."z", "0"..."9": true
+                default: false
+                }
             }, as: UTF8.self)
         let isNumber = text.first.map { $0 == "-" || $0.isNumber } == true && Double(text) != nil
         guard isNumber || ["null", "true", "false"].contains(text) else { throw fault("a value") }
