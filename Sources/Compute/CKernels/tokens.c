@@ -9,8 +9,15 @@ double ck_exponential_sum(const float *logits, size_t count, size_t without, flo
         if (i != without && logits[i] > top) top = logits[i];
     }
     double sum = 0;
+    /* In a small checkpoint, all tokens that it was not trained on have one logit. */
+    float previous = NAN, term = 0;
     for (size_t i = 0; i < count; i++) {
-        if (i != without) sum += expf(logits[i] - top);
+        if (i == without) continue;
+        if (logits[i] != previous) {
+            previous = logits[i];
+            term = expf(previous - top);
+        }
+        sum += term;
     }
     *highest = top;
     return sum;

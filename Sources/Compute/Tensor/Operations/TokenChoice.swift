@@ -19,6 +19,14 @@ extension Tensor {
         return (highest, log(sum))
     }
 
+    /// The columns of a row whose logits stand for a probability above `threshold`, ascending.
+    package func columns(ofRow row: Int, withSigmoidAbove threshold: Double) -> [Int] {
+        withExtendedLifetime(self) {
+            let logits = UnsafeBufferPointer(start: pointer + row * width, count: width)
+            return logits.indices.filter { 1 / (1 + exp(-Double(logits[$0]))) > threshold }
+        }
+    }
+
     /// The `count` tokens of a row with the highest score, best first; of equal ones the lower token comes first.
     ///
     /// score = logit − highest − normalizer + start, rounded to Float after each step, since that decides between

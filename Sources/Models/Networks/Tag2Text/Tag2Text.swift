@@ -130,10 +130,7 @@ public struct Tag2Text: Network {
     package func tags(_ logits: Tensor) -> [[Int]] {
         let deleted = Set(config.deletedTags)
         return (0..<logits.shape[0]).map { row in
-            (0..<logits.width).filter { tag in
-                let logit = Double(logits.pointer[row * logits.width + tag])
-                return 1 / (1 + exp(-logit)) > config.threshold && !deleted.contains(tag)
-            }
+            logits.columns(ofRow: row, withSigmoidAbove: config.threshold).filter { !deleted.contains($0) }
         }
     }
 
