@@ -256,8 +256,10 @@ struct LaTeXTable {
 extension String {
     /// Width in ems: digits and most letters take half of one, capitals and symbols more.
     fileprivate var ems: Double {
-        reduce(0) { $0 + ($1.isUppercase || "mw%&±×→↑↓−".contains($1) ? 0.78 : 0.5) }
+        reduce(0) { $0 + ($1.isUppercase || Self.wideCharacters.contains($1) ? 0.78 : 0.5) }
     }
+
+    private static let wideCharacters = Set<Character>("mw%&±×→↑↓−")
 }
 
 extension Span {

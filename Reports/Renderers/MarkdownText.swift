@@ -9,6 +9,7 @@ enum MarkdownText {
     /// - Parameter also: characters that have a meaning where the text is used, such as `|` in a table.
     static func escaped(_ text: String, also: String = "") -> String {
         let scalars = Array(singleLine(text).unicodeScalars)
+        let further = Set(also.unicodeScalars)
         func isLetterOrDigit(at index: Int) -> Bool {
             guard scalars.indices.contains(index) else { return false }
             let character = Character(scalars[index])
@@ -26,7 +27,7 @@ enum MarkdownText {
                 case "^": index > 0 && scalars[index - 1] == "["
                 case "<": scalars.dropFirst(index + 1).first != " "
                 case "&": scalars[index...].prefix { $0 != " " }.contains(";")
-                default: also.unicodeScalars.contains(scalar)
+                default: further.contains(scalar)
                 }
             if isMarkup { escaped.append("\\") }
             escaped.append(scalar)
