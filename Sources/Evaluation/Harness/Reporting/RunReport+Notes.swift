@@ -205,8 +205,11 @@ extension RunReport {
         guard all || plan.reportSettings?.omitsPublished != true else { return nil }
         var tables: [String] = []
         let ablation = PublishedResults.TableID.ablation
-        let isOnPapersSuite = PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
-        if all || isOnPapersSuite, plan.systems.count(where: { $0.toggles != nil }) > 1 {
+        // The tables are read only if they may be needed.
+        var isOnPapersSuite: Bool {
+            PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
+        }
+        if plan.systems.count(where: { $0.toggles != nil }) > 1, all || isOnPapersSuite {
             tables.append(ablation)
         }
         if plan.suite.id == PublishedResults.TableID.vbenchSuite {
