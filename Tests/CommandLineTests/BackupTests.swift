@@ -15,8 +15,7 @@ struct BackupTests {
 
     private func write(_ name: String, limit: Int, metrics: String = "flicker") throws {
         try workspace.write(
-            "{ suites: [{ suite: demo, limit: \(limit) }], systems: consisti2v, metrics: [\(metrics)], "
-                + "options: { steps: 1 } }", to: name)
+            "{ suites: [{ suite: demo, limit: \(limit) }], systems: still, metrics: [\(metrics)] }", to: name)
     }
 
     @discardableResult

@@ -100,9 +100,8 @@ struct DatabaseTests {
                 suites:
                   - {suite: demo, name: one, limit: \(limit)}
                   - {suite: demo, name: two, limit: 3}
-                systems: [consisti2v]
-                weights: demo
-                options: {steps: 1}
+                systems: [still]
+                options: {frames: 4}
                 metrics: [\(Self.flicker)]
                 """, to: "plan.yaml")
             try project.run(["sweep", "plan.yaml", "--out", "out"])

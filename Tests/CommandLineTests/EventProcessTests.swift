@@ -170,9 +170,8 @@ struct EventProcessTests {
         try project.write(
             """
             suites: [{ suite: demo, limit: 2 }]
-            systems: [consisti2v]
+            systems: [still]
             metrics: [temporal_flickering]
-            options: { steps: 1 }
             """, to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "whole"])
         for shard in 1...2 {

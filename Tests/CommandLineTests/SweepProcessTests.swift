@@ -10,7 +10,7 @@ struct SweepProcessTests {
     @Test("A report is written again where it would differ, or where a part of it is gone")
     func rewriting() throws {
         let fixture = try SweepFixture(
-            "{ suites: [{ suite: demo, name: a b, limit: 1 }], systems: consisti2v, metrics: clipsim, options: { steps: 1 } }"
+            "{ suites: [{ suite: demo, name: a b, limit: 1 }], systems: still, metrics: flicker }"
         )
         func isRewritten(_ options: [String] = []) throws -> Bool {
             let before = FileStamp(path: fixture.path("out/a b/report.md"))

@@ -12,9 +12,9 @@ struct SystemLibraryTests {
         fixture = try SweepFixture(
             """
             suites: [{ suite: demo, limit: 2 }]
-            systems: consisti2v
+            systems: still
             metrics: [temporal_flickering]
-            options: { steps: 1, frames: 4 }
+            options: { frames: 4 }
             """)
     }
 
