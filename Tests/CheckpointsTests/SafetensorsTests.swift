@@ -34,6 +34,24 @@ struct SafetensorsTests {
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.url.path) == ["all.safetensors"])
     }
 
+    /// A training job may save a checkpoint again between the planning of a sweep and the loading of its network.
+    @Test func otherWeightsAreNeverReadThroughAnOpenFile() throws {
+        let folder = try ScratchFolder()
+        for (name, value) in [("replaced", Float(1)), ("overwritten", 1), ("new", 2)] {
+            try SafetensorsWriter.write([SafetensorsEntry("w", Tensor([1], [value]))], to: folder.path(name))
+            try FileManager.default.setAttributes(
+                [.modificationDate: Date() - 60], ofItemAtPath: folder.path(name))
+        }
+        let replaced = try Checkpoint.open(folder.path("replaced"))
+        let overwritten = try Checkpoint.open(folder.path("overwritten"))
+        let new = try Data(contentsOf: URL(fileURLWithPath: folder.path("new")))
+        try new.write(to: URL(fileURLWithPath: folder.path("replaced")), options: .atomic)
+        try FileHandle(forWritingTo: URL(fileURLWithPath: folder.path("overwritten"))).write(contentsOf: new)
+
+        #expect(try replaced.tensor("w").values == [1])
+        #expect(throws: CheckpointError.self) { try overwritten.tensor("w") }
+    }
+
     @Test func theOrderOfEntriesDoesNotChangeTheBytes() throws {
         let folder = try ScratchFolder()
         try SafetensorsWriter.write(Self.entries, to: folder.path("1"))

@@ -117,3 +117,14 @@ extension CheckpointError {
         self = .unwritable(file: failure.path, reason: "\(failure.reason). \(advice)")
     }
 }
+
+extension CheckpointError {
+    /// The file no longer holds the weights that results would be stored under.
+    package static func changed(file: String) -> CheckpointError {
+        .unreadable(
+            file: file,
+            reason:
+                "it has changed since this command began. Use a copy that nothing writes to, and run the command again."
+        )
+    }
+}

@@ -127,7 +127,7 @@ struct MappedRegion: ByteRegion {
     var count: Int { range.count }
 
     func withBytes<Result>(_ body: (UnsafeRawBufferPointer) throws -> Result) throws -> Result {
-        try withExtendedLifetime(file) { try body(UnsafeRawBufferPointer(rebasing: file.bytes[range])) }
+        try file.reading { try body(UnsafeRawBufferPointer(rebasing: file.bytes[range])) }
     }
 
     func release() { file.release(range) }
@@ -154,6 +154,8 @@ final class MappedFile: @unchecked Sendable {
     let bytes: UnsafeRawBufferPointer
     let stamp: FileStamp
     private let memory: Memory
+    /// Of the file when it was opened.
+    private let status: stat
 
     private enum Memory {
         case mapping
@@ -184,6 +186,7 @@ final class MappedFile: @unchecked Sendable {
         }
         bytes = UnsafeRawBufferPointer(start: base, count: count)
         stamp = FileStamp(path: path, status)
+        self.status = status
         memory = .mapping
     }
 
@@ -192,6 +195,7 @@ final class MappedFile: @unchecked Sendable {
     init(_ entry: ZipArchive.Entry, of archive: MappedArchive) throws {
         path = archive.file.path + "/" + entry.name
         stamp = archive.file.stamp
+        status = archive.file.status
         let region = try archive.region(entry)
         if entry.isStored {
             try region.withBytes { _ in }
@@ -213,6 +217,28 @@ final class MappedFile: @unchecked Sendable {
     }
 
     var count: Int { bytes.count }
+
+    /// Runs `body`, which reads `bytes`. A file that is overwritten in place changes under its mapping, and its weights would be
+    /// used under the hash of the old ones. One that is replaced or deleted stays as it was.
+    ///
+    /// - Throws: `CheckpointError.unreadable` if it has changed.
+    func reading<Result>(_ body: () throws -> Result) throws -> Result {
+        try requireUnchanged()
+        let result = try body()
+        try requireUnchanged()
+        return result
+    }
+
+    private func requireUnchanged() throws {
+        var now = stat()
+        guard stat(stamp.path, &now) == 0, now.st_dev == status.st_dev, now.st_ino == status.st_ino else {
+            return
+        }
+        let hasSameTime =
+            now.st_mtim.tv_sec == status.st_mtim.tv_sec && now.st_mtim.tv_nsec == status.st_mtim.tv_nsec
+        guard now.st_size != status.st_size || !hasSameTime else { return }
+        throw CheckpointError.changed(file: stamp.path)
+    }
 
     /// Copies bytes from a place on, as far as there are any.
     @Sendable

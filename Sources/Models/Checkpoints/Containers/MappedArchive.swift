@@ -60,7 +60,7 @@ final class ZipRegion: ByteRegion {
     var count: Int { entry.size - skipped }
 
     func withBytes<Result>(_ body: (UnsafeRawBufferPointer) throws -> Result) throws -> Result {
-        try withExtendedLifetime(archive) {
+        try archive.file.reading {
             guard entry.isStored else {
                 let inflated = try inflated()
                 defer { inflated.deallocate() }
