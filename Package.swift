@@ -141,7 +141,7 @@ let package = Package(
         module("Accelerator", ["Tensor", "CONNXRuntime"]),
         module("Hashing", ["COpenSSL"]),
         module(
-            "Workers", path: "Sources/Models/Generators/External", ["Files", "Hashing", "Tensor"],
+            "Workers", path: "Sources/Models/Generators/External", ["Records", "Files", "Hashing", "Tensor"],
             resources: [.copy("adapters")]),
         module("Files", ["CZlib"]),
         module("Records", ["Hashing"]),

@@ -2,6 +2,8 @@ import Files
 import Foundation
 import Hashing
 import Media
+import Records
+import Synchronization
 import Workers
 
 /// A program of the user's as a metric: it gets the video, the input image and the prompt, and answers a number.
@@ -11,13 +13,30 @@ package final class ExternalJudge: Metric {
     package let descriptor: MetricDescriptor
     /// What values depend on, as weights do for other metrics.
     package let component: NetworkWeights
+    package let code: ProgramCode
     private let worker: Worker
+    private let streak = Mutex(Streak())
+
+    /// The failures since the last score. A video that has failed before does not count, so a repeated command gets past it.
+    private struct Streak {
+        var crashes = 0
+        var errors = 0
+        var hasScored = false
+        /// Why it cannot go on in this command.
+        var change: WorkerError?
+
+        var isGivenUp: Bool { crashes >= (hasScored ? 20 : 5) }
+        /// Many errors in a row are rather the videos' fault, and loading a model for each would take hours.
+        var isWorthRestart: Bool { errors < 20 || errors % 20 == 0 }
+    }
 
     /// - Parameters:
     ///   - name: what chooses the judge on the command line.
-    ///   - timeLimit: seconds that the program may take for a video.
+    ///   - timeLimit: seconds that the program may be silent while it scores a video.
     /// - Throws: `WorkerError` for a program that does not start or describe itself as a judge.
-    package init(_ program: WorkerProgram, named name: String, timeLimit: Double) throws {
+    package init(_ program: WorkerProgram, named name: String, timeLimit: Double, history: ProgramHistory)
+        throws
+    {
         worker = try Worker(program, timeLimit: timeLimit)
         let about = worker.description
         func wrong(_ expected: String, _ found: String) -> WorkerError {
@@ -50,24 +69,58 @@ package final class ExternalJudge: Metric {
             unit: about.unit ?? "1", range: ends[0]...ends[1], direction: direction, inputs: inputs,
             features: [],
             source: "an external program: \(program.name)", scale: 1, decimals: 2)
-        let files = try OptionFiles(of: worker)
-        component = Self.component(of: worker, settings: files.settings)
+        let files = worker.optionFiles
+        code = history.code(of: worker, with: Self.settings(of: worker))
+        worker.code = code
+        let options = code.settings.filter { $0.key.hasPrefix(Self.optionPrefix) }.map {
+            (String($0.key.dropFirst(Self.optionPrefix.count)), $0.value)
+        }
+        component = Self.component(of: worker, revision: code.revision, options: Dictionary(options) { $1 })
         descriptor.info.program = name
-        descriptor.info.files = Self.watchedFiles(of: worker, named: name, files)
+        descriptor.info.files = Self.watchedFiles(of: worker, named: name)
         if !files.paths.isEmpty {
-            let former = Self.component(of: worker, settings: files.settings.merging(files.paths) { $1 })
+            let former = Self.component(
+                of: worker, revision: code.revision, options: files.settings.merging(files.paths) { $1 })
             descriptor.info.formerComponent = MetricInfo.FormerComponent(
                 former, filesChanged: files.lastChange)
         }
         self.descriptor = descriptor
     }
 
-    private static func component(of worker: Worker, settings: [String: String]) -> NetworkWeights {
+    /// Keeps options apart from the fields of the description.
+    private static let optionPrefix = "option "
+
+    private static func settings(of worker: Worker) -> ProgramHistory.Settings {
+        let about = worker.description
+        let files = worker.optionFiles
+        var settings = ProgramHistory.Settings(["name": about.name])
+        settings.values["metric"] = id(about.name)
+        settings.values["version"] = about.version?.text
+        settings.values["weights"] = about.weights
+        for (name, value) in files.settings {
+            settings.values[optionPrefix + name] = value
+            if worker.options[name] == about.defaultValue(of: name) {
+                settings.defaults.insert(optionPrefix + name)
+            }
+        }
+        // Earlier versions recorded only the hash of all this.
+        settings.former = [files.settings, files.settings.merging(files.paths) { $1 }].map { options in
+            [
+                "metric": component(of: worker, revision: worker.program.sha256, options: options).weights
+                    .sha256
+            ]
+        }
+        return settings
+    }
+
+    private static func component(of worker: Worker, revision: String, options: [String: String])
+        -> NetworkWeights
+    {
         let program = worker.program
         let about = worker.description
         let essence =
-            [program.sha256, about.version?.text ?? "", about.weights ?? ""]
-            + settings.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+            [revision, about.version?.text ?? "", about.weights ?? ""]
+            + options.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         return NetworkWeights(
             extractor: program.name, version: about.protocol,
             weights: WeightIdentity(
@@ -75,16 +128,18 @@ package final class ExternalJudge: Metric {
                 sha256: SHA256.hex(of: essence.joined(separator: "\n").utf8)))
     }
 
-    /// Its program, its file of settings, the modules that it lists and the files that its options name.
-    private static func watchedFiles(of worker: Worker, named name: String, _ options: OptionFiles)
-        -> [WatchedFile]
-    {
-        var hashes = options.hashes
-        for path in [worker.program.path, name] + (worker.description.files ?? [])
-        where PathKind(at: path) == .file {
+    /// Its program, its file of settings and the files that its options name. `code` has what it imports.
+    private static func watchedFiles(of worker: Worker, named name: String) -> [WatchedFile] {
+        var hashes = worker.optionFiles.hashes
+        for path in [worker.program.path, name] where PathKind(at: path) == .file {
             hashes[URL(fileURLWithPath: path).standardizedFileURL.path] = try? SHA256.hex(ofFile: path)
         }
         return hashes.sorted { $0.key < $1.key }.map { WatchedFile(path: $0.key, sha256: $0.value) }
+    }
+
+    /// What the user and the readers of a report should know of its scores.
+    package var warnings: [String] {
+        (worker.description.warnings ?? []).map { "\(worker.description.name): \($0)" }
     }
 
     /// `Motion quality` as `motion_quality@external`.
@@ -117,11 +172,18 @@ package final class ExternalJudge: Metric {
     ///   - video: path of the file.
     ///   - image: the input image, if there is one.
     ///   - folder: holds pictures on their way; the program's messages stay in `logs` beside it.
+    ///   - hasFailedBefore: whether an earlier command got no score for this video.
     ///   - check: called several times a second; what it throws ends the program.
     /// - Throws: `WorkerError` without a number in the range.
     package func score(
-        video: String, image: RGBImage?, prompt: String?, folder: String, check: () throws -> Void
+        video: String, image: RGBImage?, prompt: String?, folder: String, hasFailedBefore: Bool,
+        check: () throws -> Void
     ) throws -> VideoScore {
+        let streak = streak.withLock { $0 }
+        if let change = streak.change { throw change }
+        guard !streak.isGivenUp else {
+            throw WorkerError.givenUp(worker: worker.description.name, failures: streak.crashes)
+        }
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         let scratch = try PartialFile(for: "\(folder)/judge", isFolder: true)
         var line = Line(video: video, prompt: prompt, options: worker.options)
@@ -134,7 +196,10 @@ package final class ExternalJudge: Metric {
             line.pictures = try Self.pictures(of: video, count: count, in: scratch.path)
         }
         worker.log = "\(folder)/\(worker.program.name).log"
-        let answer = try worker.answer(line, check: check)
+        var request = Worker.Request(sample: video) { [line] in line }
+        request.isWorthRestart = streak.isWorthRestart
+        defer { withExtendedLifetime(scratch) {} }
+        let answer = try ask(request, isKnownToFail: hasFailedBefore, check)
         let (name, range) = (worker.description.name, descriptor.range)
         guard let value = answer.value else {
             throw WorkerError.wrongValue(worker: name, expected: "a number as “value”", found: "none")
@@ -144,6 +209,25 @@ package final class ExternalJudge: Metric {
                 worker: name, expected: "\(range.lowerBound) to \(range.upperBound)", found: "\(value)")
         }
         return VideoScore(value: value, parts: answer.parts)
+    }
+
+    private func ask(_ request: Worker.Request, isKnownToFail: Bool, _ check: () throws -> Void) throws
+        -> Worker.Answer
+    {
+        do {
+            let answer = try worker.answer(request, check: check)
+            streak.withLock { $0 = Streak(hasScored: true) }
+            return answer
+        } catch let error as WorkerError {
+            streak.withLock { streak in
+                switch error {
+                case .changed: streak.change = error
+                case .refused: streak.errors += 1
+                default: if !isKnownToFail { streak.crashes += 1 }
+                }
+            }
+            throw error
+        }
     }
 
     /// Writes frames, evenly spaced and with the first and the last, as PNG files.

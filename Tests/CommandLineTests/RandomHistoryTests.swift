@@ -1,5 +1,6 @@
 import Foundation
 import Statistics
+import Store
 import TestSupport
 import Testing
 
@@ -146,7 +147,7 @@ private final class ScoringHistory {
 private final class SweepHistory {
     enum Edit: CaseIterable {
         case addSeed, addSample, changePrompt, replaceCheckpoint, replaceReference, conditioningFrames
-        case addLevel
+        case addLevel, editModule, editLoadedModule, editDuringSweep, crashingSamples
     }
 
     /// What a generated video depends on.
@@ -167,6 +168,8 @@ private final class SweepHistory {
     private var conditioningFrames = 1
     /// The checkpoints of the model `old`; several are a factor.
     private var levels = ["old"]
+    /// The values in the module that the script imports, and in the one that it imports for its first video.
+    private var modules = ["net": 0, "decoder": 0]
     /// The videos in the results folder. Shards do not look there.
     private var merged: Set<Video> = []
 
@@ -184,7 +187,20 @@ private final class SweepHistory {
     }
 
     /// A text for each variant of the plan, which changes whenever its videos do.
-    private var variants: [String] { [checkpoint] + levels }
+    private var variants: [String] {
+        ([checkpoint] + levels).map { "\($0) \(modules.sorted { $0.key < $1.key })" }
+    }
+
+    /// It runs the code in `fault.txt` before each video, if there is any.
+    private static let model = Project.generator.replacing("import random", with: "import os, random, net")
+        .replacing("{request['seed']}", with: "{request['seed']} {net.VALUE} {decoder.VALUE}")
+        .replacing(
+            "def make(request):",
+            with: """
+                def make(request):
+                    import decoder
+                    if os.path.exists("fault.txt"): exec(open("fault.txt").read())
+                """)
 
     private var videos: Set<Video> {
         var videos: Set<Video> = []
@@ -201,7 +217,7 @@ private final class SweepHistory {
     init(seed: UInt64) throws {
         project = try Project()
         random = SplitMix64(seed: seed)
-        try project.write(Project.generator, to: "model.py")
+        try project.write(Self.model, to: "model.py")
         try project.write("old", to: "old.ckpt")
         for _ in 0..<2 { try addSample() }
     }
@@ -230,7 +246,43 @@ private final class SweepHistory {
         case .addLevel:
             levels.append("older")
             try project.write("older", to: "older.ckpt")
+        case .editModule: modules["net"] = 1
+        case .editLoadedModule: modules["decoder"] = 1
+        case .editDuringSweep:
+            // The files are written again before the next command, as by a user who undoes the edit.
+            checkpoint = "trained"
+            let file = try #require(["new.ckpt", "net.py", "decoder.py"].randomElement(using: &random))
+            try addSample()
+            try sweep(withFault: "open('\(file)', 'w').write('VALUE = 9')")
+        case .crashingSamples:
+            try addSample()
+            try addSample()
+            try sweep(withFault: "if request['prompt'] == '\(prompts.count - 1) balls': os._exit(1)")
         }
+    }
+
+    /// A sweep that cannot finish. Whatever it stores has to be right, which the next check shows.
+    private func sweep(withFault fault: String) throws {
+        try writeInputs()
+        try project.write(fault, to: "fault.txt")
+        try project.run(["sweep", "plan.yaml", "--out", "out", "--threads", "1"], status: 2)
+        try FileManager.default.removeItem(atPath: project.path("fault.txt"))
+        _ = project.takeCalls()
+        let stored = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
+        let run = try #require(try stored.lastExperiment()?.suites[0].run)
+        for unit in try stored.units(run: run) where unit.status == .finished {
+            let prompt = try #require(prompts[unit.sample])
+            merged.insert(
+                Video(variant: variants[unit.system], seed: unit.seed, sample: unit.sample, prompt: prompt))
+        }
+    }
+
+    private func writeInputs() throws {
+        let rows = prompts.map { "\($0),images/\($0).png,\($1),real/\($0).npy\n" }.sorted()
+        try project.write("id,image,prompt,reference\n" + rows.joined(), to: "samples.csv")
+        try project.write(checkpoint, to: "new.ckpt")
+        for (name, value) in modules { try project.write("VALUE = \(value)", to: "\(name).py") }
+        try project.write(plan, to: "plan.yaml")
     }
 
     private func addSample() throws {
@@ -242,10 +294,7 @@ private final class SweepHistory {
 
     private func check(isSharded: Bool, after history: [Edit]) throws {
         let context = Comment(rawValue: "\(isSharded ? "in shards" : "in one piece") after \(history)")
-        let rows = prompts.map { "\($0),images/\($0).png,\($1),real/\($0).npy\n" }.sorted()
-        try project.write("id,image,prompt,reference\n" + rows.joined(), to: "samples.csv")
-        try project.write(checkpoint, to: "new.ckpt")
-        try project.write(plan, to: "plan.yaml")
+        try writeInputs()
 
         if isSharded {
             let shards = (1...2).map { "shards/\(history.count)/\($0)" }

@@ -144,7 +144,9 @@ import Testing
             "run", "demo", "--limit", "6", "--generator", workspace.path("never"), "--metrics",
             "temporal_flickering", "--out", workspace.path("out"),
         ])
-        #expect(result.status == 2 && result.errors.contains("failed 4 times in a row"), "\(result.errors)")
+        #expect(
+            result.status == 2 && result.errors.contains("5 videos of Never failed in a row"),
+            "\(result.errors)")
     }
 
     @Test(arguments: [SIGINT, SIGKILL]) func noProcessIsLeftBehind(signal: Int32) throws {

@@ -110,7 +110,12 @@ public struct Evaluation: Sendable {
     /// Path of the store.
     public var storePath: String { context.storePath }
 
-    package var driver: EvaluationDriver { EvaluationDriver([.init(configuration)], context: context) }
+    package var driver: EvaluationDriver {
+        var context = context
+        // Scripts may have been edited since the last call.
+        context.programs = ExternalPrograms()
+        return EvaluationDriver([.init(configuration)], context: context)
+    }
 
     /// Resolves the plan and estimates its cost. Nothing is computed or written. The device may be another machine's.
     public func plan() throws -> (plan: ResolvedPlan, estimate: PlanEstimate) { try driver.planAsItIs() }

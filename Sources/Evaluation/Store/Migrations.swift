@@ -13,7 +13,7 @@ enum Migrations {
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
-        ("16-factors", factors),
+        ("16-factors", factors), ("17-sources", sources),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -32,7 +32,9 @@ enum Migrations {
             }
             // A view of the user's own may name tables that are made anew.
             try database.execute(sql: "PRAGMA legacy_alter_table = ON")
-            let tables = version == 0 ? [Schema.tables] : steps.dropFirst(version - firstVersion).map(\.1)
+            let tables =
+                version == 0
+                ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables + [Schema.views] { try database.execute(sql: change) }
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")

@@ -104,7 +104,8 @@ public struct RunUnit: Sendable, Hashable {
     /// Whether the system never had this video, which is no failure of a file.
     public var isAbsent = false
     /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
-    package var inputs: RecordedInputs?
+    /// Boxed, because it would be two thirds of a unit, and a run has several lists of all its units.
+    @Boxed package var inputs: RecordedInputs? = nil
 }
 
 /// The inputs of one video in one run, and the files that they were read from.

@@ -1,7 +1,7 @@
 // The views are the stable SQL interface that `docs/database.md` describes: their names and columns stay as they are.
 extension Schema {
     static let views =
-        [olderViews, experimentViews, runViews, resultViews, frameViews, settingsView].joined(
+        [olderViews, experimentViews, runViews, resultViews, frameViews, settingsView, programViews].joined(
             separator: "\n\n")
 
     /// The views that a store with this `user_version` has from this program. Any other is the user's.
@@ -17,6 +17,7 @@ extension Schema {
         return older + (version < 13 ? [] : newer) + (version < 14 ? [] : frameViewNames)
             + (version < 15 ? [] : ["variant_settings"])
             + (version < 16 ? [] : ["experiments", "experiment_suites"])
+            + (version < 18 ? [] : programViewNames)
     }
 
     private static let olderViews = """
@@ -30,7 +31,7 @@ extension Schema {
                      WHEN run.state = 'finished' THEN 'skipped' ELSE 'missing' END) AS status,
             coalesce(score.reason, video.reason, run_metric.reason) AS reason,
             run_metric.provenance AS metric_weights, generator.provenance AS generator_weights,
-            video.path, video.sha256
+            video.path, video.sha256, model_seed, model_seed31
         FROM run
         JOIN suite ON suite.id = run.suite
         JOIN variant ON variant.run = run.id
@@ -38,6 +39,7 @@ extension Schema {
         JOIN run_video ON run_video.run = run.id AND run_video.variant = variant.position
         JOIN video ON video.id = run_video.video
         JOIN sample ON sample.id = video.sample
+        \(seedOfVideo)
         JOIN run_metric ON run_metric.run = run.id
         LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = run.id
             AND run_score.metric = run_metric.metric AND NOT run_score.is_carried
@@ -89,14 +91,16 @@ extension Schema {
         -- Everything that went wrong and why; `metric` is empty where no video could be made or read.
         CREATE VIEW failures AS
         SELECT run_video.run, variant.label AS variant, sample.category, sample.name AS sample, video.seed,
-            NULL AS metric, video.reason
+            NULL AS metric, video.reason, model_seed, model_seed31
         FROM run_video
         JOIN variant ON variant.run = run_video.run AND variant.position = run_video.variant
         JOIN video ON video.id = run_video.video
         JOIN sample ON sample.id = video.sample
+        \(seedOfVideo)
         WHERE video.status = 'failed'
         UNION ALL
-        SELECT run, variant, category, sample, seed, metric, reason FROM scores_long WHERE status = 'failed';
+        SELECT run, variant, category, sample, seed, metric, reason, model_seed, model_seed31
+        FROM scores_long WHERE status = 'failed';
         """
 
     /// What runs consist of. `IF NOT EXISTS` keeps a table or view of the user's that has had such a name before.
@@ -166,11 +170,12 @@ extension Schema {
                      WHEN state = 'finished' OR carried_from IS NOT NULL THEN 'skipped' ELSE 'missing' END) AS status,
             coalesce(score.reason, video.reason, unavailable) AS reason,
             CASE WHEN has_inputs THEN run_video.prompt ELSE sample.prompt END AS prompt, video.path, score.parts,
-            metric_weights, generator_weights, carried_from
+            metric_weights, generator_weights, carried_from, model_seed, model_seed31
         FROM shown
         JOIN run_video ON run_video.run = shown.run AND run_video.variant = shown.position
         JOIN video ON video.id = run_video.video
         JOIN sample ON sample.id = video.sample
+        \(seedOfVideo)
         LEFT JOIN run_score ON run_score.video = video.id AND run_score.run = shown.run AND run_score.metric = shown.metric
         LEFT JOIN score ON score.id = run_score.score;
 

@@ -35,6 +35,7 @@ extension Store {
         try inCurrentFormat(other) { file in
             try attached(file) { rows in
                 for table in ["engine", "sample", "generator"] { try rows.copy(table) }
+                try rows.copyPrograms()
                 try rows.copy(
                     "video", where: "theirs.id IN (\(taken))", arguments,
                     replacing: "(sample, generator, seed, encoding) WHERE is_current",
@@ -194,7 +195,7 @@ private struct AttachedRows {
     private static let keys = [
         "engine": ["code", "kernels"], "suite": ["hash"], "sample": ["hash"], "generator": ["hash"],
         "extractor": ["hash"], "video": ["sample", "generator", "seed", "encoding"], "run": [],
-        "score": ["score_key"],
+        "score": ["score_key"], "program": ["key"],
     ]
 
     /// The number here of what has another one there.
@@ -268,7 +269,8 @@ private struct AttachedRows {
     /// Copies runs, videos and scores. What is finished here stays.
     func copyResults(withFeatures: Bool) throws {
         try copyRuns()
-        for table in ["run_sample", "variant"] { try copy(table) }
+        for table in ["run_sample", "variant", "derived_seed"] { try copy(table) }
+        try copyPrograms()
         try copy(
             "video", where: "theirs.is_current",
             replacing: "(sample, generator, seed, encoding) WHERE is_current",
@@ -283,6 +285,11 @@ private struct AttachedRows {
             if:
                 "run_score.is_carried OR (SELECT status FROM main.score WHERE id = run_score.score) = 'failed'"
         )
+    }
+
+    /// Results must not arrive without the record of the code that has made them.
+    func copyPrograms() throws {
+        for table in ["program", "program_file", "program_package", "harmless_edit"] { try copy(table) }
     }
 
     /// Gives videos with relative paths their full ones, in the folder of the store that they came from.

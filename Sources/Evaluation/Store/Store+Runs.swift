@@ -59,6 +59,8 @@ extension Store {
             for (position, system) in request.systems.enumerated() {
                 try Self.insert(system, at: position, of: request, run: run, in: database)
             }
+            try database.run(
+                Schema.derivingSeeds(where: "video.id IN (SELECT video FROM run_video WHERE run = ?)"), [run])
             try Self.renewLinks(of: run, was: columns, request.metrics, in: database)
             try recorder.record(run, of: request)
             try Self.markRequested(run, in: database)

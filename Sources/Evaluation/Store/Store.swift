@@ -252,6 +252,7 @@ struct StoreFile {
         }
         configuration.acceptsDoubleQuotedStringLiterals = SQLiteLibrary.needsDoubleQuotedStrings
         configuration.prepareDatabase { [maximumPages] database in
+            for function in Schema.seedFunctions { database.add(function: function) }
             // So a new store can give space back to the disk in portions. Another file would be written to by this.
             if try Int.fetchOne(database, sql: "PRAGMA page_count") == 0 {
                 try database.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Workers
 
 /// A video that a custom model has answered with, and that is not stored yet.
 ///
@@ -12,10 +13,27 @@ package struct DeliveredVideo: Sendable {
         /// The frame rate that the answer has stated.
         var framesPerSecond: Double?
         var times: GenerationTimes
+        /// nil in receipts of earlier versions.
+        var usage: WorkerUsage?
+
+        init(of source: String, framesPerSecond: Double?, times: GenerationTimes, usage: WorkerUsage) {
+            let ending = (source as NSString).pathExtension
+            name = ending.isEmpty ? "video" : "video.\(ending)"
+            self.framesPerSecond = framesPerSecond
+            self.times = times
+            self.usage = usage
+        }
+    }
+
+    /// The video was taken from a path that another worker may have written to.
+    struct Doubt {
+        var path: String
+        var batch: OutputPaths.Batch
     }
 
     private let folder: String
     let receipt: Receipt
+    private(set) var doubt: Doubt?
 
     private static let receiptName = "receipt.json"
 
@@ -23,7 +41,7 @@ package struct DeliveredVideo: Sendable {
     package var times: GenerationTimes { receipt.times }
 
     /// What an earlier process has left in `folder`; nil if there is nothing.
-    package init?(at folder: String) {
+    init?(at folder: String) {
         guard let text = FileManager.default.contents(atPath: "\(folder)/\(Self.receiptName)"),
             let receipt = try? JSONDecoder().decode(Receipt.self, from: text)
         else { return nil }
@@ -36,16 +54,13 @@ package struct DeliveredVideo: Sendable {
     /// - Parameter scratch: the folder of the request. Files in it are linked. Others are copied, because a script may write
     ///   every video to the same path.
     /// - Throws: `PartialFile.Failure` and the errors of `FileManager`.
-    init(
-        taking source: String, scratch: String, into folder: String, framesPerSecond: Double?,
-        times: GenerationTimes
-    ) throws {
+    init(taking source: String, scratch: String, into folder: String, _ receipt: Receipt, doubt: Doubt?)
+        throws
+    {
         let files = FileManager.default
-        let ending = (source as NSString).pathExtension
         self.folder = folder
-        receipt = Receipt(
-            name: ending.isEmpty ? "video" : "video.\(ending)", framesPerSecond: framesPerSecond, times: times
-        )
+        self.receipt = receipt
+        self.doubt = doubt
         let partial = try PartialFile(for: folder, isFolder: true)
         let ownFiles = Self.resolved(scratch) + "/"
         func take(_ file: String, to target: String) throws {
@@ -64,7 +79,10 @@ package struct DeliveredVideo: Sendable {
         } else {
             try take(source, to: target)
         }
-        try PartialFile.write(JSONEncoder().encode(receipt), to: "\(partial.path)/\(Self.receiptName)")
+        // A later command could not settle the doubt, so it must not find a receipt.
+        if doubt == nil {
+            try PartialFile.write(JSONEncoder().encode(receipt), to: "\(partial.path)/\(Self.receiptName)")
+        }
         // A folder without a readable receipt would be in the way.
         remove()
         try partial.commit()
@@ -72,7 +90,7 @@ package struct DeliveredVideo: Sendable {
 
     package func remove() { try? FileManager.default.removeItem(atPath: folder) }
 
-    private static func resolved(_ path: String) -> String {
+    static func resolved(_ path: String) -> String {
         URL(fileURLWithPath: path).resolvingSymlinksInPath().path
     }
 }

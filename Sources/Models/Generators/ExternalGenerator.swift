@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Media
+import Records
 import Workers
 
 /// Any model as a generator: a program of the user's that makes the videos, in one process or several.
@@ -14,7 +15,7 @@ package final class ExternalGenerator: VideoGenerator {
     package struct Processes: Sendable, Hashable {
         /// Where there are several, each gets a GPU of its own.
         package var count: Int
-        /// Seconds that one video may take, the first one with loading the model.
+        /// Seconds that a process may be silent while it works on a video, or loads the model for it.
         package var timeLimit: Double
         /// Whether they are ended before scoring that may need their GPUs.
         package var freesGPU: Bool
@@ -27,19 +28,21 @@ package final class ExternalGenerator: VideoGenerator {
     }
 
     /// One for each slot of the pool.
-    private let workers: [Worker]
-    private let description: WorkerDescription
+    let workers: [Worker]
+    let description: WorkerDescription
     package let processes: Processes
     package let pool: WorkerPool
     package let identity: GeneratorIdentity
-    package let optionFiles: OptionFiles
+    package let code: ProgramCode
+    package let floats: ModelFloats
 
     /// - Parameters:
     ///   - program: the program and its options.
     ///   - others: generators that may have the same description, so that the program need not be asked for it.
     /// - Throws: `WorkerError` for a program that does not start or describe itself, and for options that it does not have.
     package init(
-        _ program: WorkerProgram, _ processes: Processes, pool: WorkerPool, others: [ExternalGenerator]
+        _ program: WorkerProgram, _ processes: Processes, pool: WorkerPool, history: ProgramHistory,
+        others: [ExternalGenerator]
     ) throws {
         var described: Worker?
         for other in others where described == nil && other.processes == processes {
@@ -49,6 +52,15 @@ package final class ExternalGenerator: VideoGenerator {
         self.processes = processes
         self.pool = pool
         description = first.description
+        var settings = Self.settings(of: first)
+        settings.floatRange = try ModelFloats.declaredRange(of: first)
+        code = history.code(of: first, with: settings)
+        floats = ModelFloats(of: description.name, declared: settings.floatRange, code: code)
+        first.code = code
+        identity = GeneratorIdentity(
+            id: Self.id, version: description.protocol,
+            settings: code.settings.merging(["program": code.revision]) { $1 }, weights: [])
+
         workers = [first] + (1..<processes.count).map { _ in Worker(like: first) }
         if processes.count > 1 {
             let visible = ProcessInfo.processInfo.environment["CUDA_VISIBLE_DEVICES"] ?? ""
@@ -58,19 +70,31 @@ package final class ExternalGenerator: VideoGenerator {
                     devices.isEmpty ? "\(place)" : devices[place % devices.count]
             }
         }
-        optionFiles = try OptionFiles(of: first)
-        var settings = optionFiles.settings
+    }
+
+    private static func settings(of worker: Worker) -> ProgramHistory.Settings {
+        let description = worker.description
+        let files = worker.optionFiles
+        let defaults = worker.options.filter { name, value in value == description.defaultValue(of: name) }
+        var values = files.settings
         // An option such as `weights` has the name of a key below, and must not be lost under it.
         for name in GeneratorIdentity.internalCustomKeys {
-            let isDefault = first.options[name] == description.options?[name]?.default
-            if !isDefault || optionFiles.paths[name] != nil { settings["option \(name)"] = settings[name] }
+            let isDefault = worker.options[name] == description.options?[name]?.default
+            if !isDefault || files.paths[name] != nil { values["option \(name)"] = values[name] }
         }
-        settings["program"] = program.sha256
-        settings["name"] = description.name
-        settings["version"] = description.version?.text
-        settings["weights"] = description.weights
-        identity = GeneratorIdentity(
-            id: Self.id, version: description.protocol, settings: settings, weights: [])
+        values["program"] = nil
+        values["name"] = description.name
+        values["version"] =
+            worker.program.droppedZeros(among: worker.options) ? "2" : description.version?.text
+        values["weights"] = description.weights
+
+        var settings = ProgramHistory.Settings(values)
+        settings.defaults = Set(defaults.keys).subtracting(GeneratorIdentity.internalCustomKeys)
+        // Keys of earlier versions have the negative prompt under this name, whether or not it was an option.
+        settings.former = [values, values.merging(files.paths) { $1 }].map {
+            $0.filter { $0.key != GeneratorIdentity.negativePromptKey }
+        }
+        return settings
     }
 
     /// An hour: a video of a large model takes minutes, and the first one waits for its weights.
@@ -81,7 +105,26 @@ package final class ExternalGenerator: VideoGenerator {
     /// The values of all its options, with the defaults.
     package var options: [String: OptionValue] { workers[0].options }
 
-    private var title: String { description.name }
+    package var optionFiles: OptionFiles { workers[0].optionFiles }
+
+    /// The option that a name such as `steps` stands for; nil if it is no alias.
+    package func option(withAlias alias: String) -> String? { description.option(withAlias: alias) }
+
+    package var ignoresNegativePrompt: Bool { description.ignores?.contains("negative_prompt") == true }
+
+    var title: String { description.name }
+
+    /// What the user and the readers of a report should know of its videos.
+    package var warnings: [String] {
+        var warnings = description.warnings ?? []
+        if description.guessedFps == true, options["fps"] == nil, let rate = description.fps {
+            warnings.append(
+                "the frame rate of \(VariantSetting.text(ofNumber: "\(rate)")) fps is a guess, and motion metrics "
+                    + "depend on it; set it with the option fps")
+        }
+        if description.ignores?.contains("prompt") == true { warnings.append("it does not read prompts") }
+        return warnings.map { "\(title): \($0)" }
+    }
 
     package var abilities: GeneratorAbilities {
         var abilities = GeneratorAbilities()
@@ -114,135 +157,10 @@ package final class ExternalGenerator: VideoGenerator {
             for: FileManager.default.temporaryDirectory.path + "/i2vbench", isFolder: true)
         defer { withExtendedLifetime(scratch) {} }
         let order = Order(
-            image: PNGWriter.encode(request.firstFrame), prompt: request.prompt,
+            sample: "", image: PNGWriter.encode(request.firstFrame), prompt: request.prompt,
             negativePrompt: request.negativePrompt, seed: request.seed,
             destination: scratch.path + "/delivered")
         let results = try deliver([order], in: 0, folder: scratch.path, log: nil) { try progress(0, 1) }
         return try read(results[0].get(), keepsFile: false)
-    }
-}
-
-extension ExternalGenerator {
-    /// A request for one video.
-    package struct Order: Sendable {
-        /// The input image as a PNG file.
-        var image: [UInt8]
-        var prompt: String
-        var negativePrompt: String
-        var seed: UInt64
-        /// The folder of the `DeliveredVideo`.
-        var destination: String
-
-        package init(
-            image: [UInt8], prompt: String, negativePrompt: String, seed: UInt64, destination: String
-        ) {
-            self.image = image
-            self.prompt = prompt
-            self.negativePrompt = negativePrompt
-            self.seed = seed
-            self.destination = destination
-        }
-    }
-
-    /// What the program reads of a request.
-    private struct Line: Encodable {
-        var image: String
-        var prompt: String
-        var negativePrompt: String
-        var seed: UInt64
-        var options: [String: OptionValue]
-        var output: String
-    }
-
-    /// Has the process in one slot generate a batch. The videos are not read yet, so the process can go on right away.
-    ///
-    /// - Parameters:
-    ///   - folder: takes the files of the requests while the process works.
-    ///   - log: file for the messages of the first slot; the others get its name with their number.
-    ///   - check: called several times a second; what it throws ends the process and is the result of unanswered orders.
-    /// - Returns: a video, or the reason for none, for each order.
-    /// - Throws: errors of writing the requests, which would hit every video.
-    package func deliver(
-        _ orders: [Order], in slot: Int, folder: String, log: String?, check: () throws -> Void
-    ) throws -> [Result<DeliveredVideo, any Error>] {
-        let worker = workers[slot]
-        if let log {
-            worker.log = slot == 0 ? log : "\((log as NSString).deletingPathExtension)-\(slot + 1).log"
-        }
-        let scratch = try PartialFile(for: "\(folder)/worker\(slot + 1)", isFolder: true)
-        defer { withExtendedLifetime(scratch) {} }
-        let lines = try orders.enumerated().map { place, order in
-            // Scripts may name their own files after these, so no two slots use the same names.
-            let number = slot * batchSize + place
-            let image = "\(scratch.path)/image\(number).png"
-            try PartialFile.translating(MediaError.init) { try PartialFile.write(order.image, to: image) }
-            return Line(
-                image: image, prompt: order.prompt, negativePrompt: order.negativePrompt, seed: order.seed,
-                options: options, output: "\(scratch.path)/video\(number)")
-        }
-
-        let (reply, waiting) = pool.send(lines, as: worker, in: slot, check: check)
-        let count = Double(max(reply.answers.count, 1))
-        let times = GenerationTimes(
-            waiting: waiting / count,
-            loading: (reply.loading + (reply.includesLoading ? reply.working : 0)) / count,
-            generating: reply.includesLoading ? nil : reply.working / count)
-        return orders.indices.map { place in
-            Result {
-                guard let answer = try reply.answers[place]?.get() else {
-                    throw reply.failure ?? wrong("an answer", "none")
-                }
-                guard let path = answer.video ?? Self.file(at: lines[place].output), PathKind(at: path) != nil
-                else { throw wrong("a video", answer.video.map { "no file \($0)" } ?? "none") }
-                return try PartialFile.translating(MediaError.init) {
-                    try DeliveredVideo(
-                        taking: path, scratch: scratch.path, into: orders[place].destination,
-                        framesPerSecond: answer.fps, times: times)
-                }
-            }
-        }
-    }
-
-    private func wrong(_ expected: String, _ found: String) -> WorkerError {
-        .wrongVideo(worker: title, expected: expected, found: found)
-    }
-
-    /// Reads the whole video, so that a broken one is told now. May be called from any thread.
-    ///
-    /// - Parameter keepsFile: whether a video file is passed on as it is. Frames without a container are always passed on as
-    ///   frames, and get the encoding of other generators' videos.
-    package func read(_ delivered: DeliveredVideo, keepsFile: Bool = true) throws -> GeneratedVideo {
-        let path = delivered.path
-        let reader: VideoReader
-        let isKept = keepsFile && MediaPath(path).canStateFrameRate
-        var frames: [RGBImage] = []
-        do {
-            reader = try VideoReader(path: path)
-            while let frame = try reader.next() { if !isKept { frames.append(frame) } }
-        } catch let error as MediaError {
-            // Where the file was on its way, and what to do with a user's own, help nobody here.
-            throw wrong("a complete video", error.parts.matter)
-        }
-        let (width, height) = (reader.properties.width, reader.properties.height)
-        if let wanted = description.frames, wanted != reader.frameCount {
-            throw wrong("\(wanted) frames", "\(reader.frameCount)")
-        }
-        for (side, wanted, found) in [
-            ("width", description.width, width), ("height", description.height, height),
-        ] {
-            if let wanted, wanted != found { throw wrong("a \(side) of \(wanted)", "\(found)") }
-        }
-        let pace = delivered.receipt.framesPerSecond ?? description.fps ?? 8
-        guard isKept else { return GeneratedVideo(frames: frames, framesPerSecond: pace) }
-        var video = GeneratedVideo(frames: [], framesPerSecond: reader.properties.frameRate?.value ?? pace)
-        video.file = .init(path: path, frames: reader.frameCount, width: width, height: height)
-        return video
-    }
-
-    /// What lies at the requested place: a folder of frames, or a file with any ending.
-    private static func file(at output: String) -> String? {
-        let (folder, place) = (output.parentFolder, (output as NSString).lastPathComponent)
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-        return names.sorted().first { $0 == place || $0.hasPrefix(place + ".") }.map { "\(folder)/\($0)" }
     }
 }

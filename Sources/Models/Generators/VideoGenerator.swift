@@ -30,6 +30,15 @@ public struct GeneratedVideo: Sendable {
     public var flopsPerForward: Double
     /// Seconds in all; videos that were made together share them.
     package var duration = 0.0
+    package var assumptions: [Assumption] = []
+
+    /// What a custom model has not stated, although its video depends on it.
+    package struct Assumption: Sendable {
+        /// Stored with the video.
+        package var trait: FileTrait
+        /// Says how to state it.
+        package var warning: String
+    }
 
     public init(
         frames: [RGBImage], framesPerSecond: Double, seconds: [String: Double] = [:],

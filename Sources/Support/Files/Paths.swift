@@ -28,6 +28,8 @@ extension String {
         return parts.indices.map { parts[$0...].joined(separator: "/") }
     }
 
+    package var fileName: String { (self as NSString).lastPathComponent }
+
     package var withoutEnding: String { (self as NSString).deletingPathExtension }
 
     /// Where a path leads that this file names: relative ones begin in the file's folder.

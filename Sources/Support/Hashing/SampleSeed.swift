@@ -7,4 +7,7 @@ public enum SampleSeed {
         let digest = SHA256.hex(of: "\(planSeed)/\(sampleID)".utf8)
         return digest.prefix(16).reduce(0) { $0 << 4 | UInt64($1.hexDigitValue!) }
     }
+
+    /// The low 31 bits of a seed. NumPy and Lightning take at most 32, and some libraries keep them in a signed integer.
+    package static func narrow(_ seed: UInt64) -> UInt64 { seed & 0x7fff_ffff }
 }

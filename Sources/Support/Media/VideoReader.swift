@@ -16,10 +16,19 @@ public final class VideoReader: FrameSource {
     /// Opens a video. Throws: `MediaError` with the path of the file.
     public convenience init(path: String) throws { try self.init(path: path, .hasty) }
 
-    fileprivate init(path: String, _ pace: DecodingPace) throws {
-        self.path = path
+    /// Opens a NumPy array of floats whose range is known.
+    package convenience init(path: String, floats range: FloatRange) throws {
+        try self.init(path: path, source: ArraySource(path: MediaPath(path), range: PixelRange(range)))
+    }
+
+    fileprivate convenience init(path: String, _ pace: DecodingPace) throws {
         SHA256.keep(MediaPath(path).file)
-        source = try Self.open(path, pace)
+        try self.init(path: path, source: Self.open(path, pace))
+    }
+
+    private init(path: String, source: any FrameSource) throws {
+        self.path = path
+        self.source = source
         // A container may declare any number; arrays and folders have what they say.
         if !MediaPath(path).canStateFrameRate, let frames = properties.declaredFrames, frames > Limits.frames
         {

@@ -154,7 +154,11 @@ private struct Job {
         var metrics = last.metrics
         for part in parts {
             printToStandardError(try command(of: part))
-            let status = try Self.launch(part.arguments(out: folder, home: home), in: part.directory)
+            var arguments = try part.arguments(out: folder, home: home)
+            if arguments[0] != "import-scores" {
+                arguments.insert(contentsOf: ["--original-store", part.storePath], at: 1)
+            }
+            let status = try Self.launch(arguments, in: part.directory)
             if status == 0 || status == ExitStatus.partial.rawValue { continue }
             guard part.run != last.run, status != ExitStatus.interrupted.rawValue else {
                 throw ExitCode(status)

@@ -88,6 +88,7 @@ extension SlurmCommand {
         var saveEvery = 10.0
 
         @OptionGroup var published: PublishedOption
+        @OptionGroup var edits: KeepOption
 
         @Flag(help: "Download nothing in the jobs; metrics without their weights are skipped.")
         var offline = false
@@ -107,6 +108,7 @@ extension SlurmCommand {
         func run() throws {
             var sweep = try options.evaluation()
             sweep.isOffline = offline
+            sweep.keepsVideos = edits.keepVideos
             let previews = try check(sweep)
             let scripts = try SlurmScripts(self, sweep)
             let device = sweep.plan.run.compute.device
@@ -119,9 +121,11 @@ extension SlurmCommand {
                     "# array.sh\n\(scripts.array.text)\n# report.sh\n\(scripts.report.text)", terminator: "")
             }
             try sweep.makeFolder()
+            if edits.keepVideos { try sweep.driver().recordHarmlessEdits() }
             try sweep.driver().downloadCheckInputs(
                 of: previews.map(\.plan), observer: ConsoleObserver(messages))
-            let words = ["i2vbench"] + CommandLine.arguments.dropFirst().map(ShellText.quoted)
+            let words = WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst()).map(
+                ShellText.quoted)
             let request = SlurmCluster.Request(
                 arrayScript: scripts.array, reportScript: scripts.report, tasks: array, plan: scripts.plan,
                 planText: scripts.planText, previews: previews, command: words.joined(separator: " "))

@@ -91,6 +91,8 @@ struct SweepCommand: ShortHelpCommand {
         sweep.isOffline = work.offline
         sweep.jobs = work.jobs.number
         sweep.retriesCrashed = work.crashes.retryCrashed
+        sweep.keepsVideos = work.edits.keepVideos
+        sweep.otherStores = work.otherStores
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
         if let recorded = work.checkInputs { return try recorded.checkInputs(of: sweep.driver(), messages) }

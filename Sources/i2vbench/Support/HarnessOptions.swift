@@ -13,6 +13,14 @@ struct CrashOption: ParsableArguments {
     var retryCrashed = false
 }
 
+struct KeepOption: ParsableArguments {
+    @Flag(
+        help:
+            "Keep the videos and scores of custom models and metrics although their code was edited. Use it only if the edit cannot change them; the report says so."
+    )
+    var keepVideos = false
+}
+
 /// Suites of the user's own.
 struct SuiteOptions: ParsableArguments {
     @Option(
@@ -119,6 +127,7 @@ struct WorkOptions: ParsableArguments {
 
     @OptionGroup(title: "Computing") var parallel: JobsOption
     @OptionGroup(title: "Computing") var crashes: CrashOption
+    @OptionGroup(title: "Computing") var edits: KeepOption
     @OptionGroup(title: "Messages") var values: PerVideoOption
 
     @Flag(help: "Do not download missing weights.")
@@ -127,6 +136,20 @@ struct WorkOptions: ParsableArguments {
     /// For `reproduce`: compares the inputs with those of this run, then exits.
     @Option(help: .private)
     var checkInputs: RunReference?
+
+    /// For `reproduce`: the original's database, whose names for the code of custom models and metrics apply.
+    @Option(help: .private)
+    var originalStore: String?
+
+    var otherStores: [String] { [originalStore].compactMap(\.self) }
+
+    /// A command without the options that hold for one call only. A recorded `--keep-videos` would accept later edits too.
+    static func repeatable(_ command: [String]) -> [String] {
+        var options = ShellWords(Array(command.prefix { $0 != "--" }))
+        let operands = command.dropFirst(options.words.count)
+        options.remove("--original-store")
+        return options.words.filter { $0 != "--keep-videos" } + operands
+    }
 
     var jobs: JobCount { parallel.jobs }
 }
@@ -181,7 +204,9 @@ struct HarnessOptions: ParsableArguments {
     @Option(help: .value("a,b", "Use only these categories."))
     var categories: String?
 
-    @Option(help: .value("seconds", "Time limit per video for custom models and metrics, in seconds."))
+    @Option(
+        help: .value(
+            "seconds", "Seconds that a custom model or metric may be silent while it works on a video."))
     var timeLimit = ExternalGenerator.defaultTimeLimit
 
     @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
@@ -213,7 +238,8 @@ struct HarnessOptions: ParsableArguments {
         configuration.categories = categories.map(Self.list) ?? []
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
         configuration.record(
-            SuiteOptions.completing([name ?? "i2vbench"] + CommandLine.arguments.dropFirst()))
+            SuiteOptions.completing(
+                WorkOptions.repeatable([name ?? "i2vbench"] + CommandLine.arguments.dropFirst())))
         configuration.directory = FileManager.default.currentDirectoryPath
         return configuration
     }
@@ -231,6 +257,8 @@ extension HarnessOptions {
         evaluation.store = store
         evaluation.retriesCrashed = work.crashes.retryCrashed
         evaluation.context.recomputes = recompute
+        evaluation.context.keepsVideos = work.edits.keepVideos
+        evaluation.context.otherStores = work.otherStores
         evaluation.isOffline = work.offline
         evaluation.jobs = work.jobs.number
         return evaluation

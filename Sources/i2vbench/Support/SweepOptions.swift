@@ -86,7 +86,9 @@ struct OverrideOptions: ParsableArguments {
     @OptionGroup(title: "Reference videos") var references: ReferenceOptions
     @OptionGroup(title: "Frames") var frames: FrameArguments
 
-    @Option(help: .value("seconds", "Time limit of custom models and metrics for one video."))
+    @Option(
+        help: .value(
+            "seconds", "Seconds that a custom model or metric may be silent while it works on a video."))
     var timeLimit: Double?
 
     @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions

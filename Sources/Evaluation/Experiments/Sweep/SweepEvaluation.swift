@@ -33,6 +33,9 @@ public struct SweepEvaluation: Sendable {
     package var threads = ProcessInfo.processInfo.activeProcessorCount
     package var part = RunPart.whole
     package var role = ProcessRole.alone
+    /// See `EvaluationContext`.
+    package var keepsVideos = false
+    package var otherStores: [String] = []
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
     /// The suites, the command and the text of the plan without `--table`.
@@ -100,6 +103,8 @@ public struct SweepEvaluation: Sendable {
         context.jobs = jobs
         context.retriesCrashed = retriesCrashed
         context.role = role
+        context.keepsVideos = keepsVideos
+        context.otherStores = otherStores
         context.spareFolders = [folder, backup?.folder].compactMap { $0?.whole }.flatMap {
             [$0.path] + $0.shardFolders
         }
@@ -155,6 +160,7 @@ public struct SweepEvaluation: Sendable {
     {
         var driver = try driver()
         driver.part = .joined
+        driver.context.otherStores += shards.map { SweepFolder($0).store }
         driver.storage = MergedStorage(
             planFile: plan.file, shards: shards, target: folder)
         return try report(driver.run(observer: observer, interruption: interruption), observer)

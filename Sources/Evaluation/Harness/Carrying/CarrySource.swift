@@ -60,9 +60,19 @@ final class CarrySource {
         }
     }
 
-    /// Whether a custom metric's program, or a file that its options name, is another one by now.
-    func hasBeenEdited(_ metric: MetricInfo) -> Bool {
-        checksFiles && (metric.files ?? []).contains { $0.hasChanged(asSeenFrom: run.store) }
+    /// Whether a custom metric's program, a module that it has loaded, or a file that its options name is another one by now.
+    func hasBeenEdited(_ metric: MetricInfo) throws -> Bool {
+        guard checksFiles else { return false }
+        let key = run.plan.programs?.first { $0.user == metric.id }?.key
+        let loaded =
+            try key.flatMap(run.store.program)?.files.filter { $0.name != SourceFile.scriptName } ?? []
+        // After a harmless edit, a module has several versions that will do.
+        let hasEditedModule = loaded.grouped(by: \.name).contains { versions in
+            versions.allSatisfy {
+                WatchedFile(path: $0.fullPath, sha256: $0.sha256).hasChanged(asSeenFrom: run.store)
+            }
+        }
+        return hasEditedModule || (metric.files ?? []).contains { $0.hasChanged(asSeenFrom: run.store) }
     }
 
     private lazy var havePromptsChanged = run.plan.promptsFile?.hasChanged(asSeenFrom: run.store) ?? false

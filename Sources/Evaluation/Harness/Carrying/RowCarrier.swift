@@ -195,7 +195,7 @@ extension RowCarrier {
     /// nil if the source has no value that fits.
     private mutating func part(_ metric: MetricInfo, of source: CarrySource) throws -> Part? {
         let read = inputs(readBy: metric)
-        guard !source.hasBeenEdited(metric) else { return nil }
+        guard try !source.hasBeenEdited(metric) else { return nil }
         if read.contains(.referenceSet) {
             let isSame = plan.reference.map { $0.hash == source.run.plan.reference?.hash }
             guard isSame ?? !source.hasReferenceChanged else { return nil }

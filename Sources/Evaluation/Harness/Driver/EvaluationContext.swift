@@ -26,11 +26,15 @@ package struct EvaluationContext: Sendable {
     package var role = ProcessRole.alone
     /// What a dry run reads instead of the store, where shards have results that the store lacks.
     package var overview: (@Sendable () throws -> Store?)?
-    /// The folders of shards and of a backup, for a dry run to find copies of deleted videos.
+    /// The folders of shards and of a backup, whose videos the command may reuse.
     package var spareFolders: [String] = []
     /// Networks of an earlier evaluation with the same weights, which may be loaded already.
     var networks: FeatureExtractors?
-    private let programs = ExternalPrograms()
+    /// Whether the user declares the last edits of custom models and metrics harmless.
+    package var keepsVideos = false
+    /// Further databases whose names for the code of custom models and metrics apply: those of a merge or a reproduction.
+    package var otherStores: [String] = []
+    var programs = ExternalPrograms()
 
     package init(folder: ResultFolder, suites: SuiteRegistry, locator: WeightLocator) {
         self.folder = folder
@@ -40,11 +44,15 @@ package struct EvaluationContext: Sendable {
 
     package var storePath: String { store ?? folder.path + "/store.sqlite" }
 
+    /// All databases whose results may be mixed; its own is the first.
+    var stores: [String] { [storePath] + otherStores + spareFolders.map { $0 + "/store.sqlite" } }
+
     /// - Parameter mayWrite: whether the store may record a file that crashes the program while the plan is made.
     func resolver(mayWrite: Bool) -> PlanResolver {
         var resolver = PlanResolver(
             suites: suites, locator: locator, programs: programs, store: mayWrite ? storePath : nil)
         resolver.networks = networks
+        resolver.programSources = .init(stores: stores, declaresEdits: keepsVideos)
         resolver.folder = store == nil ? folder : nil
         return resolver
     }

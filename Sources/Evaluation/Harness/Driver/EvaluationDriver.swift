@@ -60,6 +60,9 @@ package struct EvaluationDriver: Sendable {
 
     var compute: Compute { requests[0].configuration.compute }
 
+    /// Beside generating, reading a file twice costs nothing, whereas keeping every input image would fill the memory.
+    private var onlyScores: Bool { !requests.contains(where: \.configuration.task.isGenerating) }
+
     /// A GPU in exclusive mode admits one process, and that has to be the worker.
     var leavesDeviceToWorkers: Bool {
         if case .coordinator = context.role { compute.device != .cpu } else { false }
@@ -78,11 +81,14 @@ package struct EvaluationDriver: Sendable {
         try checkFolders()
         if context.retriesCrashed { try Store.forgetCrashes(at: context.storePath) }
         // Merging computes no features, so it needs no GPU.
-        return try context.withSettings(part == .joined ? compute : compute.checked()) {
+        return try context.withSettings(part == .joined ? compute : compute.checked(), isScoring: onlyScores)
+        {
             var plans = try plans(observer, interruption)
             try checkFiles(of: plans)
             let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
-            for index in plans.indices { plans[index].relatedStores = related }
+            for index in plans.indices {
+                plans[index].relatedStores = related.filter(plans[index].hasSameJudges)
+            }
             for plan in plans { try plan.plan.checkStoppingWeights() }
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }
@@ -91,6 +97,7 @@ package struct EvaluationDriver: Sendable {
             let results: Results
             do {
                 var wholes = try zip(plans, requests).map(whole)
+                for plan in plans + wholes { try store.saveCode(of: plan) }
                 let experiment = try experiment(with: wholes.map(\.plan), in: store, observer)
                 for index in plans.indices {
                     plans[index].role = .suite(of: experiment, hasAllVariants: true)
@@ -108,6 +115,21 @@ package struct EvaluationDriver: Sendable {
             }
             try storage?.finish(store)
             return results
+        }
+    }
+
+    /// Records the edits that `keepsVideos` declares harmless, for jobs that run the plan later.
+    package func recordHarmlessEdits() throws {
+        guard let path = context.stores.first(where: { FileManager.default.fileExists(atPath: $0) }) else {
+            return
+        }
+        try context.withSettings(compute, isScoring: false) {
+            let plans = try requests.map {
+                try $0.resolve($0.configuration, context.resolver(mayWrite: false))
+            }
+            let store = try Store(path: path)
+            defer { try? store.close() }
+            for plan in plans { try store.saveCode(of: plan) }
         }
     }
 
@@ -237,7 +259,7 @@ package struct EvaluationDriver: Sendable {
     private func work(
         on shard: Shard, ofPlan index: Int, _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {
-        try context.withSettings(compute.checked()) {
+        try context.withSettings(compute.checked(), isScoring: onlyScores) {
             let resolver = context.resolver(mayWrite: true)
             guard index != Self.planOfChecks else {
                 // The first GPU stands for all.

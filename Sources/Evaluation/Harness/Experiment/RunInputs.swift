@@ -1,8 +1,10 @@
 import Benchmarks
 import Checkpoints
+import Files
 import Foundation
 import Reports
 import Store
+import Workers
 
 /// The plan and the inputs of a run, to tell what has changed since another one.
 package struct RunInputs {
@@ -16,12 +18,15 @@ package struct RunInputs {
     private var samples: [SampleRecord]
     /// SHA-256 of the videos that came finished.
     private var videos: [Video: String] = [:]
-    /// The file names of the custom models; empty if they are unknown.
-    private var scripts: [String] = []
+    /// The source files of custom models and metrics, by the id of the variant or metric, where they are known.
+    private var sources: [String: [SourceFile]] = [:]
 
     package init(run: Int64, in store: Store) throws {
         plan = try store.run(run).decodedPlan()
         samples = try store.samples(run: run)
+        for program in plan.programs ?? [] {
+            sources[program.user] = try store.program(program.key).map { Array($0.files) }
+        }
         guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
         for unit in try store.units(run: run) where plan.systems[unit.system].kind == .imported {
             videos[Video(system: plan.systems[unit.system].id, sample: unit.sample, number: unit.seed)] =
@@ -29,10 +34,10 @@ package struct RunInputs {
         }
     }
 
-    init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) {
+    init(_ resolved: ResolvedPlan) {
         plan = resolved.plan
         samples = resolved.members
-        scripts = configuration.generators.filter { $0.bundled == nil }.map { Self.fileName($0.id) }.uniqued()
+        for program in resolved.programs { sources[program.user] = program.code.files }
         for (system, source) in zip(plan.systems, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
             for video in files.readable(of: plan.selection) {
@@ -65,7 +70,7 @@ package struct RunInputs {
     }
 
     package func changes(since old: RunInputs) -> [PlanChange] {
-        variantChanges(since: old) + sampleChanges(since: old) + metricChanges(since: old.plan)
+        variantChanges(since: old) + sampleChanges(since: old) + metricChanges(since: old)
             + optionChanges(since: old.plan)
     }
 
@@ -92,7 +97,15 @@ package struct RunInputs {
         old == new ? [] : [PlanChange(kind, "\(name) \(old ?? "none") → \(new ?? "none")")]
     }
 
-    private static func fileName(_ path: String) -> String { (path as NSString).lastPathComponent }
+    /// The source files of a custom model or metric that have no version in common; nil if one side has not recorded them.
+    private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [PlanChange]? {
+        guard let before = old.sources[oldUser], let after = sources[user] else { return nil }
+        let edited = after.grouped(by: \.name).filter { versions in
+            let earlier = before.filter { $0.name == versions[0].name }.map(\.sha256)
+            return !earlier.isEmpty && !versions.contains { earlier.contains($0.sha256) }
+        }
+        return edited.map { $0[0].path }.sorted().map { PlanChange(.weights, "\($0) has changed") }
+    }
 }
 
 // Variants.
@@ -125,7 +138,7 @@ extension RunInputs {
 
         // A change that several variants share is said once.
         let generated = pairs.filter { $0.new.kind == .generated }
-        let found = generated.map(generatorChanges)
+        let found = generated.map { generatorChanges(in: $0, since: old) }
         var changes = found.flatMap(\.self).uniqued().map { change in
             let names = zip(generated, found).filter { $1.contains(change) }.map(\.0.new.id)
             guard names.count < generated.count(where: \.new.competes) else { return change }
@@ -140,16 +153,22 @@ extension RunInputs {
         return changes
     }
 
-    private func generatorChanges(in pair: Pair) -> [PlanChange] {
-        guard let old = pair.old.generator, let new = pair.new.generator, old != new else { return [] }
+    private func generatorChanges(in pair: Pair, since earlier: RunInputs) -> [PlanChange] {
+        let edits = editedFiles(of: pair.new.id, since: earlier, as: pair.old.id)
+        guard let old = pair.old.generator, let new = pair.new.generator, old != new else {
+            return edits ?? []
+        }
         guard old.id == new.id else { return Self.change(.variants, "model", old.id, new.id) }
 
         var changes = Self.change(.version, "version of \(new.id)", "\(old.version)", "\(new.version)")
         changes += Self.weightChanges(of: new.id, old.weights, new.weights)
         if new.id == GeneratorIdentity.customID {
             let model = new.settings["name"] ?? pair.new.id
-            if old.settings["program"] != new.settings["program"] {
-                let file = scripts.isEmpty ? "" : " (\(scripts.joined(separator: " or ")))"
+            if let edits {
+                changes += edits
+            } else if old.settings["program"] != new.settings["program"] {
+                let script = sources[pair.new.id]?.first { $0.name == SourceFile.scriptName }
+                let file = script.map { " (\($0.path))" } ?? ""
                 changes.append(PlanChange(.weights, "the script of \(model)\(file) has changed"))
             }
             for key in ["version", "weights"] {
@@ -174,8 +193,8 @@ extension RunInputs {
         let areFiles = [old, new].map { $0?.hasPrefix("sha256:") == true }
         guard areFiles.contains(true) else { return change(.settings, name, old, new) }
 
-        let oldFile = (pair.old.settings?.value(of: name) ?? (areFiles[0] ? nil : old)).map(fileName)
-        let newFile = (pair.new.settings?.value(of: name) ?? (areFiles[1] ? nil : new)).map(fileName)
+        let oldFile = (pair.old.settings?.value(of: name) ?? (areFiles[0] ? nil : old)).map(\.fileName)
+        let newFile = (pair.new.settings?.value(of: name) ?? (areFiles[1] ? nil : new)).map(\.fileName)
         if oldFile != nil, oldFile != newFile { return change(.weights, name, oldFile, newFile) }
         // Before the format `11-keys`, only the path was recorded.
         guard areFiles[0] || pair.old.settings != nil else { return [] }
@@ -243,7 +262,8 @@ extension RunInputs {
         return changes
     }
 
-    private func metricChanges(since old: RunPlan) -> [PlanChange] {
+    private func metricChanges(since inputs: RunInputs) -> [PlanChange] {
+        let old = inputs.plan
         var changes = Self.changes(in: .metrics, from: old.metrics.map(\.id), to: plan.metrics.map(\.id))
         for metric in plan.metrics {
             guard let earlier = old.metrics.first(where: { $0.id == metric.id }) else { continue }
@@ -251,6 +271,10 @@ extension RunInputs {
                 .version, "version of \(metric.id)", "\(earlier.version)", "\(metric.version)")
             if metric.unavailable != nil, earlier.unavailable == nil {
                 changes.append(PlanChange(.weights, "the weights of \(metric.id) are missing"))
+            }
+            if let edits = editedFiles(of: metric.id, since: inputs, as: metric.id), !edits.isEmpty {
+                changes += edits
+                continue
             }
             let before = (earlier.components ?? []).map(\.weights)
             guard before != [metric.formerComponent?.component.weights].compactMap(\.self) else { continue }

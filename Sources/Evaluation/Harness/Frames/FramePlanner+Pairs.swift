@@ -1,4 +1,5 @@
 import Benchmarks
+import Files
 import Foundation
 import Hashing
 import Media

@@ -3,6 +3,7 @@ import Files
 import Foundation
 import Generators
 import Metrics
+import Store
 import Synchronization
 import Workers
 import Yams
@@ -25,16 +26,52 @@ public final class ExternalPrograms: Sendable {
     private let described = Mutex<[ExternalGenerator]>([])
     private let judges = Mutex<[JudgeKey: ExternalJudge]>([:])
 
+    private let history = Mutex<ProgramHistory?>(nil)
+
     public init() {}
 
+    /// The databases that tell which code has made the stored results.
+    struct Sources: Sendable {
+        /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
+        var stores: [String]
+        var declaresEdits = false
+
+        fileprivate func read() throws -> ProgramHistory {
+            var records: [ProgramRecord] = []
+            var edits: [HarmlessEdit] = []
+            for (index, path) in stores.uniqued().enumerated() where PathKind(at: path) == .file {
+                do {
+                    let store = try Store(path: path, access: .readOnly)
+                    defer { try? store.close() }
+                    records += try store.programs()
+                    edits += try store.harmlessEdits()
+                } catch is StoreError where index > 0 {
+                    continue
+                }
+            }
+            return ProgramHistory(records, edits: edits, declaresEdits: declaresEdits)
+        }
+    }
+
+    /// Read once, and only by commands that have a custom model or metric.
+    private func history(in sources: Sources) throws -> ProgramHistory {
+        try history.withLock { history in
+            let known = try history ?? sources.read()
+            history = known
+            return known
+        }
+    }
+
     /// - Throws: `WorkerError`.
-    func generator(_ program: WorkerProgram, _ processes: ExternalGenerator.Processes) throws
+    func generator(_ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ sources: Sources)
+        throws
         -> ExternalGenerator
     {
         let key = GeneratorKey(program: program, processes: processes)
         if let known = generators.withLock({ $0[key] }) { return known }
         let others = described.withLock { $0 }
-        let generator = try ExternalGenerator(program, processes, pool: pool, others: others)
+        let generator = try ExternalGenerator(
+            program, processes, pool: pool, history: history(in: sources), others: others)
         if !others.contains(where: { $0.model == generator.model }) {
             described.withLock { $0.append(generator) }
         }
@@ -46,7 +83,7 @@ public final class ExternalPrograms: Sendable {
     /// options. nil for anything else.
     ///
     /// - Throws: `SuiteError` for a file that is no such YAML, `WorkerError`.
-    func judge(_ name: String, timeLimit: Double) throws -> ExternalJudge? {
+    func judge(_ name: String, timeLimit: Double, _ sources: Sources) throws -> ExternalJudge? {
         guard let path = WorkerProgram.path(named: name) else { return nil }
         let program =
             ["yaml", "yml"].contains((path as NSString).pathExtension.lowercased())
@@ -55,7 +92,8 @@ public final class ExternalPrograms: Sendable {
         if let known = judges.withLock({ $0[key] }) { return known }
         let full = URL(fileURLWithPath: name).standardizedFileURL.path
         let judge = try ExternalJudge(
-            program, named: FileManager.default.fileExists(atPath: full) ? full : name, timeLimit: timeLimit)
+            program, named: FileManager.default.fileExists(atPath: full) ? full : name, timeLimit: timeLimit,
+            history: history(in: sources))
         judges.withLock { $0[key] = judge }
         return judge
     }

@@ -16,6 +16,7 @@ public struct PlanResolver: Sendable {
     let locator: WeightLocator
     let programs: ExternalPrograms
     let store: String?
+    var programSources: ExternalPrograms.Sources
     /// Networks of an earlier plan with the same weights, which may be loaded.
     var networks: FeatureExtractors?
     /// Takes the place of a missing dataset in a dry run.
@@ -34,6 +35,7 @@ public struct PlanResolver: Sendable {
         store: String? = nil
     ) {
         (self.suites, self.locator, self.programs, self.store) = (suites, locator, programs, store)
+        programSources = .init(stores: [store].compactMap(\.self))
     }
 
     /// - Throws: `RunnerError.unknown` with the nearest names, `SuiteError`, `GeneratorError` and
@@ -88,7 +90,8 @@ public struct PlanResolver: Sendable {
             plan: plan, suite: suite, members: members, sources: answers.systems,
             metrics: zip(metrics, columns).filter { $1.unavailable == nil }.map(\.0),
             features: features, encoding: configuration.encoding, reference: reference.source)
-        resolved.settingWarnings = answers.variants?.warnings ?? []
+        resolved.settingWarnings = (answers.variants?.warnings ?? []) + resolved.programWarnings
+        plan.programs = resolved.plannedPrograms
         for option in answers.variants?.unusedOptions ?? [] { plan.removeFromCommand(option) }
         resolved.realClips = realClips
         resolved.matchClips = matchClips
@@ -154,7 +157,9 @@ public struct PlanResolver: Sendable {
         for name in names {
             // `fvd` stands for `fvd@i3d-tats` and `fvd@i3d-styleganv`, for example.
             var found = try MetricRegistry.ids(named: name).map(MetricRegistry.metric)
-            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit) { found = [judge] }
+            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit, programSources) {
+                found = [judge]
+            }
             guard !found.isEmpty else {
                 throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.names)
             }

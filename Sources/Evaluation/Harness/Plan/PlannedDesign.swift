@@ -1,4 +1,5 @@
 import Benchmarks
+import Files
 import Reports
 
 /// The systems of a plan with all that reports need to know of their design: models, factors and the baseline.

@@ -101,6 +101,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// What was guessed about the models and their factors; nil in plans of earlier versions, which recorded no guesses. Not part of
     /// the plan's hash.
     var designNotes: [String]?
+    /// The custom models and metrics; nil without any, and in plans of earlier versions. Not part of the plan's hash.
+    var programs: [PlannedProgram]?
     /// What to tell the user before the run starts, but not the readers of its report. Not stored.
     package var notices: [String] = []
 
@@ -109,7 +111,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, planText, declaredGroups, designNotes
+            omittedSetMetrics, planText, declaredGroups, designNotes, programs
     }
 
     public init(

@@ -23,10 +23,12 @@ extension EvaluationDriver {
     /// - Throws: `ChangedInputs`, and the errors of resolving a plan.
     package func checkInputs(against run: Int64, in store: Store, observer: any RunObserver) throws {
         let configuration = requests[0].configuration
+        var driver = self
+        driver.context.otherStores.append(store.path)
         let resolved = try context.withSettings(compute, isScoring: false) {
-            try plans(observer, Interruption())[0]
+            try driver.plans(observer, Interruption())[0]
         }
-        let today = RunInputs(resolved, configuration)
+        let today = RunInputs(resolved)
         let recorded = try RunInputs(run: run, in: store).restricted(
             to: today, selectsVariants: !configuration.onlySystems.isEmpty)
         let changes = today.changes(since: recorded)

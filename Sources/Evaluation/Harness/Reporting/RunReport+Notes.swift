@@ -22,7 +22,7 @@ extension RunReport {
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
         let warnings = plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.designNotes ?? [])
         return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
-            + metricAdvice
+            + metricAdvice + (plan.programs ?? []).flatMap(\.notes).uniqued() + repeatedVideos
     }
 
     private var unevenSeeds: [String] {

@@ -195,7 +195,9 @@ package struct RunReport {
             setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            notes: try notes + FrameNotes(self).all, provenance: provenance, files: try files())
+            notes: try notes + packageNotes + FrameNotes(self).all, provenance: provenance, files: try files()
+        )
+        content.provenance.machine += try packageText
         let grouping = SampleGrouping(self)
         content.sampleGroups = grouping.groups
         content.groupingNotes = grouping.notes

@@ -44,6 +44,21 @@ struct GuardedDecoder {
         }
     }
 
+    /// The same for a result that is stored under the image's hash.
+    ///
+    /// - Parameter hash: what the plan has for it; nil for an image that could not be read then.
+    /// - Throws: a `Reason` if it is another image by now.
+    func firstFrame(of sample: Sample, in suite: any Suite, hash: String?) throws -> RGBImage {
+        let image = try firstFrame(of: sample, in: suite)
+        let found = sample.image.map(FileHash.identifying(imageAt:)) ?? image.contentHash
+        guard found == hash else {
+            throw Reason.about(
+                sample.image ?? sample.id,
+                .other("the input image has changed since this command began; run the command again"))
+        }
+        return image
+    }
+
     /// Whether a process was killed from outside while it decoded the file, as for want of memory.
     func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
 

@@ -27,6 +27,7 @@ final class RecordedRun {
         self.store = store
         inputs = PlannedInputs(resolved)
         missing = MissingScores(resolved)
+        try store.saveCode(of: resolved)
         id = try resolved.register(in: store, environment)
         origin = Origin(
             run: id, engine: EngineRecord(code: environment.codeVersion, kernels: Compute.current.kernels))

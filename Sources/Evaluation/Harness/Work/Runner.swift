@@ -8,6 +8,7 @@ import Reports
 import Statistics
 import Store
 import Tensor
+import Workers
 
 /// Runs a plan: makes the videos that the store lacks, scores them soon after, and evaluates the metrics of sets.
 ///
@@ -86,6 +87,10 @@ public final class Runner {
             throw error
         }
         guard recordsEnd else { return outcome }
+        for edit in recorded.resolved.editsSincePlanning { share.observer.note("warning: \(edit)") }
+        if !outcome.isInterrupted {
+            for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
+        }
         if !recorded.part.isShard {
             carried = try CarriedRows(storingFor: recorded.resolved, run: recorded.id, in: store)
         }
@@ -130,6 +135,8 @@ public final class Runner {
             }
             endPrograms(except: nextPlan)
             try scorer.inspectMissing()
+        } else {
+            _ = try intake.discardMisreadVideos()
         }
         if !recorded.wasFinished || share.done.generated > 0 {
             let read = try references ?? readReferences()
@@ -178,6 +185,12 @@ public final class Runner {
 
     /// Generates the missing ones of some videos and scores them.
     private func work(on isWanted: (RunUnit) -> Bool) throws {
+        _ = try intake.discardMisreadVideos()
+        try completeVideos(isWanted)
+        if try intake.discardMisreadVideos() { try completeVideos(isWanted) }
+    }
+
+    private func completeVideos(_ isWanted: (RunUnit) -> Bool) throws {
         let missing = try recorded.resolved.makesVideos ? intake.missing().filter(isWanted) : []
         guard !missing.isEmpty else {
             if !recorded.wasFinished { try scorer.scoreMissing(where: isWanted) }

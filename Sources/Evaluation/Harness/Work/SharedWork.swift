@@ -32,6 +32,7 @@ final class SharedWork {
     private let turn = NSRecursiveLock()
     /// The stage whose progress is shown while others go on at the same time.
     private var pinned: (stage: RunStage, done: Int)?
+    private var told: Set<String> = []
 
     init(
         _ store: Store, _ observer: any RunObserver, _ interruption: Interruption,
@@ -45,6 +46,11 @@ final class SharedWork {
 
     /// Tells the observer something, from any thread.
     func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
+
+    /// Says what many videos may have in common, the first time only.
+    func tellOnce(_ text: String) {
+        turn.withLock { if told.insert(text).inserted { observer.note(text) } }
+    }
 
     /// Shows the progress of one stage until `unpin`. An observer follows one stage at a time, so `work` shows none meanwhile.
     func pin(_ stage: RunStage, total: Int, done: Int) {

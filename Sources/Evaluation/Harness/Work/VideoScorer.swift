@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Store
 import Tensor
+import Workers
 
 /// Scores the videos of a run whose values the store lacks.
 ///
@@ -129,9 +130,9 @@ struct VideoScorer {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
         }
         var timings = pass.timings
-        let scores = try metrics.map { metric in
+        let scores = try metrics.compactMap { metric in
             let begin = share.uptime()
-            let score = try cached[metric.descriptor.id] ?? score(metric, of: video, at: path, features)
+            let score = try cached[metric.descriptor.id] ?? score(metric, of: video, unit, at: path, features)
             timings.append(Timing(stage: "score.\(metric.descriptor.id)", seconds: share.uptime() - begin))
             return score
         }
@@ -203,20 +204,22 @@ struct VideoScorer {
             sample: sample, metadata: metadata, frames: frames,
             image: try inputs.image.map { image in
                 try reader.cache.features(metrics.flatMap(\.imageFeatures), of: .image(image)) {
-                    try reader.networks.feature($0, of: firstFrame(of: sample))
+                    try reader.networks.feature($0, of: firstFrame(of: sample, hash: image))
                 }
             },
             prompt: try reader.features(metrics.flatMap(\.promptFeatures), ofTextsIn: inputs))
     }
 
-    private func firstFrame(of sample: Sample) throws -> RGBImage {
-        try reader.decoder.firstFrame(of: sample, in: resolved.suite)
+    private func firstFrame(of sample: Sample, hash: String) throws -> RGBImage {
+        try reader.decoder.firstFrame(of: sample, in: resolved.suite, hash: hash)
     }
 
+    /// nil if a custom metric was given up. The video then stays untried, so that the next command can tell it from bad ones.
     private func score(
-        _ metric: any Metric, of video: ScoredFile, at path: String, _ features: FeaturesAtHand
+        _ metric: any Metric, of video: ScoredFile, _ unit: RunUnit, at path: String,
+        _ features: FeaturesAtHand
     ) throws
-        -> ScoreRecord
+        -> ScoreRecord?
     {
         let planned = resolved.planned(metric)
         let key = video.key(for: planned)
@@ -226,10 +229,13 @@ struct VideoScorer {
         if !kernels.isEmpty { engine?.kernels = kernels.sorted().joined(separator: "+") }
         var record: ScoreRecord
         do {
-            let score = try value(of: metric, at: path, features.sample, key.inputs, clip)
+            let score = try value(of: metric, unit, at: path, features.sample, key.inputs, clip)
             record = ScoreRecord(
                 planned, status: .finished, value: score.value, parts: score.parts, engine: engine)
             record.key = key.digest
+        } catch let error as WorkerError where error.endsWorker {
+            share.tellOnce("stopped: \(error)")
+            return nil
         } catch  where !error.endsRun {
             record = ScoreRecord(
                 planned, status: error.leavesOut ? .skipped : .failed, cause: Reason(error), engine: engine)
@@ -241,14 +247,19 @@ struct VideoScorer {
 
     /// - Parameter inputs: those of the score's key.
     private func value(
-        of metric: any Metric, at path: String, _ sample: Sample, _ inputs: VideoInputs, _ clip: ClipFeatures
+        of metric: any Metric, _ unit: RunUnit, at path: String, _ sample: Sample, _ inputs: VideoInputs,
+        _ clip: ClipFeatures
     ) throws -> VideoScore {
         switch metric {
         case let metric as any PerVideoMetric: return try metric.checkedScore(clip)
         case let judge as ExternalJudge:
-            return try judge.score(
-                video: path, image: inputs.image == nil ? nil : firstFrame(of: sample), prompt: inputs.prompt,
-                folder: logs, check: share.interruption.check)
+            let score = try judge.score(
+                video: path, image: inputs.image.map { try firstFrame(of: sample, hash: $0) },
+                prompt: inputs.prompt,
+                folder: logs, hasFailedBefore: store.hasFailed(resolved.planned(judge), video: unit.video),
+                check: share.interruption.check)
+            try store.save(judge.code)
+            return score
         default: return try membership(of: clip, in: metric.descriptor)
         }
     }

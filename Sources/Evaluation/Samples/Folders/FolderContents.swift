@@ -304,8 +304,6 @@ package enum FileKind: Sendable {
 }
 
 extension String {
-    package var fileName: String { (self as NSString).lastPathComponent }
-
     /// `mp4` for `a/b.MP4`.
     package var fileEnding: String { (self as NSString).pathExtension.lowercased() }
 

@@ -1,3 +1,5 @@
+import Files
+
 /// A file's name taken apart: the folders that it lies in, and the name without its ending.
 package struct FileName {
     private(set) var folders: [String] = []

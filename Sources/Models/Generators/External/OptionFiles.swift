@@ -16,23 +16,32 @@ package struct OptionFiles: Sendable {
     /// SHA-256 of each file that counts, by its full path.
     package private(set) var hashes: [String: String] = [:]
 
+    private let base: String
+
     private static let weightEndings: Set = ["safetensors", "ckpt", "pt", "pth", "bin", "gguf", "onnx"]
     private static let settingEndings: Set = ["json", "yaml", "yml", "toml"]
     private static let depth = 2
 
     /// - Throws: `WorkerError.unusable` for a file that cannot be read.
-    package init(of worker: Worker) throws {
-        // The bundled adapters do not move with a project.
-        let isAdapter = worker.program.path.hasPrefix(WorkerProgram.adapters)
-        let base = isAdapter ? FileManager.default.currentDirectoryPath : worker.program.path.parentFolder
-        for (name, value) in worker.options {
+    init(_ options: [String: OptionValue], of program: WorkerProgram, _ description: WorkerDescription) throws
+    {
+        base = program.folder
+        for (name, value) in options {
             settings[name] = value.text
             guard case .text(let text) = value, !text.isEmpty, PathKind(at: text) != nil,
-                worker.description.options?[name]?.output != true
+                description.options?[name]?.output != true
             else { continue }
             paths[name] = text
-            settings[name] = try identify(URL(fileURLWithPath: text).standardizedFileURL.path, from: base)
+            settings[name] = try identify(text)
         }
+    }
+
+    /// The name of an option whose file or folder no longer has the contents in `settings`.
+    func changedOption() -> String? {
+        var now = self
+        return paths.sorted { $0.key < $1.key }.first { name, path in
+            (try? now.identify(path)) != settings[name]
+        }?.key
     }
 
     /// When any of the files was last changed, in seconds since 1970; nil if there are none.
@@ -43,7 +52,8 @@ package struct OptionFiles: Sendable {
         }.max()
     }
 
-    private mutating func identify(_ path: String, from base: String) throws -> String {
+    private mutating func identify(_ given: String) throws -> String {
+        let path = URL(fileURLWithPath: given).standardizedFileURL.path
         let relative = RelativePath.text(to: path, from: base)
         guard PathKind(at: path) == .folder else {
             // Devices and pipes have no contents to speak of.

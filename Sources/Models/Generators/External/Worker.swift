@@ -1,4 +1,7 @@
+import Files
 import Foundation
+import Hashing
+import Records
 import Synchronization
 import Tensor
 
@@ -8,22 +11,44 @@ import Tensor
 package final class Worker: @unchecked Sendable {
     package let program: WorkerProgram
     /// What the program told of itself.
-    package private(set) var description: WorkerDescription
+    package let description: WorkerDescription
     package let options: [String: OptionValue]
-    /// Seconds that an answer may take.
+    package let optionFiles: OptionFiles
+    /// The code that its results are stored under. Whoever knows the rest of the key sets it before the first request.
+    package var code: ProgramCode?
+    /// Seconds that it may be silent while it has a request.
     package var timeLimit: Double
     /// File that takes what the worker prints to standard error.
     package var log = "/dev/null"
     /// Further variables for the worker, such as the GPU that it is to use.
     package var environment: [String: String] = [:]
 
-    private var process: WorkerProcess?
-    /// Failures without an answer in between.
-    private var failures = 0
-    private var requests = 0
+    /// A running process, with what is known of its state.
+    final class Session {
+        let process: WorkerProcess
+        /// The options that it was started with.
+        let options: [String: OptionValue]
+        var requests = 0
+        /// Whether the model is known to be in memory, because the program has said so or has answered a request.
+        var hasLoaded = false
+        var usage = WorkerUsage()
+        /// Whether its last answer was an error.
+        var hasFailed = false
+        /// The sample of that error, if it has failed in two processes, and so is bad itself.
+        var badSample: String?
 
-    /// Most restarts without an answer in between.
-    private static let mostRestarts = 3
+        init(_ process: WorkerProcess, options: [String: OptionValue]) {
+            self.process = process
+            self.options = options
+        }
+    }
+
+    /// The options that its processes were seen to read only once. Variants with one description share them.
+    final class StartOptions: Sendable { let names = Mutex<Set<String>>([]) }
+
+    var session: Session?
+    let startOptions: StartOptions
+
     private static let patience = 5.0
     /// Seconds to import libraries, whatever a video may take.
     private static let startLimit = 600.0
@@ -40,7 +65,11 @@ package final class Worker: @unchecked Sendable {
         // A description may depend on the options.
         description = typed == program ? first : try Self.describe(typed, within: timeLimit, check)
         options = try description.values(for: typed)
-        if let unknown = description.restart?.first(where: { description.options?[$0] == nil }) {
+        optionFiles = try OptionFiles(options, of: typed, description)
+        startOptions = StartOptions()
+        if let unknown = description.restart?.first(where: { [description] in description.options?[$0] == nil
+            })
+        {
             throw WorkerError.unusable(
                 path: program.path, expected: "names of its options in “restart”", found: "“\(unknown)”",
                 advice: "Declare this option in “options”, or remove it from “restart”.")
@@ -60,7 +89,9 @@ package final class Worker: @unchecked Sendable {
         self.program = typed
         description = other.description
         timeLimit = other.timeLimit
-        options = try other.description.values(for: typed)
+        options = try description.values(for: typed)
+        optionFiles = try OptionFiles(options, of: typed, description)
+        startOptions = other.startOptions
     }
 
     private static func describe(_ program: WorkerProgram, within seconds: Double, _ check: () throws -> Void)
@@ -79,11 +110,16 @@ package final class Worker: @unchecked Sendable {
 
     /// Another worker of the same program, not started yet.
     package init(like other: Worker) {
-        (program, description, options) = (other.program, other.description, other.options)
-        (timeLimit, log, environment) = (other.timeLimit, other.log, other.environment)
+        program = other.program
+        description = other.description
+        options = other.options
+        optionFiles = other.optionFiles
+        startOptions = other.startOptions
+        code = other.code
+        timeLimit = other.timeLimit
+        log = other.log
+        environment = other.environment
     }
-
-    deinit { process?.stop(patience: 0) }
 
     /// What a process has in memory. Workers that agree in it can use the same process.
     package struct Model: Sendable, Hashable {
@@ -92,27 +128,81 @@ package final class Worker: @unchecked Sendable {
         var options: [String: OptionValue]
     }
 
-    package var model: Model {
-        let fixed = options.filter { description.restart?.contains($0.key) ?? true }
+    /// It gains options when a process turns out to read them only once.
+    package var model: Model { model(with: options) }
+
+    func model(with options: [String: OptionValue]) -> Model {
+        let read = startOptions.names.withLock { $0 }
+        let fixed = options.filter { name, _ in
+            guard let restart = description.restart else { return true }
+            return restart.contains(name) || read.contains(name) || read.contains(WorkerUsage.allOptions)
+        }
         return Model(path: program.path, sha256: program.sha256, options: fixed)
     }
 
-    var isRunning: Bool { process != nil }
+    var isRunning: Bool { session != nil }
 
-    /// Continues with the process of another worker, which has the same `model`. Failures are still counted for each worker,
-    /// so a sample that crashes every variant once does not make any of them give up.
-    func takeProcess(of other: Worker) {
-        guard other !== self, other.isRunning else { return }
-        process = other.process
-        other.process = nil
-        requests = other.requests
+    /// Continues with the process of another worker if that has the right model, and ends it otherwise.
+    ///
+    /// - Returns: whether the process goes on.
+    func takeProcess(of other: Worker) -> Bool {
+        guard let running = other.session, other.model(with: running.options) == model else {
+            other.rest()
+            return false
+        }
+        other.session = nil
+        session = running
         log = other.log
+        return true
     }
 
     /// Ends the process. The next request starts it again.
-    package func rest() {
-        process?.stop(patience: Self.patience)
-        process = nil
+    package func rest() { end(patience: Self.patience) }
+
+    /// Returns how the process ended.
+    @discardableResult
+    func end(patience: Double) -> String {
+        defer { session = nil }
+        return session?.process.stop(patience: patience) ?? ""
+    }
+
+    /// The running process, or a new one that has been found to be the planned model.
+    func running(_ check: () throws -> Void) throws -> Session {
+        if let session { return session }
+        try checkFiles(isStarting: true)
+        let process = try Self.start(program, environment: environment, log: log)
+        let found = try Self.description(of: process, program, within: timeLimit, check)
+        try checkFiles(isStarting: true)
+        guard found.agrees(with: description) else {
+            throw changed("the description of \(program.path.fileName), such as its “weights”,")
+        }
+        let started = Session(process, options: options)
+        session = started
+        return started
+    }
+
+    /// - Parameter isStarting: Python reads its code once, so an edit matters only to a new process. The files of options may
+    ///   be read for every request, or be mapped into memory.
+    /// - Throws: `WorkerError.changed`.
+    func checkFiles(isStarting: Bool) throws {
+        if isStarting || !program.path.hasSuffix(".py") {
+            if (try? SHA256.hex(ofFile: program.path)) != program.contents {
+                throw changed(program.path.fileName)
+            }
+        }
+        if isStarting, let file = code?.changedListedFile() { throw changed(file) }
+        guard let name = optionFiles.changedOption() else { return }
+        throw WorkerError.changed(
+            worker: description.name, what: "\(optionFiles.paths[name] ?? "") (\(name))",
+            advice:
+                "Use a copy that nothing writes to. If the script itself writes there, declare the option "
+                + "with \"output\": true.")
+    }
+
+    func changed(_ file: String) -> WorkerError {
+        .changed(
+            worker: description.name, what: file,
+            advice: "Run the command again, with --keep-videos if the edit cannot change any result.")
     }
 
     private static func start(_ program: WorkerProgram, environment: [String: String], log: String) throws
@@ -154,6 +244,9 @@ package final class Worker: @unchecked Sendable {
             throw unusable("no output after \(Int(seconds)) s")
         }
         guard let found = try? decoder.decode(WorkerDescription.self, from: Data(line.utf8)) else {
+            if let reason = (try? decoder.decode(Message.self, from: Data(line.utf8)))?.error {
+                throw WorkerError.rejected(path: program.path, reason: reason)
+            }
             throw unusable("“\(line.prefix(80))”")
         }
         guard found.protocol == WorkerDescription.current else {
@@ -167,208 +260,6 @@ package final class Worker: @unchecked Sendable {
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         return decoder
     }()
-}
-
-extension Worker {
-    /// A line of the worker after its description.
-    struct Message: Decodable {
-        var id: Int?
-        /// Share of the work that is done, 0 to 1.
-        var progress: Double?
-        var log: String?
-        var error: String?
-        /// Where the video is; what lies at the requested place if there is none.
-        var video: String?
-        var fps: Double?
-        var value: Double?
-        var parts: [String: [Double]]?
-        var loaded: OptionValue?
-
-        var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
-
-        var isAnswer: Bool { error != nil || progress == nil && log == nil && !announcesLoaded }
-    }
-
-    /// What came back for one request.
-    package struct Answer: Sendable {
-        package var video: String?
-        package var fps: Double?
-        package var value: Double?
-        package var parts: [String: [Double]]
-    }
-
-    /// What came back for requests that were sent together.
-    package struct Reply {
-        /// An answer, or the worker's own reason for none, by the position of the request.
-        package var answers: [Int: Result<Answer, WorkerError>] = [:]
-        /// Why the other requests have no answer. After a `WorkerError`, the worker is started again for the next call, at
-        /// most three times in a row.
-        package var failure: (any Error)?
-        /// Seconds for starting the process, and until it said that it has loaded its model.
-        package var loading = 0.0
-        /// Seconds from then until the last answer.
-        package var working = 0.0
-        /// Whether `working` may include loading: these were the first requests of a process that did not announce it.
-        package var includesLoading = false
-    }
-
-    /// Sends one request and waits for its answer.
-    ///
-    /// - Parameter check: called several times a second; what it throws ends the worker.
-    /// - Throws: `WorkerError`.
-    package func answer(_ request: some Encodable, check: () throws -> Void) throws -> Answer {
-        let reply = send([request], check: check)
-        if let answer = reply.answers[0] { return try answer.get() }
-        guard let failure = reply.failure else { preconditionFailure("a request is answered or has failed") }
-        throw failure
-    }
-
-    /// Sends requests and waits for all answers.
-    ///
-    /// - Parameter check: called several times a second; what it throws ends the worker.
-    func send(_ requests: [some Encodable], check: () throws -> Void) -> Reply {
-        var reply = Reply()
-        do {
-            let begin = ContinuousClock.now
-            let wasRunning = isRunning
-            let process = try running(check)
-            if !wasRunning { reply.loading = (.now - begin) / .seconds(1) }
-            let ids = self.requests + 1..<self.requests + 1 + requests.count
-            self.requests += requests.count
-            process.send(try Self.line(of: requests, numbered: ids))
-            try receive(ids, from: process, into: &reply, check)
-            failures = 0
-        } catch {
-            reply.failure = error
-        }
-        return reply
-    }
-
-    private static func line(of requests: [some Encodable], numbered ids: Range<Int>) throws -> Data {
-        let encoder = JSONEncoder()
-        encoder.keyEncodingStrategy = .convertToSnakeCase
-        encoder.outputFormatting = [.withoutEscapingSlashes, .sortedKeys]
-        let numbered = zip(ids, requests).map { Numbered(id: $0, request: $1) }
-        return try numbered.count == 1 ? encoder.encode(numbered[0]) : encoder.encode(numbered)
-    }
-
-    private func receive(
-        _ ids: Range<Int>, from process: WorkerProcess, into reply: inout Reply, _ check: () throws -> Void
-    ) throws {
-        var begin = ContinuousClock.now
-        let deadline = begin + .seconds(timeLimit * Double(ids.count))
-        reply.includesLoading = !process.hasLoaded
-
-        /// Returns false for an answer to none of the requests.
-        func take(_ message: Message) -> Bool {
-            let now = ContinuousClock.now
-            if message.announcesLoaded {
-                reply.loading += (now - begin) / .seconds(1)
-                reply.includesLoading = false
-                process.hasLoaded = true
-                begin = now
-            }
-            guard message.isAnswer else { return true }
-            guard let id = message.id ?? (ids.count == 1 ? ids.first : nil), ids.contains(id) else {
-                return false
-            }
-            reply.working = (now - begin) / .seconds(1)
-            if let reason = message.error {
-                reply.answers[id - ids.lowerBound] = .failure(
-                    .refused(worker: description.name, reason: reason))
-            } else {
-                process.hasLoaded = true
-                reply.answers[id - ids.lowerBound] = .success(
-                    Answer(
-                        video: message.video, fps: message.fps, value: message.value,
-                        parts: message.parts ?? [:]))
-            }
-            return true
-        }
-
-        do {
-            while reply.answers.count < ids.count {
-                let message = try message(from: process, before: deadline, check)
-                guard take(message) else {
-                    throw failed(
-                        .garbled(worker: description.name, found: "an answer to request \(message.id ?? 0)"))
-                }
-            }
-        } catch let interruption as CancellationError {
-            // The program may have finished a video while it was being stopped. An error may be due to the stop itself.
-            while let line = process.takeLine() {
-                let message = try? Self.decoder.decode(Message.self, from: Data(line.utf8))
-                if let message, message.error == nil { _ = take(message) }
-            }
-            throw interruption
-        }
-    }
-
-    /// A request with its number.
-    private struct Numbered<Request: Encodable>: Encodable {
-        var id: Int
-        var request: Request
-
-        private enum Key: CodingKey { case id }
-
-        func encode(to encoder: any Encoder) throws {
-            try request.encode(to: encoder)
-            var fields = encoder.container(keyedBy: Key.self)
-            try fields.encode(id, forKey: .id)
-        }
-    }
-
-    private func running(_ check: () throws -> Void) throws -> WorkerProcess {
-        if let process { return process }
-        guard failures <= Self.mostRestarts else {
-            throw WorkerError.givenUp(worker: description.name, failures: failures)
-        }
-        let started = try Self.start(program, environment: environment, log: log)
-        process = started
-        let found: WorkerDescription
-        do {
-            found = try Self.description(of: started, program, within: timeLimit, check)
-        } catch let error as WorkerError {
-            throw failed(error)
-        } catch {
-            rest()
-            throw error
-        }
-        guard found == description else {
-            throw failed(
-                .garbled(worker: description.name, found: "a description that differs from its first one"))
-        }
-        return started
-    }
-
-    private func message(
-        from process: WorkerProcess, before deadline: ContinuousClock.Instant, _ check: () throws -> Void
-    ) throws -> Message {
-        let line: String
-        do {
-            line = try process.line(before: deadline, check: check)
-        } catch WorkerProcess.Silence.ended {
-            self.process = nil
-            throw failed(.ended(worker: description.name, how: process.stop(patience: 1), log: log))
-        } catch WorkerProcess.Silence.timedOut {
-            throw failed(.tooSlow(worker: description.name, seconds: timeLimit))
-        } catch {
-            rest()
-            throw error
-        }
-        guard let message = try? Self.decoder.decode(Message.self, from: Data(line.utf8)) else {
-            throw failed(.garbled(worker: description.name, found: "“\(line.prefix(80))”"))
-        }
-        return message
-    }
-
-    /// Counts a failure and ends the process, whose state nobody knows.
-    private func failed(_ error: WorkerError) -> WorkerError {
-        failures += 1
-        process?.stop(patience: 0)
-        process = nil
-        return error
-    }
 }
 
 /// Takes what a program prints before it has a log.

@@ -1,18 +1,34 @@
+import Files
 import Tensor
 
 package enum WorkerError: Error, Sendable, Equatable {
     /// The program does not start or does not describe itself.
     case unusable(path: String, expected: String, found: String, advice: String)
     case option(_ name: String, worker: String, expected: String, found: String)
+    /// The program says that it cannot run with its options, or on this machine.
+    case rejected(path: String, reason: String)
     case refused(worker: String, reason: String)
     case ended(worker: String, how: String, log: String)
     case tooSlow(worker: String, seconds: Double)
     case garbled(worker: String, found: String)
     /// The answer leads to no video, or to another one than described.
     case wrongVideo(worker: String, expected: String, found: String)
+    case unreadableVideo(worker: String, reason: String)
+    /// Requests that were open at the same time were answered with this file.
+    case sharedOutput(worker: String, path: String)
+    /// What the key was made from is no longer what a process would load.
+    case changed(worker: String, what: String, advice: String)
     /// The answer holds no number, or one out of range.
     case wrongValue(worker: String, expected: String, found: String)
     case givenUp(worker: String, failures: Int)
+
+    /// Whether the worker takes no further requests in this command. That is no fault of a sample.
+    package var endsWorker: Bool {
+        switch self {
+        case .changed, .givenUp: true
+        default: false
+        }
+    }
 
     /// The same with the program's last words.
     func adding(_ line: String?) -> WorkerError {
@@ -27,7 +43,7 @@ package enum WorkerError: Error, Sendable, Equatable {
 extension WorkerError: UserFacingError {
     package var exitCode: Int32 {
         switch self {
-        case .unusable, .option: 64
+        case .unusable, .option, .rejected: 64
         default: 1
         }
     }
@@ -38,18 +54,28 @@ extension WorkerError: UserFacingError {
             "\(path): expected \(expected), found \(found)." + (advice.isEmpty ? "" : " \(advice)")
         case .option(let name, let worker, let expected, let found):
             "option \(name) of \(worker): expected \(expected), found \(found)."
+        case .rejected(let path, let reason): "\(path.fileName): \(reason)"
         case .refused(let worker, let reason): "\(worker): \(reason)"
         case .ended(let worker, let how, let log):
             "\(worker) crashed (\(how))." + (log == "/dev/null" ? "" : " Its messages are in \(log).")
         case .tooSlow(let worker, let seconds):
-            "\(worker) gave no answer for \(Int(seconds)) s. Raise the limit with --time-limit."
+            "\(worker) gave no answer for \(Int(seconds)) s. Raise the limit with --time-limit, or report progress."
         case .garbled(let worker, let found):
             "\(worker): expected an answer as one line of JSON, found \(found)."
         case .wrongVideo(let worker, let expected, let found),
             .wrongValue(let worker, let expected, let found):
             "\(worker): expected \(expected), found \(found)."
+        case .unreadableVideo(let worker, let reason):
+            "\(worker) did not return a complete video: \(reason). Return a video file, a folder of frames, "
+                + "or an array such as T×H×W×3."
+        case .sharedOutput(let worker, let path):
+            "\(worker) answered several requests at the same time with \(path), so their videos cannot be told "
+                + "apart. Write each video to the path in the request's “output”."
+        case .changed(let worker, let what, let advice):
+            "\(what) has changed since this command began, so \(worker) is no longer what was planned. \(advice)"
         case .givenUp(let worker, let failures):
-            "\(worker) failed \(failures) times in a row and was not started again."
+            "\(worker) failed \(failures) times in a row, so it gets no further videos. Fix the cause, then run the "
+                + "same command again."
         }
     }
 }

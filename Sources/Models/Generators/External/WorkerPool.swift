@@ -50,6 +50,8 @@ package final class WorkerPool: Sendable {
     /// Those with a process that is not working on a request.
     private let slots = Mutex<[Int: Slot]>([:])
 
+    package let outputs = OutputPaths()
+
     package init() {}
 
     /// What the process in a slot has loaded; nil if there is none.
@@ -60,18 +62,13 @@ package final class WorkerPool: Sendable {
     /// Sends requests to the process in a slot. One with another model is ended first.
     ///
     /// - Returns: the reply, and the seconds for which the slot had nothing to do before.
-    package func send(_ requests: [some Encodable], as worker: Worker, in slot: Int, check: () throws -> Void)
-        -> (reply: Worker.Reply, waiting: Double)
-    {
+    package func send(
+        _ requests: [Worker.Request], as worker: Worker, in slot: Int, check: () throws -> Void
+    ) -> (reply: Worker.Reply, waiting: Double) {
         var usage = Usage()
         var waiting = 0.0
         if let previous = slots.withLock({ $0.removeValue(forKey: slot) }) {
-            if previous.worker.model == worker.model {
-                worker.takeProcess(of: previous.worker)
-                usage = previous.usage
-            } else {
-                previous.worker.rest()
-            }
+            if worker.takeProcess(of: previous.worker) { usage = previous.usage }
             waiting = (.now - previous.idleSince) / .seconds(1)
         }
         let reply = worker.send(requests, check: check)

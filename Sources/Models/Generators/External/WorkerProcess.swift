@@ -3,22 +3,45 @@ import Glibc
 
 /// A program that reads requests from standard input and writes answers to standard output, a line each.
 ///
-/// It has a process group of its own, which ends with this process, whatever ends that.
+/// It ends with this process, whatever ends that, and so does everything that it has started.
 final class WorkerProcess {
     private let pid: pid_t
     /// Requests go in and answers come out here.
     private let (requests, answers): (Int32, Int32)
-    /// While this is open, the group is left alive.
+    /// While this is open, the guard leaves the program alive.
     private let life: Int32
     private var unread: [UInt8] = []
     private var hasEnded = false
-    /// Whether the model is known to be in memory, because the program has said so or has answered a request.
-    var hasLoaded = false
 
-    /// Waits beside the worker until this process closes its end or dies, then ends the group. What the worker has
-    /// started goes, too.
-    private static let guarded =
-        "(read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 &\nexec \"$@\" 3<&-"
+    /// Waits beside the worker until this process closes its end or dies. Then it ends the worker with all its descendants.
+    ///
+    /// The process group is not enough: torchrun gives each rank its own. So descendants are found by a variable that they
+    /// inherit, which works after their parent has died, and by their parents, which works if they have dropped the variable.
+    private static let guarded = #"""
+        mark=$1; shift
+        (
+            trap '' INT TERM HUP
+            read -r _ <&3
+            read -r guard _ </proc/self/stat
+            family=" $$ "
+            for file in $(grep -lszxF "I2VBENCH_WORKER=$mark" /proc/[0-9]*/environ); do
+                file=${file#/proc/}; family="$family${file%/*} "
+            done
+            while [ "$family" != "${known-}" ]; do
+                known=$family
+                for file in /proc/[0-9]*/stat; do
+                    read -r line <"$file" || continue
+                    set -- "${line%% *}" ${line##*) }
+                    case "$family$guard " in *" $1 "*) continue;; esac
+                    case $family in *" $3 "*) family="$family$1 ";; esac
+                done
+            done
+            kill -KILL $family
+            kill -KILL 0
+        ) >/dev/null 2>&1 &
+        export I2VBENCH_WORKER="$mark"
+        exec "$@" 3<&-
+        """#
 
     /// - Parameters:
     ///   - command: the program and its arguments.
@@ -56,7 +79,9 @@ final class WorkerProcess {
             &attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK))
         let variables = ProcessInfo.processInfo.environment.merging(environment) { $1 }
         var argv: [UnsafeMutablePointer<CChar>?] =
-            (["/bin/sh", "-c", Self.guarded, "worker"] + command).map { strdup($0) } + [nil]
+            (["/bin/sh", "-c", Self.guarded, "worker", UUID().uuidString] + command).map { strdup($0) } + [
+                nil
+            ]
         var envp: [UnsafeMutablePointer<CChar>?] = variables.map { strdup("\($0)=\($1)") } + [nil]
         defer { for pointer in argv + envp { free(pointer) } }
         var pid = pid_t()
@@ -100,11 +125,22 @@ final class WorkerProcess {
             try check()
             guard ContinuousClock.now < deadline else { throw Silence.timedOut }
             var waiting = pollfd(fd: answers, events: Int16(POLLIN), revents: 0)
-            guard poll(&waiting, 1, 100) > 0 else { continue }
+            // Its children may keep the output open after it has crashed. Whatever it wrote has arrived by then.
+            let hasExited = self.hasExited
+            guard poll(&waiting, 1, 100) > 0 else {
+                if hasExited { throw Silence.ended }
+                continue
+            }
             let count = receive()
             if count < 0, errno == EINTR || errno == EAGAIN { continue }
             guard count > 0 else { throw Silence.ended }
         }
+    }
+
+    /// Leaves the status to be collected by `stop`.
+    private var hasExited: Bool {
+        var info = siginfo_t()
+        return waitid(P_PID, id_t(pid), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_signo != 0
     }
 
     /// The next complete line that has been received. After `stop`, these are the program's last lines.
@@ -132,24 +168,32 @@ final class WorkerProcess {
         hasEnded = true
         shutdown(requests, Int32(SHUT_WR))
         let begin = ContinuousClock.now
-        var (status, isAsked): (Int32, Bool) = (0, false)
-        while waitpid(pid, &status, WNOHANG) == 0 {
+        var isAsked = false
+        while !hasExited {
             let waited = (ContinuousClock.now - begin) / .seconds(1)
-            if waited >= patience {
-                kill(-pid, SIGKILL)
-                waitpid(pid, &status, 0)
-                break
-            }
+            if waited >= patience { break }
             if !isAsked, waited >= 0.3 {
                 kill(-pid, SIGINT)
                 isAsked = true
             }
-            usleep(10_000)
+            usleep(2_000)
         }
+        endDescendants()
+        var status: Int32 = 0
+        waitpid(pid, &status, 0)
         while unread.count <= Self.longestLine, receive() > 0 {}
         for descriptor in [requests, answers, life] { close(descriptor) }
         let signal = status & 0x7f
         return signal == 0
             ? "exit code \(status >> 8 & 0xff)" : "signal \(signal) (\(String(cString: strsignal(signal))))"
+    }
+
+    /// Has the guard do its work, and waits until it has ended itself too.
+    private func endDescendants() {
+        shutdown(life, Int32(SHUT_WR))
+        var waiting = pollfd(fd: life, events: Int16(POLLIN), revents: 0)
+        while poll(&waiting, 1, 10_000) < 0, errno == EINTR {}
+        // Somebody may have killed the guard.
+        kill(-pid, SIGKILL)
     }
 }

@@ -10,19 +10,23 @@ package struct WorkerProgram: Sendable, Hashable {
     package private(set) var shared: [String: OptionValue]
     /// How values were written, by option. An option that takes text gets `0500` as it is, not the number 500.
     package var spellings: [String: String] = [:]
-    /// Identifies the program in the keys of its videos and scores.
+    /// Identifies the script in the keys of its videos and scores.
     package let sha256: String
+    /// The hash of the file as it is, which `sha256` need not be.
+    let contents: String
 
-    /// Bundled adapters that were edited without changing their videos: the hash of the present file, and the hash under
-    /// which these videos are stored. Any further edit makes an adapter another model again.
+    /// Bundled adapters that were edited without changing their videos, and users' copies of them: the hash of the file, and
+    /// the hash under which the videos are stored. Any further edit makes an adapter another model again.
     private static let formerHashes = [
-        // diffusers_i2v.py
-        "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed":
-            "363dd9f473d200320d7b7a67564b3b727ba8990f44a2c065e3c3a7e15293a489",
-        // template.py
-        "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600":
-            "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce",
+        "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed": diffusersHash,
+        "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600": templateHash,
+        "07b0cd074b88a9892c22dfa1a27d976c947abf5946c065790fc2c50e0808e817": templateHash,
     ]
+    private static let templateHash = "10baa6a9533f2e715e72b58391f96df1abd50cfa6317f90e3ba2760fc56518ce"
+    /// The bundled `diffusers_i2v` always has this hash, because its videos take days. An edit that changes them must raise the
+    /// `version` in its description.
+    private static let diffusersHash = "363dd9f473d200320d7b7a67564b3b727ba8990f44a2c065e3c3a7e15293a489"
+    private static var diffusersPath: String { "\(adapters)/diffusers_i2v.py" }
 
     package init(path: String, options: [String: OptionValue] = [:], shared: [String: OptionValue] = [:])
         throws
@@ -40,7 +44,18 @@ package struct WorkerProgram: Sendable, Hashable {
         self.path = full
         self.options = options
         self.shared = shared
-        self.sha256 = Self.formerHashes[sha256] ?? sha256
+        self.sha256 = full == Self.diffusersPath ? Self.diffusersHash : Self.formerHashes[sha256] ?? sha256
+        contents = sha256
+    }
+
+    /// Whether the videos that earlier versions stored for these options are wrong: `diffusers_i2v` took 0 for "not given".
+    package func droppedZeros(among options: [String: OptionValue]) -> Bool {
+        path == Self.diffusersPath && options.values.contains { $0 == .integer(0) || $0 == .number(0) }
+    }
+
+    /// The folder that its files move with. The bundled adapters do not move with a project.
+    var folder: String {
+        path.hasPrefix(Self.adapters) ? FileManager.default.currentDirectoryPath : path.parentFolder
     }
 
     /// All options that the user has given. The program finds them in its environment.
@@ -135,103 +150,5 @@ public indirect enum OptionValue: Sendable, Hashable, Codable {
         case .table(let table):
             table.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value.text)" }.joined(separator: ", ")
         }
-    }
-}
-
-/// The first line of a worker: what it is. Fields that only generators or judges have are nil in others.
-package struct WorkerDescription: Sendable, Hashable, Codable {
-    package struct Option: Sendable, Hashable, Codable {
-        package enum Kind: String, Sendable, Codable { case integer, number, text, flag, table }
-
-        /// nil for text.
-        package var type: Kind?
-        package var `default`: OptionValue?
-        /// What the value may be; nil for anything of its type.
-        package var values: [OptionValue]?
-        package var help: String?
-        /// Whether it names a file or folder that the program writes to, whose contents therefore decide nothing.
-        package var output: Bool?
-
-        /// The value in the option's type; nil if it has another one.
-        func accepted(_ value: OptionValue) -> OptionValue? {
-            let typed: OptionValue? =
-                switch (type ?? .text, value) {
-                case (.integer, .integer), (.number, .number), (.flag, .flag), (.table, .table): value
-                case (.number, .integer(let number)): .number(Double(number))
-                case (.flag, .text(let text)): OptionValue.truthValue(of: text).map(OptionValue.flag)
-                case (.text, _): .text(value.text)
-                default: nil
-                }
-            return typed.flatMap { values?.contains($0) == false ? nil : $0 }
-        }
-
-        var expected: String {
-            values.map { "one of " + $0.map(\.text).joined(separator: ", ") }
-                ?? [
-                    .integer: "a whole number", .number: "a number", .flag: "true or false",
-                    .table: "values by name, such as {yes: 1, no: 0}",
-                ][type ?? .text]
-                ?? "text"
-        }
-    }
-
-    package var `protocol`: Int
-    package var name: String
-    package var version: OptionValue?
-    /// What tells its weights from others: a hash, a commit, a release.
-    package var weights: String?
-    package var options: [String: Option]?
-    /// Paths of its further source files. A row of an earlier command is shown only while they are unchanged.
-    package var files: [String]?
-    /// Most requests at once; nil for one.
-    package var batch: Int?
-    /// The options that it reads only once, such as a checkpoint. It takes the others from each request. nil if it does not
-    /// say; then any option may be read only once.
-    package var restart: [String]?
-
-    /// Length of a generator's videos; nil if it depends on the request.
-    package var frames: Int?
-    package var width: Int?
-    package var height: Int?
-    /// Frame rate of videos that do not state one.
-    package var fps: Double?
-
-    /// What a judge's numbers can be.
-    package var range: [Double]?
-    /// Whether higher or lower numbers are better: `higher`, `lower` or `neither`.
-    package var direction: String?
-    package var unit: String?
-    /// What a judge needs besides the video: `prompt`, `image`.
-    package var needs: [String]?
-    /// Number of frames, evenly spaced, that a judge wants as pictures; nil for the video's file alone.
-    package var pictures: Int?
-    /// What a judge measures: `realism`, `input_image`, `motion` or `text`.
-    package var family: String?
-
-    static let current = 1
-}
-
-extension WorkerDescription {
-    /// The values of all options: the given ones, checked, over the defaults.
-    ///
-    /// - Throws: `WorkerError.option`.
-    func values(for program: WorkerProgram) throws -> [String: OptionValue] {
-        let known = options ?? [:]
-        let given = program.shared.filter { known[$0.key] != nil }.merging(program.options) { $1 }
-        var values = known.compactMapValues { option in option.default.map { option.accepted($0) ?? $0 } }
-        for (name, value) in given.sorted(by: { $0.key < $1.key }) {
-            guard let option = known[name] else {
-                throw WorkerError.option(
-                    name, worker: self.name,
-                    expected: known.isEmpty
-                        ? "no options" : "one of \(known.keys.sorted().joined(separator: ", "))", found: name)
-            }
-            guard let accepted = option.accepted(value) else {
-                throw WorkerError.option(
-                    name, worker: self.name, expected: option.expected, found: value.text)
-            }
-            values[name] = accepted
-        }
-        return values
     }
 }

@@ -13,9 +13,11 @@ final class ArraySource: FrameSource {
     /// What was read last, as bytes; its first element is that of frame `blockStart`.
     private var block: [UInt8] = []
 
-    /// - Parameter path: an array of one video, or one video of several.
+    /// - Parameters:
+    ///   - path: an array of one video, or one video of several.
+    ///   - known: what its numbers mean; nil to tell that from the numbers.
     /// - Throws: `MediaError`, for an array of several videos with the way to name one.
-    init(path: MediaPath) throws {
+    init(path: MediaPath, range known: PixelRange? = nil) throws {
         file = try ArrayFile(path: path.file)
         let layout = file.layout
         let videos = layout.extent("B")
@@ -35,9 +37,9 @@ final class ArraySource: FrameSource {
                 path: MediaPath.of(video: video, in: path.file),
                 found: "\(videos) in the file, counted from 0")
         }
-        let values = try file.values()
-        range = try values.range(
-            ofVideo: video, path: videos == 1 ? path.file : MediaPath.of(video: video, in: path.file))
+        let values = try known == nil ? file.values() : .bytes
+        let name = videos == 1 ? path.file : MediaPath.of(video: video, in: path.file)
+        range = try known ?? values.range(ofVideo: video, path: name)
         frames = layout.extent("T")
         properties = MediaProperties(
             width: layout.extent("W"), height: layout.extent("H"), declaredFrames: frames, codec: file.codec,
@@ -200,14 +202,15 @@ struct ArrayFile {
         let stamp = FileStamp(path: path)
         if let stamp, let known = Self.scanned.withLock({ $0[stamp] }) { return known }
         // A stream is read once, so the values are looked through in one of their own.
-        let found = try ArrayFile(path: path).scan()
+        let found = ArrayValues(try ArrayFile(path: path).scan(), isFloat: element.isFloat)
         if let stamp { Self.scanned.withLock { $0[stamp] = found } }
         return found
     }
 
     private static let scanned = Mutex<[FileStamp: ArrayValues]>([:])
 
-    private func scan() throws -> ArrayValues {
+    /// Reads the stream to its end.
+    func scan() throws -> [ArrayValues.Tally] {
         let count = layout.extent("B")
         let perVideo = layout.shape.reduce(1, *) / count
         var videos = [ArrayValues.Tally](repeating: .init(), count: count)
@@ -226,7 +229,7 @@ struct ArrayFile {
                 position += length
             }
         }
-        return ArrayValues(videos, isFloat: element.isFloat)
+        return videos
     }
 }
 
@@ -249,7 +252,7 @@ enum PixelRange: Hashable {
     /// What is told of a file that was read so.
     fileprivate var trait: FileTrait {
         switch self {
-        case .bytes: "values read as 0…255"
+        case .bytes: FloatRange.bytes.trait
         case .words: "values read as 0…65535"
         case .unit: .unitRange
         case .signed: .signedRange

@@ -34,9 +34,9 @@ struct ArrayValues {
     /// Values in 0…1 and −1…1 stay within this distance from 0, apart from strays.
     private static let reach = 1.3
     /// Up to this share of values may lie anywhere.
-    private static let strayShare = 0.001
+    static let strayShare = 0.001
     /// With a smaller share of negative values, −1…1 is doubtful.
-    private static let convincingShare = 0.02
+    static let convincingShare = 0.02
     /// Frames of 10, 12 or 14 bits stay below.
     private static let fewestWords = 16384.0
 
@@ -87,7 +87,7 @@ struct ArrayValues {
         return videos.allSatisfy { $0.lowest >= 0 } && (fewestWords...65535).contains(highest) ? .words : nil
     }
 
-    private static func fitsBytes(_ video: Tally, isFloat: Bool) -> Bool {
+    static func fitsBytes(_ video: Tally, isFloat: Bool) -> Bool {
         // Normalised frames, such as −2.1…2.6, must not pass for dark ones with an overshoot.
         let slack = isFloat ? overshoot * min(video.highest, 255) : 0
         return video.lowest >= -max(slack, 0) && video.highest <= 255 + slack

@@ -10,6 +10,8 @@ typealias SettingValues = [String: GivenSetting.Value]
 protocol ModelFactory {
     /// The names of its settings.
     var settingNames: [String] { get }
+    /// The setting that one of i2vbench's options stands for, such as `num_inference_steps` for `steps`.
+    func setting(withAlias alias: String) -> String?
     /// - Parameter values: by `settingNames`.
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator
 }
@@ -22,6 +24,8 @@ struct BuiltGenerator {
     var values: [VariantSetting]
     /// About sources of weights that supply nothing.
     var warnings: [String] = []
+    /// Settings that it says it cannot use.
+    var ignored: [String] = []
 }
 
 /// The variants of a bundled generator share their networks as far as they have the same weights.
@@ -53,6 +57,8 @@ struct BundledFactory: ModelFactory {
     }
 
     var settingNames: [String] { type.settings.map(\.name) }
+
+    func setting(withAlias alias: String) -> String? { nil }
 
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
         let weights = values[VariantSetting.weights]?.text ?? commonWeights
@@ -130,6 +136,7 @@ extension BundledGenerator {
 struct CustomFactory: ModelFactory {
     private let path: String
     private let programs: ExternalPrograms
+    private let sources: ExternalPrograms.Sources
     private let processes: ExternalGenerator.Processes
     private let first: ExternalGenerator
     private let firstValues: [String: OptionValue]
@@ -140,7 +147,7 @@ struct CustomFactory: ModelFactory {
     /// - Throws: `RunnerError.unknown` if there is no such program, `WorkerError`.
     init(
         _ choice: ChosenGenerator, settings: [GivenSetting], _ configuration: RunConfiguration,
-        _ programs: ExternalPrograms
+        _ resolver: PlanResolver
     ) throws {
         guard let path = WorkerProgram.path(named: choice.id) else {
             throw RunnerError.unknownName(
@@ -148,7 +155,8 @@ struct CustomFactory: ModelFactory {
                 GeneratorRegistry.ids + WorkerProgram.adapterNames + [RunConfiguration.noGenerator])
         }
         self.path = path
-        self.programs = programs
+        programs = resolver.programs
+        sources = resolver.programSources
         processes = ExternalGenerator.Processes(
             count: configuration.workers, timeLimit: configuration.timeLimit, freesGPU: configuration.freesGPU
         )
@@ -161,7 +169,7 @@ struct CustomFactory: ModelFactory {
             !$0.value.isDefault
         }
         first = try programs.generator(
-            Self.program(path, values, required: own), processes)
+            Self.program(path, values, required: own), processes, sources)
         firstValues = values.mapValues(\.parsed)
     }
 
@@ -170,19 +178,23 @@ struct CustomFactory: ModelFactory {
         return first.optionNames + (hasOwn ? [] : [VariantSetting.negativePrompt])
     }
 
+    func setting(withAlias alias: String) -> String? { first.option(withAlias: alias) }
+
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
         let options = values.filter { first.optionNames.contains($0.key) }
         let isFirst = count == 0 && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
+        // A variant may have other options than the first, such as another pipeline's. It must not drop any.
         let generator =
             try isFirst
             ? first
             : programs.generator(
-                Self.program(path, options, required: []), processes)
+                Self.program(path, options, required: Array(options.keys)), processes, sources)
         count += 1
         let shown = generator.options.map { name, value in
             VariantSetting(name, VariantSetting.text(ofNumber: value.text))
         }
-        return BuiltGenerator(generator: generator, networks: count, values: shown)
+        let ignored = generator.ignoresNegativePrompt ? [VariantSetting.negativePrompt] : []
+        return BuiltGenerator(generator: generator, networks: count, values: shown, ignored: ignored)
     }
 
     private static func program(_ path: String, _ values: SettingValues, required: [String]) throws

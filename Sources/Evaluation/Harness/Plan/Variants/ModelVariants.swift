@@ -143,7 +143,8 @@ struct ModelVariants {
             }
         }
         planned.unused = given.map(\.name).filter { name in
-            isConditional(name) && variants.allSatisfy { $0.settings[name] == nil }
+            let mayBeUnused = isConditional(name) || variants.contains { $0.built.ignored.contains(name) }
+            return mayBeUnused && variants.allSatisfy { $0.settings[name] == nil }
         }
         return planned
     }
@@ -218,6 +219,7 @@ struct ModelVariants {
         for choice in combination where choice.level.value.isDefault && !isConditional(choice.factor) {
             settings[choice.factor] = settings[choice.factor] ?? choice.level.label
         }
+        for name in built.ignored { settings[name] = nil }
         return Variant(
             built: built, choices: combination.filter { settings[$0.factor] != nil }, values: values,
             row: row,

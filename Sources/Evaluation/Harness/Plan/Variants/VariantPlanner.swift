@@ -21,7 +21,20 @@ struct VariantPlanner {
         }
 
         /// nil for a setting that it does not have.
-        func ownName(of setting: GivenSetting) -> String? { factory.settingNames.spelt(like: setting.name) }
+        func ownName(of setting: GivenSetting) -> String? {
+            factory.settingNames.spelt(like: setting.name) ?? factory.setting(withAlias: setting.name)
+        }
+
+        /// Equal for the names of one setting.
+        func key(of setting: GivenSetting) -> Spelling { Spelling(ownName(of: setting) ?? setting.name) }
+
+        /// Decides between a setting and its aliases. The stronger source wins, and in one source the model's own name does.
+        mutating func resolveAliases() {
+            winners = offered.grouped(by: key).compactMap { alike in
+                let strongest = alike.filter { $0.origin == alike.last?.origin }
+                return strongest.last { $0.key == key(of: $0) } ?? strongest.last
+            }
+        }
 
         var settings: [GivenSetting] {
             winners.compactMap { setting in
@@ -109,9 +122,12 @@ struct VariantPlanner {
                 BundledFactory(
                     type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
             } else {
-                try CustomFactory(choice, settings: winners, configuration, resolver.programs)
+                try CustomFactory(choice, settings: winners, configuration, resolver)
             }
-        return Model(choice: choice, factory: factory, offered: settings.all(for: choice), winners: winners)
+        var model = Model(
+            choice: choice, factory: factory, offered: settings.all(for: choice), winners: winners)
+        model.resolveAliases()
+        return model
     }
 
     private func variants(of model: Model) throws -> ModelVariants {
@@ -285,12 +301,14 @@ extension VariantPlanner {
 private enum IgnoredSetting: Hashable {
     case unknown
     case replaced(by: VariantSetting.Origin)
+    case aliasOf(String)
     case inapplicable
 
     var text: String {
         switch self {
         case .unknown: "it has no such setting"
         case .replaced(let origin): "the \(origin.rawValue) sets its own value"
+        case .aliasOf(let name): "\(name) is given too"
         case .inapplicable: "it does not apply with the other settings"
         }
     }
@@ -303,10 +321,14 @@ extension VariantPlanner.Model {
 
     fileprivate func reasonToIgnore(_ setting: GivenSetting) -> IgnoredSetting? {
         guard let name = ownName(of: setting) else { return .unknown }
-        if let winner = winners.first(where: { $0.key == setting.key }), winner.values != setting.values {
-            return .replaced(by: winner.origin)
+        if let winner = winners.first(where: { key(of: $0) == key(of: setting) }),
+            winner.values != setting.values
+        {
+            return winner.key != setting.key && winner.origin == setting.origin
+                ? .aliasOf(name) : .replaced(by: winner.origin)
         }
-        return planned.unused.contains(name) ? .inapplicable : nil
+        guard planned.unused.contains(name) else { return nil }
+        return choice.bundled == nil ? .unknown : .inapplicable
     }
 }
 

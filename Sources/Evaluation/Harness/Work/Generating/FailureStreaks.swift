@@ -17,6 +17,8 @@ final class FailureStreaks {
         var ofSystems: [Int: Streak] = [:]
         var ofModels: [String: Streak] = [:]
         var stopped: Set<Int> = []
+        /// Unlike a streak, this does not end with a success.
+        var changed: Set<Int> = []
     }
 
     /// Failures in a row after which a variant is given up: if it has no video yet, and if it has.
@@ -36,7 +38,12 @@ final class FailureStreaks {
         for unit in units where unit.status == .finished { recordSuccess(of: unit) }
     }
 
-    func hasStopped(_ system: Int) -> Bool { state.withLock { $0.stopped.contains(system) } }
+    func hasStopped(_ system: Int) -> Bool {
+        state.withLock { $0.stopped.contains(system) || $0.changed.contains(system) }
+    }
+
+    /// Stops a variant whose script or checkpoint is no longer the planned one.
+    func recordChange(of system: Int) { state.withLock { _ = $0.changed.insert(system) } }
 
     func recordSuccess(of unit: RunUnit) {
         state.withLock { state in

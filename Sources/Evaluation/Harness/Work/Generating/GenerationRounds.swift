@@ -34,8 +34,13 @@ package struct GenerationRounds {
         remaining = Self.order(of: missing, category: category)[...]
     }
 
-    /// The videos of each sample and seed, with the categories in turn.
+    /// The videos of each sample and seed, with the categories in turn. Those that have failed before come last.
     package static func order(of missing: [RunUnit], category: (String) -> String) -> [[RunUnit]] {
+        inTurns(missing.filter { $0.status != .failed }, category: category)
+            + inTurns(missing.filter { $0.status == .failed }, category: category)
+    }
+
+    private static func inTurns(_ missing: [RunUnit], category: (String) -> String) -> [[RunUnit]] {
         struct Request: Hashable {
             var sample: String
             var seed: Int

@@ -21,6 +21,7 @@ final class InputImages {
     private let state = Mutex(State())
 
     private static let mostBytes = 128 << 20
+    private static let mostImages = 64
 
     init(run: RecordedRun, decoder: GuardedDecoder) {
         self.run = run
@@ -35,8 +36,9 @@ final class InputImages {
         }
         return try entry.bytes.withLock { bytes in
             if let bytes { return bytes }
+            let member = run.member(unit)
             let png = PNGWriter.encode(
-                try decoder.firstFrame(of: run.member(unit).sample, in: run.resolved.suite))
+                try decoder.firstFrame(of: member.sample, in: run.resolved.suite, hash: member.imageHash))
             bytes = png
             keep(unit.sample, size: png.count)
             return png
@@ -63,7 +65,7 @@ final class InputImages {
         state.withLock { state in
             state.kept.append((sample, size))
             state.size += size
-            while state.size > Self.mostBytes, state.kept.count > 1 {
+            while state.size > Self.mostBytes || state.kept.count > Self.mostImages, state.kept.count > 1 {
                 let oldest = state.kept.removeFirst()
                 state.entries[oldest.sample] = nil
                 state.size -= oldest.size

@@ -61,7 +61,7 @@ struct VideoFiles {
         _ video: GeneratedVideo, of unit: RunUnit, at path: String, times: GenerationTimes, peakMemory: Int?
     ) throws {
         let begin = share.uptime()
-        let file: VideoFile
+        var file: VideoFile
         if let finished = video.file {
             file = try take(finished, video.framesPerSecond, to: path)
         } else {
@@ -73,6 +73,7 @@ struct VideoFiles {
                 place, for: path, video.frames.count, video.frames[0].width, video.frames[0].height,
                 video.framesPerSecond)
         }
+        file.traits = video.assumptions.map(\.trait)
         try finish(unit, video, file, times, writing: share.uptime() - begin, peakMemory: peakMemory)
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import Generators
 import Store
 import Synchronization
 import Tensor
@@ -25,6 +26,26 @@ final class VideoIntake {
     /// The videos that the store lacks.
     func missing() throws -> [RunUnit] {
         try run.units().filter { try !run.isImported($0) && run.store.lacksFile(of: $0) }
+    }
+
+    /// Marks as failed the videos whose floats were read in a range that a later video of their model has disproved.
+    ///
+    /// - Returns: whether there were any.
+    func discardMisreadVideos() throws -> Bool {
+        let sources = run.resolved.sources
+        guard !run.wasFinished, sources.contains(where: { $0.custom?.code.floatRange == .signed }) else {
+            return false
+        }
+        let misread = try run.units().uniqued(by: \.video).filter { unit in
+            sources[unit.system].custom?.floats.hasMisread(unit.file?.traits ?? []) == true
+        }
+        let reason = "its floats were read as 0…1, but other videos of the model have values in −1…1"
+        for unit in misread {
+            try run.store.fail(
+                video: unit.video, cause: .other("\(reason); repeat the sweep"), origin: run.origin)
+            share.tell { $0.detail("\(run.describe(unit)) has to be generated again: \(reason)") }
+        }
+        return !misread.isEmpty
     }
 
     func hasStopped(_ system: Int) -> Bool { streaks.hasStopped(system) }
@@ -84,6 +105,11 @@ final class VideoIntake {
 
     /// Records that a generator has given no video. One that fails again and again is not given further videos.
     func generatorFailed(on unit: RunUnit, _ error: any Error) throws {
+        if let error = error as? WorkerError, error.endsWorker {
+            streaks.recordChange(of: unit.system)
+            share.tellOnce("stopped: \(error)")
+            return settle(unit)
+        }
         try fail(unit, error)
         // Earlier videos that turn out well end a streak, so they have to be counted first.
         queue.waitForEarlierJobs()

@@ -139,9 +139,10 @@ final class VideoMaker {
     }
 
     private func request(_ unit: RunUnit) throws -> GenerationRequest {
-        let sample = run.member(unit).sample
+        let member = run.member(unit)
         return GenerationRequest(
-            firstFrame: try decoder.firstFrame(of: sample, in: resolved.suite), prompt: sample.prompt ?? "",
+            firstFrame: try decoder.firstFrame(of: member.sample, in: resolved.suite, hash: member.imageHash),
+            prompt: member.prompt ?? "",
             negativePrompt: resolved.sources[unit.system].negativePrompt,
             seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample))
     }

@@ -74,7 +74,12 @@ final class WorkerFeeder {
             guard let units = schedule.withLock({ $0.next(for: slot, usage: usage) }),
                 let generator = generators[units[0].system]
             else { return }
+            let model = generator.model
             try generate(units, with: generator, in: slot)
+            if generator.model != model {
+                let models = generators.mapValues(\.model)
+                schedule.withLock { schedule in schedule.regroup { models[$0] ?? model } }
+            }
         }
     }
 
@@ -130,12 +135,13 @@ final class WorkerFeeder {
         do {
             let path = try intake.files.path(of: unit)
             let folder = intake.files.deliveryFolder(for: path)
-            if let delivered = DeliveredVideo(at: folder) {
+            if let delivered = generator.delivery(leftIn: folder) {
                 store(delivered, of: unit, at: path, generator)
                 return nil
             }
             let order = ExternalGenerator.Order(
-                image: try images.png(of: unit), prompt: run.member(unit).sample.prompt ?? "",
+                sample: unit.sample, image: try images.png(of: unit),
+                prompt: run.member(unit).sample.prompt ?? "",
                 negativePrompt: run.resolved.sources[unit.system].negativePrompt,
                 seed: SampleSeed.derive(planSeed: unit.planSeed, sampleID: unit.sample), destination: folder)
             return Job(unit: unit, path: path, order: order)
@@ -150,6 +156,8 @@ final class WorkerFeeder {
     ) {
         intake.storeLater(unit) { [files = intake.files] in
             var video = try generator.read(delivered)
+            try files.run.store.save(generator.code)
+            for assumption in video.assumptions { files.share.tellOnce("warning: \(assumption.warning)") }
             video.seconds[ExternalGenerator.id] = delivered.times.generating
             try files.keep(video, of: unit, at: path, times: delivered.times, peakMemory: nil)
         } cleanUp: {

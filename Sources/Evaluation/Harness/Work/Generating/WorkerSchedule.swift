@@ -14,6 +14,7 @@ package struct WorkerSchedule<Model: Hashable> {
     }
 
     private struct Variant {
+        var system: Int
         var videos: ArraySlice<Video> = []
         var batch: Int
 
@@ -35,6 +36,8 @@ package struct WorkerSchedule<Model: Hashable> {
 
     private var queues: [Queue] = []
     private var positions: [Int64: Int] = [:]
+    /// The system that each busy worker was last given.
+    private var lastSystems: [Int: Int] = [:]
     /// Workers pause once all videos before this position are handed out.
     private var end = Int.max
     private var endsWorkers = false
@@ -52,11 +55,26 @@ package struct WorkerSchedule<Model: Hashable> {
         }
         for video in videos { positions[video.unit.video] = video.position }
         let systems = videos.grouped(by: \.unit.system).sorted { $0[0].unit.system < $1[0].unit.system }
-        queues = systems.grouped { variant($0[0].unit.system).model }.map { systems in
-            Queue(
-                model: variant(systems[0][0].unit.system).model,
-                variants: systems.map { Variant(videos: $0[...], batch: variant($0[0].unit.system).batch) })
+        let variants = systems.map { videos in
+            let system = videos[0].unit.system
+            return Variant(system: system, videos: videos[...], batch: variant(system).batch)
         }
+        divide(variants) { variant($0).model }
+    }
+
+    /// Divides the remaining videos anew, after a worker has shown that some variants cannot share a process.
+    ///
+    /// - Parameter model: of a system.
+    package mutating func regroup(model: (Int) -> Model) {
+        divide(queues.flatMap(\.variants), model: model)
+        for (worker, system) in lastSystems {
+            guard let index = queues.firstIndex(where: { $0.model == model(system) }) else { continue }
+            queues[index].workers.insert(worker)
+        }
+    }
+
+    private mutating func divide(_ variants: [Variant], model: (Int) -> Model) {
+        queues = variants.grouped { model($0.system) }.map { Queue(model: model($0[0].system), variants: $0) }
     }
 
     /// Begins a turn of the workers.
@@ -83,6 +101,7 @@ package struct WorkerSchedule<Model: Hashable> {
         if let current, usage.secondsPerVideo != nil { queues[current].usage = usage }
         let chosen = choose(after: current, usage)
         if let current { queues[current].workers.remove(worker) }
+        lastSystems[worker] = nil
         guard let chosen else { return nil }
         queues[chosen].workers.insert(worker)
 
@@ -92,6 +111,7 @@ package struct WorkerSchedule<Model: Hashable> {
         }
         let variant = queues[chosen].variants[index]
         let batch = variant.videos.prefix(variant.batch)
+        lastSystems[worker] = variant.system
         queues[chosen].variants[index].videos = variant.videos.dropFirst(batch.count)
         return batch.map(\.unit)
     }

@@ -1,4 +1,4 @@
-"""The worker protocol of i2vbench for Python: describe a model or judge once, then answer requests.
+"""The worker protocol of i2vbench for Python: describe a model or metric once, then answer requests.
 
     from i2vbench_worker import serve
 
@@ -6,92 +6,108 @@
         ...  # read the weights that options["checkpoint"] names
 
     def make(request):
-        return frames  # PIL images, an array T×H×W×3, or the path of a video
+        return frames  # PIL images, an array or tensor, a pipeline's output, or the path of a video
 
     serve(make, load=load, name="My model", fps=8, options={"checkpoint": {}, "steps": {}}, restart=["checkpoint"])
 
-Any Python that i2vbench starts finds this module.
+Any Python that i2vbench starts finds this module. It is one file, so that it can be copied into a container.
 """
 
+from __future__ import annotations
+
+import contextlib
+import glob
 import hashlib
+import importlib.util
 import json
 import math
 import os
+import re
+import shutil
 import sys
+import tempfile
+import time
 import traceback
+import warnings
+from importlib.machinery import PathFinder
 from numbers import Real
 from pathlib import Path
 from types import ModuleType
+from typing import Any, Callable, Dict, Iterator, NoReturn
+
+Fields = Dict[str, Any]
 
 # Libraries print what they like; that goes to the log. Only answers go to i2vbench.
 _answers = os.fdopen(os.dup(1), "w", buffering=1)
 os.dup2(2, 1)
 
-given = json.loads(os.environ.get("I2VBENCH_OPTIONS", "{}"))
-"""Options as the user wrote them, for descriptions that depend on them."""
 
-
-def tell(**message):
-    """Sends a line, such as tell(progress=0.5) or tell(log="loading")."""
+def tell(**message: Any) -> None:
+    """Sends a line, such as tell(progress=0.5) or tell(log="loading"). It restarts the time limit."""
     _answers.write(json.dumps(message, allow_nan=False, default=lambda value: value.tolist()) + "\n")
 
 
-def serve(answer, load=None, **description):
+def reject(reason: str) -> NoReturn:
+    """Call it instead of `serve` to stop the command before the first video, for example if a package is missing."""
+    tell(protocol=1, error=reason)
+    sys.exit(1)
+
+
+def serve(answer: Callable[[Fields], Any], load: Callable[[Fields], Any] | None = None, **description: Any) -> None:
     """Describes the worker and answers requests until i2vbench ends it.
 
-    `answer` gets the fields of a request. It returns the video as frames, an array or a path; a judge returns a number.
+    `answer` gets the fields of a request. A model returns a video, and a metric a number.
     `load` is called with the options of the first request, before `answer`. Its time does not count as generating.
-    `restart` in the description lists the options that are read only once; variants that differ in others share a process.
+    With `restart` in the description, variants share a process if they agree in the options that it lists or `load` reads.
     """
-    tell(protocol=1, **{"files": _modules(), **description})
+    _describe(description)
+    # Old versions of Lightning only warn of a 64-bit seed, and go on with a random one.
+    warnings.filterwarnings("error", message=r"\d{11,} is not in bounds, numpy accepts")
+    takes_batches = (description.get("batch") or 1) > 1
     for line in sys.stdin:
         requests = json.loads(line)
         for request in requests if isinstance(requests, list) else [requests]:
             try:
-                if load:
-                    load(request["options"])
-                    load = None
-                    tell(loaded=True)
-                tell(id=request["id"], **_fields(answer(request), request))
+                try:
+                    if load:
+                        load(_StartOptions(request["options"]))
+                        load = None
+                        _usage.report()
+                        tell(loaded=True)
+                    result = answer(request)
+                finally:
+                    _usage.report()
+                fields = _video_fields(result, request["output"]) if "output" in request else _score_fields(result)
+                if takes_batches and "video" in fields:
+                    fields.update(_private_copy(fields["video"], request["output"]))
+                tell(**{**fields, "id": request["id"]})
             except Exception as error:  # This sample fails, the next one may work.
                 traceback.print_exc()
-                tell(id=request["id"], error=f"{type(error).__name__}: {error}")
+                tell(id=request["id"], error=_reason(error))
 
 
-def _modules() -> "list[str]":
-    """The imported files that lie beside the program or below it, apart from installed packages."""
-    folder = os.path.dirname(os.path.abspath(sys.argv[0])) + os.sep
-    # vars() avoids the imports that lazy modules start when an attribute is read.
-    paths = [vars(module).get("__file__") for module in list(sys.modules.values()) if isinstance(module, ModuleType)]
-    own = {os.path.abspath(path) for path in paths if isinstance(path, str)}
-    installed = (f"{os.sep}site-packages{os.sep}", f"{os.sep}lib{os.sep}python")
-    return sorted(path for path in own if path.startswith(folder) and not any(part in path for part in installed))
+def _describe(description: Fields) -> None:
+    modules = _own_modules()
+    later = _later_modules(modules)
+    for path in [*modules.values(), *later.values()]:
+        _discard_stale_bytecode(path)
+    if description.get("restart") is not None:
+        declared = set(description.get("options") or {})
+        read = declared if _ALL_OPTIONS in _usage.options else declared & _usage.options
+        description["restart"] = sorted(read.union(description["restart"]))
+    description["files"] = [os.path.abspath(path) for path in description.get("files") or []]
+    tell(protocol=1, modules=modules, later_modules=later, **description)
 
 
-def _fields(result, request):
-    if result is None:
-        raise ValueError("there is no result: the function returned None")
-    if isinstance(result, dict):
-        return result
-    if isinstance(result, (str, Path)):
-        return {"video": str(result)}
-    if getattr(result, "ndim", None) == 0:  # A number of NumPy or PyTorch.
-        result = result.item()
-    if isinstance(result, Real):
-        if not math.isfinite(result):
-            raise ValueError(f"the value is {float(result)}, not a number")
-        return {"value": float(result)}
-    import numpy
-
-    frames = numpy.stack(
-        [numpy.asarray(frame.convert("RGB") if hasattr(frame, "convert") else frame) for frame in result])
-    if not numpy.isfinite(frames).all():
-        raise ValueError("some pixels are not a number (NaN)")
-    numpy.savez(request["output"] + ".npz", frames=frames)
-    return {"video": request["output"] + ".npz"}
+def _reason(error: Exception) -> str:
+    reason = str(error) if isinstance(error, _Unusable) else f"{type(error).__name__}: {error}"
+    is_too_large = re.search(r"2\*\*32|4294967295|overflow|too large|out of bounds", reason, re.IGNORECASE)
+    if is_too_large and "seed" in traceback.format_exc().lower():
+        reason += '. request["seed"] has 64 bits; use request["seed31"], which NumPy and Lightning accept.'
+    return reason
 
 
-def fingerprint(folder):
+def fingerprint(folder: str | Path) -> str:
     """Tells the files of a model from others by their names, sizes and samples of their bytes."""
     digest = hashlib.sha256()
     for path in sorted(path for path in Path(folder).rglob("*") if path.is_file()):
@@ -102,3 +118,379 @@ def fingerprint(folder):
                 file.seek(size * part // 16)
                 digest.update(file.read(65536))
     return digest.hexdigest()
+
+
+# What the function has returned.
+
+
+class _Unusable(ValueError):
+    """A result that is neither a video nor a score."""
+
+
+_VIDEO_FORMS = (
+    "a list of PIL images, arrays or paths of frames, an array or tensor of one video such as T×H×W×3, "
+    "a pipeline's output with `frames` or `videos`, or the path of a video or of a folder of frames"
+)
+# Where pipelines put their frames.
+_FRAME_FIELDS = ("frames", "videos", "video", "images")
+
+
+def _no_video(found: str) -> _Unusable:
+    return _Unusable(f"The function returned {found}, which is not a video. Return {_VIDEO_FORMS}.")
+
+
+def _kind(value: Any) -> str:
+    return "None" if value is None else f"a value of the type {type(value).__name__}"
+
+
+def _score_fields(result: Any) -> Fields:
+    if isinstance(result, dict):
+        return result
+    if hasattr(result, "item") and all(side == 1 for side in getattr(result, "shape", ())):
+        result = result.item()
+    if not isinstance(result, Real):
+        raise _Unusable(f"The function returned {_kind(result)}. Return a number, or a dictionary with `value`.")
+    if not math.isfinite(result):
+        raise ValueError(f"the value is {float(result)}, not a number")
+    return {"value": float(result)}
+
+
+def _video_fields(result: Any, output: str) -> Fields:
+    if not isinstance(result, dict):
+        return {"video": _saved(result, output)}
+    fields = {name: result[name] for name in ("fps", "error") if result.get(name) is not None}
+    if "error" in fields:
+        return fields
+    # A script that has written its file may return facts about it, such as {"frames": 16}.
+    is_written = os.path.lexists(output) or glob.glob(glob.escape(output) + ".*")
+    video = result.get("video") if is_written else _frames_field(result)
+    if video is not None:
+        return {**fields, "video": _saved(video, output)}
+    if not is_written:
+        raise _no_video(f"a dictionary with the keys {list(result)}")
+    return fields
+
+
+def _frames_field(result: Any) -> Any:
+    """The frames in a pipeline's output; None for anything else."""
+    for name in _FRAME_FIELDS:
+        value = result.get(name) if isinstance(result, dict) else getattr(result, name, None)
+        if value is not None and not isinstance(value, Real):
+            return value
+    return None
+
+
+def _saved(video: Any, output: str) -> str:
+    """The path of the video, after writing it if it is in memory."""
+    if isinstance(video, (str, os.PathLike)):
+        return os.path.abspath(video)
+    if hasattr(video, "shape"):
+        return _saved_array(_array(video), output)
+    frames = _frames_field(video)
+    if frames is not None:
+        return _saved(frames, output)
+    if isinstance(video, (bytes, dict)) or not (hasattr(video, "__iter__") or hasattr(video, "__getitem__")):
+        raise _no_video(_kind(video))
+
+    items = list(video)
+    if not items:
+        raise _no_video(f"an empty {type(video).__name__}")
+    if len(items) == 1 and not _is_frame(items[0]):
+        return _saved(items[0], output)
+    if all(isinstance(item, (str, os.PathLike)) for item in items):
+        return _saved_files(items, output)
+    if not all(_is_frame(item) for item in items):
+        kinds = ", ".join(sorted({type(item).__name__ for item in items}))
+        raise _no_video(f"a {type(video).__name__} of {len(items)} items that are not single frames ({kinds})")
+    arrays = [_array(item) for item in items]
+    shapes = sorted({array.shape for array in arrays})
+    if len(shapes) > 1:
+        raise _no_video(f"frames of different shapes, such as {shapes[0]} and {shapes[1]}")
+    return _saved_array(importlib.import_module("numpy").stack(arrays), output)
+
+
+def _is_frame(item: Any) -> bool:
+    if isinstance(item, (list, tuple)):
+        # Rows of pixels as plain lists.
+        return bool(item) and isinstance(item[0], (list, tuple))
+    return hasattr(item, "convert") or len(getattr(item, "shape", ())) in (2, 3)
+
+
+def _array(value: Any) -> Any:
+    if hasattr(value, "convert"):
+        value = value.convert("RGB")
+    if hasattr(value, "detach"):
+        value = value.detach().cpu()
+        # NumPy has neither bfloat16 nor the 8-bit floats.
+        if value.is_floating_point() and value.element_size() < 4:
+            value = value.float()
+        value = value.numpy()
+    array = importlib.import_module("numpy").asarray(value)
+    # JAX gives its narrow floats such a type.
+    return array.astype("float32") if array.dtype.kind == "V" else array
+
+
+def _saved_array(frames: Any, output: str) -> str:
+    numpy = importlib.import_module("numpy")
+    if frames.dtype.kind not in "fiu":
+        raise _no_video(f"an array of the type {frames.dtype}")
+    if frames.ndim not in (3, 4, 5):
+        raise _no_video(f"an array of the shape {frames.shape}")
+    if frames.ndim == 5 and len(frames) != 1:
+        raise _no_video(f"a batch of {len(frames)} videos")
+    if not numpy.isfinite(frames).all():
+        raise ValueError("some pixels are not a number (NaN)")
+    numpy.savez(output + ".npz", frames=numpy.ascontiguousarray(frames))
+    return output + ".npz"
+
+
+def _saved_files(paths: list[Any], output: str) -> str:
+    # The frames themselves may lie in `output`.
+    folder = output + "-frames"
+    os.mkdir(folder)
+    for number, path in enumerate(paths):
+        shutil.copyfile(path, os.path.join(folder, f"{number:06}{os.path.splitext(path)[1]}"))
+    return folder
+
+
+def _private_copy(video: str, output: str) -> Fields:
+    """Copies a video out of the way of the batch's next request, which may write to the same path."""
+    original = os.path.realpath(video)
+    own = os.path.realpath(output)
+    if not os.path.exists(original) or original == own or original.startswith((own + ".", own + "-", own + os.sep)):
+        return {}
+    copy = output + "-copy" + os.path.splitext(video)[1]
+    if os.path.isdir(original):
+        shutil.copytree(original, copy)
+    else:
+        shutil.copyfile(original, copy)
+    return {"video": copy, "copied_from": original}
+
+
+# What the process has used: source files, packages and options.
+
+
+def _process_start() -> float:
+    """In seconds since 1970."""
+    try:
+        ticks = int(Path("/proc/self/stat").read_text().rpartition(")")[2].split()[19])
+    except OSError:
+        return time.time()
+    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
+
+
+_STARTED = _process_start()
+_ADAPTERS = os.path.dirname(os.path.abspath(__file__)) + os.sep
+_SCRIPT_FOLDER = os.path.dirname(os.path.realpath(sys.argv[0])) + os.sep
+_TEMPORARY = tempfile.gettempdir() + os.sep
+_STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
+_INSTALLED = re.compile(r"/(site|dist)-packages/|/lib(64)?/python\d")
+# Code that libraries download or compile.
+_CACHED = re.compile(r"/(\.cache|\.triton|torchinductor_[^/]*|torch_extensions|(transformers|diffusers)_modules)/")
+
+
+def _is_own(path: str) -> bool:
+    """Whether a file is the user's source code. Editable installations are."""
+    if _INSTALLED.search(path) or path.startswith(_STANDARD_LIBRARY) or not os.path.isfile(path):
+        return False
+    # A copy of this module may lie among the user's files.
+    if path == os.path.abspath(__file__) or path.startswith(_ADAPTERS) and _ADAPTERS.endswith(".resources/adapters/"):
+        return False
+    below_script = path[len(_SCRIPT_FOLDER) - 1:] if path.startswith(_SCRIPT_FOLDER) else path
+    if _CACHED.search(below_script):
+        return False
+    # PyTorch and others write temporary modules and import them.
+    is_temporary = path.startswith(_TEMPORARY) and not path.startswith(_SCRIPT_FOLDER)
+    return not (is_temporary and os.path.getmtime(path) >= _STARTED)
+
+
+def _module_files() -> Iterator[tuple[str, str]]:
+    for name, module in list(sys.modules.items()):
+        # vars() avoids the imports that lazy modules start when an attribute is read.
+        path = vars(module).get("__file__") if issubclass(type(module), ModuleType) else None
+        if isinstance(path, str):
+            yield name, os.path.abspath(path)
+
+
+def _own_modules() -> dict[str, str]:
+    """The paths of the user's modules that are imported now, by their names."""
+    return {name: path for name, path in _module_files() if name != "__mp_main__" and _is_own(path)}
+
+
+_IMPORT = re.compile(r"(?:^|[;:])[ \t]*(?:from[ \t]+([.\w]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w \t.,*]+)", re.MULTILINE)
+
+
+def _later_modules(modules: dict[str, str]) -> dict[str, str]:
+    """The user's modules that further import statements name, such as those in `load`. None of them is run.
+
+    They give shards on different machines the same name for the same code before any has loaded the model.
+    """
+    found = dict(modules)
+    pending = list(modules)
+    tried = set(sys.modules)
+    while pending:
+        importer = pending.pop()
+        for name in _imported_names(importer, found[importer]):
+            if name in tried:
+                continue
+            tried.add(name)
+            path = _find(name)
+            if path and _is_own(path):
+                found[name] = path
+                pending.append(name)
+    return {name: path for name, path in found.items() if name not in modules}
+
+
+def _imported_names(importer: str, path: str) -> Iterator[str]:
+    """Everything that the import statements of a file may mean, with parent packages."""
+    if not path.endswith(".py"):
+        return
+    package = importer if os.path.basename(path) == "__init__.py" else importer.rpartition(".")[0]
+    for source, targets in _IMPORT.findall(Path(path).read_text(errors="replace")):
+        for target in targets.strip("()").split(","):
+            words = target.split()
+            if not words:
+                continue
+            separator = "" if not source or source.endswith(".") else "."
+            try:
+                parts = importlib.util.resolve_name(source + separator + words[0], package).split(".")
+            except (ImportError, ValueError):  # A relative import outside a package.
+                continue
+            for count in range(1, len(parts) + 1):
+                yield ".".join(parts[:count])
+
+
+def _find(name: str) -> str | None:
+    """The file of a module. importlib's own function would import the parent packages."""
+    top, *rest = name.split(".")
+    try:
+        spec = importlib.util.find_spec(top)
+        for part in rest:
+            folders = spec.submodule_search_locations if spec else None
+            spec = PathFinder.find_spec(part, list(folders)) if folders else None
+    except Exception:  # Any library may have installed a finder, and a module that is not found here is noticed later.
+        return None
+    return os.path.abspath(spec.origin) if spec and spec.origin and spec.has_location else None
+
+
+def _discard_stale_bytecode(path: str) -> None:
+    """Python misses an edit that keeps a file's size and falls into the same second, and runs the old code."""
+    with contextlib.suppress(OSError):
+        bytecode = importlib.util.cache_from_source(path)
+        if os.stat(bytecode).st_mtime_ns < os.stat(path).st_mtime_ns:
+            os.remove(bytecode)
+
+
+def _packages() -> dict[str, str]:
+    """The versions of Python and of the imported packages, as they state them."""
+    versions = {"python": ".".join(map(str, sys.version_info[:3]))}
+    for name, module in list(sys.modules.items()):
+        if "." in name or name.startswith("_") or not issubclass(type(module), ModuleType):
+            continue
+        fields = vars(module)
+        # transformers and diffusers replace themselves by lazy modules, which keep their constants apart.
+        constants = fields.get("_objects")
+        version = fields.get("__version__") or (constants.get("__version__") if isinstance(constants, dict) else None)
+        path = fields.get("__file__") or _STANDARD_LIBRARY
+        is_standard = path.startswith(_STANDARD_LIBRARY) and "-packages" not in path
+        if isinstance(version, str) and not is_standard:
+            versions[name] = str(version)
+    return versions
+
+
+class _Usage:
+    """Collects what this process has used, and tells i2vbench what is new."""
+
+    def __init__(self) -> None:
+        self.options: set[str] = set()
+        self._files: dict[str, str] = {}
+        self._seen: set[str] = set()
+        self._module_count = 0
+        self._reported: Fields = {}
+        self._add_modules()
+        # The hook sees a file when it is run, before an edit can change it, and also files that never enter sys.modules.
+        if hasattr(sys, "addaudithook"):
+            sys.addaudithook(self._audit)
+
+    def _audit(self, event: str, arguments: tuple[Any, ...]) -> None:
+        if event == "exec" and hasattr(arguments[0], "co_filename"):
+            self._add(os.path.abspath(arguments[0].co_filename))
+
+    def _add(self, path: str) -> None:
+        if path in self._seen:
+            return
+        self._seen.add(path)
+        with contextlib.suppress(OSError):  # A temporary module may be gone already.
+            if _is_own(path):
+                self._files[path] = hashlib.sha256(Path(path).read_bytes()).hexdigest()
+
+    def _add_modules(self) -> None:
+        self._module_count = len(sys.modules)
+        for _, path in _module_files():
+            self._add(path)
+
+    def report(self) -> None:
+        packages = self._reported.get("packages")
+        if packages is None or len(sys.modules) != self._module_count:
+            self._add_modules()
+            packages = _packages()
+        usage = {"files": dict(self._files), "packages": packages, "options": sorted(self.options)}
+        if usage != self._reported:
+            self._reported = usage
+            tell(used=usage)
+
+
+_ALL_OPTIONS = "*"
+
+
+class _StartOptions(Fields):
+    """Options that hold for the whole process. Each one that is read needs a restart when its value changes."""
+
+    def __getitem__(self, name: str) -> Any:
+        _usage.options.add(name)
+        return super().__getitem__(name)
+
+    def __contains__(self, name: Any) -> bool:
+        _usage.options.add(name)
+        return super().__contains__(name)
+
+    def get(self, name: str, default: Any = None) -> Any:
+        _usage.options.add(name)
+        return super().get(name, default)
+
+    def pop(self, name: str, *default: Any) -> Any:
+        _usage.options.add(name)
+        return super().pop(name, *default)
+
+    def setdefault(self, name: str, default: Any = None) -> Any:
+        _usage.options.add(name)
+        return super().setdefault(name, default)
+
+    def _all(self) -> Fields:
+        # An option that has no value now may have one in another variant.
+        _usage.options.add(_ALL_OPTIONS)
+        return dict(super().items())
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._all())
+
+    def keys(self) -> Any:
+        return self._all().keys()
+
+    def values(self) -> Any:
+        return self._all().values()
+
+    def items(self) -> Any:
+        return self._all().items()
+
+    def copy(self) -> Fields:
+        return self._all()
+
+    def __reduce__(self) -> Any:
+        return dict, (self._all(),)
+
+
+_usage = _Usage()
+
+given: Fields = _StartOptions(json.loads(os.environ.get("I2VBENCH_OPTIONS", "{}")))
+"""Options as the user wrote them, for descriptions that depend on them."""

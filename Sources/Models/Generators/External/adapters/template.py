@@ -17,7 +17,7 @@ def make(request):
     from PIL import Image
 
     image = Image.open(request["image"]).convert("RGB")
-    # Also there: request["prompt"], request["negative_prompt"], request["seed"]
+    # Also there: request["prompt"], request["negative_prompt"], and request["seed31"] for your random numbers.
     frames = []
     for step in range(16):
         shift = int(step * request["options"]["strength"] * image.width / 16)
@@ -28,5 +28,6 @@ def make(request):
 
 serve(
     make, load=load, name="My model", version="1.0", frames=16, fps=8,
-    restart=[],  # List the options that load() reads, such as a checkpoint. Only they start a new process.
+    value_range=(0, 1),  # Black and white if make() returns floats; many decoders give (-1, 1).
+    restart=[],  # Variants share a process, unless they differ in these options or in one that load() reads.
     options={"strength": {"type": "number", "default": 0.25, "help": "How far the picture moves."}})

@@ -1,0 +1,104 @@
+import Generators
+import Metrics
+import Store
+
+/// A variant of a custom model, or a custom metric, as a stored plan has it.
+struct PlannedProgram: Sendable, Hashable, Codable {
+    /// The id of the variant or metric.
+    var user: String
+    /// `ProgramRecord.key`
+    var key: String
+    /// For the report.
+    var notes: [String]
+}
+
+extension ResolvedPlan {
+    struct Program {
+        /// The id of the variant or metric.
+        var user: String
+        var code: ProgramCode
+        /// `videos` or `scores`
+        var results: String
+        var warnings: [String]
+
+        /// What it calls itself, which all its variants share.
+        var name: String { code.settings["name"] ?? user }
+
+        fileprivate var notes: [String] {
+            guard !code.keptEdits.isEmpty else { return warnings }
+            let kept =
+                "the \(results) of \(name) were kept after an edit of \(PlanWarnings.listed(code.keptEdits)), "
+                + "which was declared harmless with --keep-videos"
+            return warnings + [kept]
+        }
+
+        fileprivate var editWarning: String? {
+            guard !code.editedFiles.isEmpty else { return nil }
+            let edit =
+                "\(PlanWarnings.listed(code.editedFiles)) \(code.editedFiles.count == 1 ? "has" : "have") changed"
+            if code.hasResults {
+                return "\(edit); \(name) has stored \(results) of this version, which are used"
+            }
+            return
+                "\(edit), so \(name) gets new \(results); to keep the old ones after a harmless edit, stop and add "
+                + "--keep-videos"
+        }
+    }
+
+    var programs: [Program] {
+        let models = sources.compactMap { source in
+            source.custom.map {
+                Program(user: source.system.id, code: $0.code, results: "videos", warnings: $0.warnings)
+            }
+        }
+        let metrics = judges.map {
+            Program(user: $0.descriptor.id, code: $0.code, results: "scores", warnings: $0.warnings)
+        }
+        return models + metrics
+    }
+
+    var plannedPrograms: [PlannedProgram]? {
+        let planned = programs.map { PlannedProgram(user: $0.user, key: $0.code.key, notes: $0.notes) }
+        return planned.isEmpty ? nil : planned
+    }
+
+    /// What to say before the first video.
+    var programWarnings: [String] {
+        programs.flatMap { [$0.editWarning].compactMap(\.self) + $0.notes }.uniqued()
+    }
+
+    /// Names the source files that were edited while processes went on with the old code.
+    var editsSincePlanning: [String] {
+        let edits = programs.compactMap { program -> String? in
+            let files = program.code.changedFiles
+            guard !files.isEmpty else { return nil }
+            return "\(PlanWarnings.listed(files)) changed while this command ran; the \(program.results) of "
+                + "\(program.name) are those of the code before that"
+        }
+        return edits.uniqued()
+    }
+
+    /// Whether the scores of custom metrics in another database were made by the code that this plan runs.
+    func hasSameJudges(asStoreAt path: String) -> Bool {
+        guard !judges.isEmpty else { return true }
+        guard let records = try? Store(path: path, access: .readOnly).programs() else { return false }
+        return judges.allSatisfy { $0.code.adopt(records) }
+    }
+}
+
+extension Store {
+    /// Records what a program has loaded. This comes before any of its results.
+    func save(_ code: ProgramCode) throws {
+        try code.save { try save($0.record, packages: $0.packages) }
+    }
+
+    /// Records which stored results a plan's programs go on with.
+    func saveCode(of resolved: ResolvedPlan) throws {
+        let codes = resolved.programs.map(\.code)
+        guard let edits = codes.first?.harmlessEdits else { return }
+        try together {
+            try save(edits)
+            for code in codes where code.hasResults { try save(code) }
+        }
+    }
+}

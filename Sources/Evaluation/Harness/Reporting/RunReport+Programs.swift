@@ -1,0 +1,55 @@
+import Store
+
+// What a reader should know of custom models and metrics.
+extension RunReport {
+    /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
+    var repeatedVideos: [String] {
+        let custom = units.filter {
+            $0.file != nil && plan.systems[$0.system].generator?.id == GeneratorIdentity.customID
+        }
+        let repeats = custom.grouped(by: \.system).compactMap {
+            videos -> (variant: String, samples: [String])? in
+            let groups = videos.grouped(by: \.file?.sha256).map { $0.map(\.sample).uniqued() }
+            let samples = groups.filter { $0.count > 1 }.flatMap(\.self).uniqued()
+            return samples.isEmpty ? nil : (plan.systems[videos[0].system].id, samples)
+        }
+        guard !repeats.isEmpty else { return [] }
+        let variants = PlanWarnings.listed(repeats.map(\.variant))
+        let samples = PlanWarnings.listed(repeats.flatMap(\.samples).uniqued())
+        return [
+            "different samples have identical videos in \(variants) (\(samples)); check that the script uses each "
+                + "request's image, and writes a new file for it"
+        ]
+    }
+
+    /// The packages that most often change videos. The view `package_versions` has all.
+    private static let mainPackages: Set = [
+        "python", "torch", "diffusers", "transformers", "accelerate", "peft", "xformers", "flash_attn", "jax",
+        "numpy",
+    ]
+
+    /// `; custom code: diffusers 0.35.2, torch 2.8.0`, or nothing.
+    var packageText: String {
+        get throws {
+            guard plan.programs != nil else { return "" }
+            let main = try store.packages(run: record.id).filter { Self.mainPackages.contains($0.name) }
+            let versions = main.map { "\($0.name) \($0.version)" }.uniqued()
+            return versions.isEmpty ? "" : "; custom code: \(versions.joined(separator: ", "))"
+        }
+    }
+
+    /// Says so if the results of one variant or metric were not all made with the same packages.
+    var packageNotes: [String] {
+        get throws {
+            guard plan.programs != nil else { return [] }
+            let mixed = try store.packages(run: record.id).grouped { [$0.user, $0.name] }.filter {
+                $0.count > 1
+            }
+            guard !mixed.isEmpty else { return [] }
+            let users = PlanWarnings.listed(mixed.map { $0[0].user }.uniqued())
+            let versions = mixed.map { "\($0[0].name) \($0.map(\.version).joined(separator: " and "))" }
+                .uniqued()
+            return ["\(users) has run with different versions of packages: \(PlanWarnings.listed(versions))"]
+        }
+    }
+}

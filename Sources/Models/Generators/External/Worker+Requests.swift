@@ -1,0 +1,267 @@
+import Foundation
+import Synchronization
+import Tensor
+
+/// What a process has used so far. Only `serve` reports it.
+package struct WorkerUsage: Sendable, Hashable, Codable {
+    /// SHA-256 of the user's source files as they were run, by their full paths.
+    var files: [String: String] = [:]
+    /// Versions of installed packages, by their names.
+    var packages: [String: String] = [:]
+    /// The options that it has read only once.
+    var options: [String] = []
+
+    /// Stands in `options` if it has copied them, or gone through them.
+    static let allOptions = "*"
+
+    init() {}
+}
+
+extension Worker {
+    /// A line of the worker after its description.
+    struct Message: Decodable {
+        var id: Int?
+        /// Share of the work that is done, 0 to 1.
+        var progress: Double?
+        var log: String?
+        var error: String?
+        /// Where the video is; what lies at the requested place if there is none.
+        var video: String?
+        var copiedFrom: String?
+        var fps: Double?
+        var value: Double?
+        var parts: [String: [Double]]?
+        var loaded: OptionValue?
+        var used: WorkerUsage?
+
+        var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
+
+        var isAnswer: Bool {
+            error != nil || progress == nil && log == nil && used == nil && !announcesLoaded
+        }
+    }
+
+    package struct Request {
+        /// Equal for the requests that one bad input would spoil, such as all seeds of a sample.
+        var sample: String
+        /// Prepares the files of the request and returns its fields. It is called for every attempt.
+        var fields: () throws -> any Encodable
+        /// Whether an error right after another one is tried again in a new process.
+        package var isWorthRestart = true
+
+        package init(sample: String, fields: @escaping () throws -> any Encodable) {
+            self.sample = sample
+            self.fields = fields
+        }
+    }
+
+    /// What came back for one request.
+    package struct Answer: Sendable {
+        package var video: String?
+        /// The file that the script has written, if `serve` has copied it before the next request of the batch.
+        package var copiedFrom: String?
+        package var fps: Double?
+        package var value: Double?
+        package var parts: [String: [Double]]
+        package var usage: WorkerUsage
+    }
+
+    /// What came back for requests that were sent together.
+    package struct Reply {
+        /// An answer, or the reason for none, by the position of the request.
+        package var answers: [Int: Result<Answer, WorkerError>] = [:]
+        /// What has kept the other requests from being tried, such as an interruption.
+        package var failure: (any Error)?
+        /// Seconds for starting the process, and until it said that it has loaded its model.
+        package var loading = 0.0
+        /// Seconds from then until the last answer.
+        package var working = 0.0
+        /// Whether `working` may include loading: these were the first requests of a process that did not announce it.
+        package var includesLoading = false
+    }
+
+    /// Sends one request and waits for its answer.
+    ///
+    /// - Parameter check: called several times a second; what it throws ends the worker.
+    /// - Throws: `WorkerError`.
+    package func answer(_ request: Request, check: () throws -> Void) throws -> Answer {
+        let reply = send([request], check: check)
+        if let answer = reply.answers[0] { return try answer.get() }
+        guard let failure = reply.failure else { preconditionFailure("a request is answered or has failed") }
+        throw failure
+    }
+
+    /// Sends requests and waits for all answers. A request fails only by its own fault: one that shared a process with a crash
+    /// or with an earlier error is sent again.
+    ///
+    /// - Parameter check: called several times a second; what it throws ends the worker.
+    func send(_ requests: [Request], check: () throws -> Void) -> Reply {
+        var exchange = Exchange(worker: self, requests: requests)
+        var sendsSingly = false
+        while case let open = exchange.unanswered, !open.isEmpty {
+            let sent = sendsSingly ? [open[0]] : open
+            do {
+                try exchange.send(sent, check)
+            } catch let error as WorkerError where !error.endsWorker {
+                end(patience: 0)
+                let suspects = sent.filter(exchange.unanswered.contains)
+                if suspects.count == 1 { exchange.reply.answers[suspects[0]] = .failure(error) }
+                sendsSingly = true
+            } catch {
+                rest()
+                exchange.reply.failure = error
+                break
+            }
+        }
+        return exchange.reply
+    }
+}
+
+/// The attempts to get answers to some requests.
+private struct Exchange {
+    let worker: Worker
+    let requests: [Worker.Request]
+    var reply = Worker.Reply()
+    /// The requests that have failed in a process that may have been broken.
+    private var repeated: Set<Int> = []
+    /// The positions of the requests that the process has now, by their ids.
+    private var pending: [Int: Int] = [:]
+    /// Since when time has not been counted.
+    private var mark = ContinuousClock.now
+
+    init(worker: Worker, requests: [Worker.Request]) {
+        self.worker = worker
+        self.requests = requests
+    }
+
+    var unanswered: [Int] { requests.indices.filter { reply.answers[$0] == nil } }
+
+    private var name: String { worker.description.name }
+
+    private mutating func lap() -> Double {
+        defer { mark = .now }
+        return (.now - mark) / .seconds(1)
+    }
+
+    /// Returns when the requests are answered, or when the process had to be replaced.
+    mutating func send(_ positions: [Int], _ check: () throws -> Void) throws {
+        let fields = try positions.map { try requests[$0].fields() }
+        let wasRunning = worker.isRunning
+        mark = .now
+        let session = try worker.running(check)
+        if !wasRunning { reply.loading += lap() }
+        reply.includesLoading = !session.hasLoaded
+
+        let ids = positions.indices.map { session.requests + 1 + $0 }
+        session.requests += positions.count
+        pending = Dictionary(uniqueKeysWithValues: zip(ids, positions))
+        session.process.send(try Self.line(of: zip(ids, fields).map { Numbered(id: $0, fields: $1) }))
+
+        do {
+            while !pending.isEmpty {
+                guard try take(message(from: session, check), from: session) else {
+                    worker.end(patience: 0)
+                    return
+                }
+            }
+        } catch let interruption as CancellationError {
+            // The program may have finished a video while it was being stopped. An error may be due to the stop itself.
+            worker.rest()
+            while let line = session.process.takeLine() {
+                guard let message = Self.decode(line), message.error == nil else { continue }
+                guard (try? take(message, from: session)) == true else { break }
+            }
+            throw interruption
+        }
+    }
+
+    private func message(from session: Worker.Session, _ check: () throws -> Void) throws -> Worker.Message {
+        // A program may compute a whole batch before it answers any of it.
+        let deadline = ContinuousClock.now + .seconds(worker.timeLimit * Double(pending.count))
+        let line: String
+        do {
+            line = try session.process.line(before: deadline, check: check)
+        } catch WorkerProcess.Silence.ended {
+            throw WorkerError.ended(worker: name, how: worker.end(patience: 1), log: worker.log)
+        } catch WorkerProcess.Silence.timedOut {
+            throw WorkerError.tooSlow(worker: name, seconds: worker.timeLimit)
+        }
+        guard let message = Self.decode(line) else {
+            throw WorkerError.garbled(worker: name, found: "“\(line.prefix(80))”")
+        }
+        return message
+    }
+
+    /// Returns false if the process cannot be trusted with the pending requests.
+    private mutating func take(_ message: Worker.Message, from session: Worker.Session) throws -> Bool {
+        if let usage = message.used {
+            session.usage = usage
+            worker.startOptions.names.withLock { $0.formUnion(usage.options) }
+            guard worker.model(with: session.options) == worker.model else { return false }
+        }
+        if message.announcesLoaded {
+            reply.loading += lap()
+            reply.includesLoading = false
+            session.hasLoaded = true
+        }
+        guard message.isAnswer else { return true }
+
+        let onlyID = pending.count == 1 ? pending.keys.first : nil
+        guard let id = message.id ?? onlyID, let position = pending.removeValue(forKey: id) else {
+            throw WorkerError.garbled(worker: name, found: "an answer to request \(message.id ?? 0)")
+        }
+        try worker.checkFiles(isStarting: false)
+        if let file = worker.code?.add(session.usage) { throw worker.changed(file) }
+        if let reason = message.error { return takeError(reason, of: position, from: session) }
+
+        reply.working += lap()
+        session.hasLoaded = true
+        session.hasFailed = false
+        session.badSample = nil
+        reply.answers[position] = .success(
+            Worker.Answer(
+                video: message.video, copiedFrom: message.copiedFrom, fps: message.fps, value: message.value,
+                parts: message.parts ?? [:], usage: session.usage))
+        return true
+    }
+
+    /// After a CUDA error, a process fails on every request. So a second error in a row counts only if a new process has it too.
+    private mutating func takeError(_ reason: String, of position: Int, from session: Worker.Session) -> Bool
+    {
+        let request = requests[position]
+        if session.hasFailed, session.badSample != request.sample, request.isWorthRestart {
+            repeated.insert(position)
+            return false
+        }
+        reply.working += lap()
+        session.hasFailed = true
+        if repeated.contains(position) { session.badSample = request.sample }
+        reply.answers[position] = .failure(.refused(worker: name, reason: reason))
+        return true
+    }
+
+    private static func decode(_ line: String) -> Worker.Message? {
+        try? Worker.decoder.decode(Worker.Message.self, from: Data(line.utf8))
+    }
+
+    private static func line(of requests: [Numbered]) throws -> Data {
+        let encoder = JSONEncoder()
+        encoder.keyEncodingStrategy = .convertToSnakeCase
+        encoder.outputFormatting = [.withoutEscapingSlashes, .sortedKeys]
+        return try requests.count == 1 ? encoder.encode(requests[0]) : encoder.encode(requests)
+    }
+
+    /// A request with its number.
+    private struct Numbered: Encodable {
+        var id: Int
+        var fields: any Encodable
+
+        private enum Key: CodingKey { case id }
+
+        func encode(to encoder: any Encoder) throws {
+            try fields.encode(to: encoder)
+            var container = encoder.container(keyedBy: Key.self)
+            try container.encode(id, forKey: .id)
+        }
+    }
+}

@@ -1,0 +1,147 @@
+import Records
+
+/// The first line of a worker: what it is. Fields that only generators or judges have are nil in others.
+package struct WorkerDescription: Sendable, Hashable, Codable {
+    package struct Option: Sendable, Hashable, Codable {
+        package enum Kind: String, Sendable, Codable { case integer, number, text, flag, table }
+
+        /// nil for text.
+        package var type: Kind?
+        package var `default`: OptionValue?
+        /// What the value may be; nil for anything of its type.
+        package var values: [OptionValue]?
+        package var help: String?
+        /// Whether it names a file or folder that the program writes to, whose contents therefore decide nothing.
+        package var output: Bool?
+        /// Options of i2vbench that mean this one, such as `steps` for `num_inference_steps`.
+        package var aliases: [String]?
+
+        /// The value in the option's type; nil if it has another one.
+        func accepted(_ value: OptionValue) -> OptionValue? {
+            let typed: OptionValue? =
+                switch (type ?? .text, value) {
+                case (.integer, .integer), (.number, .number), (.flag, .flag), (.table, .table): value
+                case (.number, .integer(let number)): .number(Double(number))
+                case (.flag, .text(let text)): OptionValue.truthValue(of: text).map(OptionValue.flag)
+                case (.text, _): .text(value.text)
+                default: nil
+                }
+            return typed.flatMap { values?.contains($0) == false ? nil : $0 }
+        }
+
+        var expected: String {
+            values.map { "one of " + $0.map(\.text).joined(separator: ", ") }
+                ?? [
+                    .integer: "a whole number", .number: "a number", .flag: "true or false",
+                    .table: "values by name, such as {yes: 1, no: 0}",
+                ][type ?? .text]
+                ?? "text"
+        }
+    }
+
+    package var `protocol`: Int
+    package var name: String
+    package var version: OptionValue?
+    /// What tells its weights from others: a hash, a commit, a release.
+    package var weights: String?
+    package var options: [String: Option]?
+    /// Paths of its further source files.
+    package var files: [String]?
+    /// Paths of the user's Python modules that it has imported, by their names.
+    var modules: [String: String]?
+    /// The same for those that it may import later, by the look of its code.
+    var laterModules: [String: String]?
+    /// What the user should know before the first video, and readers of the report too.
+    package var warnings: [String]?
+    /// Most requests at once; nil for one.
+    package var batch: Int?
+    /// The options that it reads only once, such as a checkpoint. It takes the others from each request. nil if it does not
+    /// say; then any option may be read only once.
+    package var restart: [String]?
+
+    /// Length of a generator's videos; nil if it depends on the request.
+    package var frames: Int?
+    package var width: Int?
+    package var height: Int?
+    /// Frame rate of videos that do not state one.
+    package var fps: Double?
+    /// Whether `fps` is only a guess, which the option of that name replaces.
+    package var guessedFps: Bool?
+    /// Black and white of frames in floats.
+    package var valueRange: [Double]?
+    /// The fields of a request that it cannot use: `prompt`, `negative_prompt`.
+    package var ignores: [String]?
+
+    /// What a judge's numbers can be.
+    package var range: [Double]?
+    /// Whether higher or lower numbers are better: `higher`, `lower` or `neither`.
+    package var direction: String?
+    package var unit: String?
+    /// What a judge needs besides the video: `prompt`, `image`.
+    package var needs: [String]?
+    /// Number of frames, evenly spaced, that a judge wants as pictures; nil for the video's file alone.
+    package var pictures: Int?
+    /// What a judge measures: `realism`, `input_image`, `motion` or `text`.
+    package var family: String?
+
+    static let current = 1
+}
+
+extension WorkerDescription {
+    /// The option that a name such as `steps` stands for; nil if it is no alias.
+    package func option(withAlias alias: String) -> String? {
+        let known = options ?? [:]
+        guard known[alias] == nil else { return nil }
+        return known.keys.sorted().first { known[$0]?.aliases?.spelt(like: alias) != nil }
+    }
+
+    /// In the option's type.
+    package func defaultValue(of name: String) -> OptionValue? {
+        guard let option = options?[name], let value = option.default else { return nil }
+        return option.accepted(value) ?? value
+    }
+
+    /// Whether two processes are the same model. Their source files are compared by their contents instead.
+    func agrees(with other: WorkerDescription) -> Bool {
+        var other = other
+        other.files = files
+        other.modules = modules
+        other.laterModules = laterModules
+        return self == other
+    }
+
+    /// The values of all options: the given ones, checked, over the defaults.
+    ///
+    /// - Throws: `WorkerError.option`.
+    func values(for program: WorkerProgram) throws -> [String: OptionValue] {
+        let known = options ?? [:]
+        let shared = resolvingAliases(in: program.shared).filter { known[$0.key] != nil }
+        let given = shared.merging(resolvingAliases(in: program.options)) { $1 }
+        var values: [String: OptionValue] = [:]
+        for name in known.keys { values[name] = defaultValue(of: name) }
+        for (name, value) in given.sorted(by: { $0.key < $1.key }) {
+            guard let option = known[name] else {
+                throw WorkerError.option(
+                    name, worker: self.name,
+                    expected: known.isEmpty
+                        ? "no options" : "one of \(known.keys.sorted().joined(separator: ", "))", found: name)
+            }
+            guard let accepted = option.accepted(value) else {
+                throw WorkerError.option(
+                    name, worker: self.name, expected: option.expected, found: value.text)
+            }
+            values[name] = accepted
+        }
+        return values
+    }
+
+    private func resolvingAliases(in values: [String: OptionValue]) -> [String: OptionValue] {
+        var resolved = values
+        for (alias, value) in values {
+            guard let name = option(withAlias: alias) else { continue }
+            resolved[alias] = nil
+            resolved[name] = values[name] ?? value
+        }
+        return resolved
+    }
+}

@@ -1,0 +1,103 @@
+import Hashing
+
+/// One of the user's source files that a custom model or metric has loaded.
+package struct SourceFile: Sendable, Hashable {
+    /// The name of the script itself, which may be renamed without becoming another one.
+    package static let scriptName = "(script)"
+    /// The hash of a file that does not exist, or was not imported.
+    package static let absent = ""
+
+    /// What tells it from the program's other files: the name of its Python module, or else `path`.
+    package var name: String
+    /// As seen from the script's folder, so that a project can move.
+    package var path: String
+    /// For a file outside the project, which stays behind when that moves.
+    package var fullPath: String
+    package var sha256: String
+
+    package init(name: String, path: String, fullPath: String, sha256: String) {
+        self.name = name
+        self.path = path
+        self.fullPath = fullPath
+        self.sha256 = sha256
+    }
+}
+
+/// Which floats of a model's frames are black and white.
+package enum FloatRange: String, Sendable, Hashable, CaseIterable {
+    case unit, signed, bytes
+
+    package var ends: [Double] {
+        switch self {
+        case .unit: [0, 1]
+        case .signed: [-1, 1]
+        case .bytes: [0, 255]
+        }
+    }
+
+    /// What is recorded of a video that was read in this range.
+    package var trait: FileTrait {
+        switch self {
+        case .unit: .unitRange
+        case .signed: .signedRange
+        case .bytes: "values read as 0…255"
+        }
+    }
+}
+
+/// The code behind the stored results of one variant of a custom model, or of one custom metric.
+///
+/// Keys must be known before a worker starts, but what it imports is known only afterwards. So keys have just the name of
+/// the code, `revision`, and this record says which files that name stands for.
+package struct ProgramRecord: Sendable, Hashable {
+    /// Everything else in the key: name, version, weights and options.
+    package var settings: [String: String]
+    /// The hash of the script if it imports none of the user's files.
+    package var revision: String
+    /// Full path; nil for results of earlier versions, which recorded no imported files either.
+    package var script: String?
+    /// A name occurs with several hashes after a harmless edit.
+    package var files: Set<SourceFile> = []
+    /// nil until it has returned floats.
+    package var floatRange: FloatRange?
+    /// Whether a run with it has come to its end.
+    package var hasEnded = false
+    /// When it last took the place of other code, in seconds since 1970.
+    package var used = 0.0
+
+    package init(settings: [String: String], revision: String, script: String?) {
+        self.settings = settings
+        self.revision = revision
+        self.script = script
+    }
+
+    /// Identifies the settings and the revision, in every database.
+    package var key: String {
+        let fields = settings.sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] } + [revision]
+        return SHA256.hex(of: fields.map { "\($0.utf8.count):\($0)" }.joined().utf8)
+    }
+
+    /// Adds what another database knows of the same settings and revision.
+    package mutating func add(_ other: ProgramRecord) {
+        script = script ?? other.script
+        files.formUnion(other.files)
+        // Negative values prove the range, whereas 0…1 is only assumed.
+        floatRange = other.floatRange == .signed ? .signed : floatRange ?? other.floatRange
+        hasEnded = hasEnded || other.hasEnded
+        used = max(used, other.used)
+    }
+}
+
+/// Two versions of a source file that, by the user's word, give the same results.
+package struct HarmlessEdit: Sendable, Hashable {
+    /// `SourceFile.name`
+    package var name: String
+    package var before: String
+    package var after: String
+
+    package init(name: String, before: String, after: String) {
+        self.name = name
+        self.before = before
+        self.after = after
+    }
+}

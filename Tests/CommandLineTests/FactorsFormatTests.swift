@@ -1,0 +1,48 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// `Fixtures/stores-253a9bb3.tar.gz` holds a project in the store format `16-factors`, made by commit 253a9bb3. Its model imports
+/// `net` at the top and `decoder` in `load`, and its metric imports `scale`. Pictures and HTML pages are left out.
+///
+/// - `two`: two levels with `baseline: 4` and `margin: 5%`, then the three of `plan.yaml` with `baseline: 32` and `margin: 0.1%`.
+/// - `rewritten`: the same, and then the first two levels with `baseline: 8`, which overwrote the plan of the first run.
+/// - `sharded`: the first of two shards of `plan.yaml`.
+@Suite("Stores in the format 16-factors", .slow) struct FactorsFormatTests {
+    private let script: ScriptProject
+    private var project: Project { script.project }
+
+    init() throws {
+        script = try ScriptProject(samples: 0)
+        let archive = Bundle.module.bundleURL.appendingPathComponent("Fixtures/stores-253a9bb3.tar.gz").path
+        let unpacked = try ChildProcess.run(["/usr/bin/env", "tar", "xzf", archive, "-C", project.path("")])
+        try #require(unpacked.status == 0)
+    }
+
+    @Test func resultsStayCurrent() throws {
+        let scores = try project.text("two/A/scores.csv")
+        #expect(try script.sweep(out: "two").calls == 0)
+        #expect(try project.text("two/A/scores.csv") == scores)
+        #expect(try script.column("SELECT count(*) FROM experiments", in: "two") == [2])
+        let seeds: [String] = try script.column(
+            "SELECT DISTINCT model_seed FROM video_scores WHERE run = 1 AND sample = 'c0/s000'", in: "two")
+        #expect(seeds == ["11314372819682939567"])
+    }
+
+    /// Only the metric's module is edited in the last case, so its 24 scores are all that is computed.
+    @Test(arguments: [("net.py", 48), ("decoder.py", 48), ("scale.py", 24)])
+    func laterEditsAreNoticed(module: String, calls: Int) throws {
+        try script.sweep(out: "two")
+        try script.append("GAIN = OFFSET = SCALE = 3", to: module)
+        #expect(try script.sweep(out: "two").calls == calls)
+    }
+
+    @Test func aScriptThatWasEditedBeforeTheUpgradeCanKeepItsVideos() throws {
+        try script.append("# a comment", to: "model.py")
+        #expect(try script.sweep("--keep-videos", out: "two").calls == 0)
+    }
+
+    @Test func aShardOfThisVersionKeepsItsKeys() throws {
+        #expect(try script.sweep(out: "sharded").calls == 24)
+    }
+}
