@@ -6,28 +6,55 @@ from pathlib import Path
 
 import torch
 from diffusers import (
-    AutoencoderKL, AutoencoderKLCogVideoX, AutoencoderKLLTXVideo, AutoencoderKLTemporalDecoder, AutoencoderKLWan,
-    CogVideoXDDIMScheduler, CogVideoXImageToVideoPipeline, CogVideoXTransformer3DModel, DDIMScheduler,
-    EulerDiscreteScheduler, FlowMatchEulerDiscreteScheduler, I2VGenXLPipeline, I2VGenXLUNet, LTXImageToVideoPipeline,
-    LTXVideoTransformer3DModel, StableVideoDiffusionPipeline, UNetSpatioTemporalConditionModel, WanImageToVideoPipeline,
-    WanTransformer3DModel)
+    AutoencoderKL,
+    AutoencoderKLCogVideoX,
+    AutoencoderKLLTXVideo,
+    AutoencoderKLTemporalDecoder,
+    AutoencoderKLWan,
+    CogVideoXDDIMScheduler,
+    CogVideoXImageToVideoPipeline,
+    CogVideoXTransformer3DModel,
+    DDIMScheduler,
+    EulerDiscreteScheduler,
+    FlowMatchEulerDiscreteScheduler,
+    I2VGenXLPipeline,
+    I2VGenXLUNet,
+    LTXImageToVideoPipeline,
+    LTXVideoTransformer3DModel,
+    StableVideoDiffusionPipeline,
+    UNetSpatioTemporalConditionModel,
+    UniPCMultistepScheduler,
+    WanImageToVideoPipeline,
+    WanPipeline,
+    WanTransformer3DModel,
+    WanVACEPipeline,
+    WanVACETransformer3DModel,
+)
 from tokenizers import Tokenizer, models
 from transformers import (
-    CLIPImageProcessor, CLIPTextConfig, CLIPTextModel, CLIPTokenizer, CLIPVisionConfig, CLIPVisionModelWithProjection,
-    T5Config, T5EncoderModel, T5TokenizerFast)
+    CLIPImageProcessor,
+    CLIPTextConfig,
+    CLIPTextModel,
+    CLIPTokenizer,
+    CLIPVisionConfig,
+    CLIPVisionModelWithProjection,
+    T5Config,
+    T5EncoderModel,
+    T5TokenizerFast,
+)
 
 folder = Path(sys.argv[1])
 torch.manual_seed(0)
 
 
-def vision(width, size, patch):
+def vision(width: int, size: int, patch: int) -> CLIPVisionModelWithProjection:
     return CLIPVisionModelWithProjection(
         CLIPVisionConfig(
             hidden_size=width, projection_dim=width, num_hidden_layers=2, num_attention_heads=2, image_size=size,
             intermediate_size=16, patch_size=patch)).eval()
 
 
-def tokenizer():
+def tokenizer() -> CLIPTokenizer:
     """Knows single letters."""
     letters = [chr(code) for code in range(33, 127)]
     words = letters + [letter + "</w>" for letter in letters] + ["<|startoftext|>", "<|endoftext|>"]
@@ -82,7 +109,8 @@ CogVideoXImageToVideoPipeline(
     **prompts,
     vae=AutoencoderKLCogVideoX(
         down_block_types=("CogVideoXDownBlock3D",) * 4, up_block_types=("CogVideoXUpBlock3D",) * 4,
-        block_out_channels=(8,) * 4, latent_channels=4, layers_per_block=1, norm_num_groups=2, temporal_compression_ratio=4),
+        block_out_channels=(8,) * 4, latent_channels=4, layers_per_block=1, norm_num_groups=2, temporal_compression_ratio=4,
+        sample_height=96, sample_width=160),
     transformer=CogVideoXTransformer3DModel(
         num_attention_heads=2, attention_head_dim=16, in_channels=8, out_channels=4, time_embed_dim=2, text_embed_dim=32,
         num_layers=1, sample_width=6, sample_height=4, sample_frames=9, patch_size=2, temporal_compression_ratio=4,
@@ -112,3 +140,20 @@ LTXImageToVideoPipeline(
         caption_channels=32),
     scheduler=FlowMatchEulerDiscreteScheduler(),
 ).save_pretrained(folder / "tiny-ltx")
+
+wan_vae = AutoencoderKLWan.from_pretrained(folder / "tiny-wan/vae")
+wan_sizes = {
+    "num_attention_heads": 2, "attention_head_dim": 12, "text_dim": 32, "ffn_dim": 32, "num_layers": 2,
+    "rope_max_seq_len": 32}
+
+# Like Wan 2.2 TI2V, whose repository names the text-to-video pipeline.
+WanPipeline(
+    **prompts, vae=wan_vae, transformer=WanTransformer3DModel(**wan_sizes), expand_timesteps=True,
+    scheduler=UniPCMultistepScheduler(prediction_type="flow_prediction", use_flow_sigmas=True, flow_shift=5.0),
+).save_pretrained(folder / "tiny-wan-ti2v")
+
+# Takes a video and a mask, not an image.
+WanVACEPipeline(
+    **prompts, vae=wan_vae, transformer=WanVACETransformer3DModel(**wan_sizes, vace_layers=[0]),
+    scheduler=FlowMatchEulerDiscreteScheduler(),
+).save_pretrained(folder / "tiny-vace")

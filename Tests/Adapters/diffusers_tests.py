@@ -1,0 +1,500 @@
+"""Compares `diffusers_i2v` with plain calls of diffusers. Usage: python3 Tests/Adapters/diffusers_tests.py PROGRAM
+
+Importing diffusers takes longer than anything else, so only `ProgramTests` starts workers.
+"""
+
+import importlib.util
+import inspect
+import io
+import json
+import runpy
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import diffusers
+import numpy
+import sentencepiece
+import torch
+import transformers
+from PIL import Image, ImageOps
+from safetensors.torch import save_file
+from videos import read_video, stored_videos, wait_for_videos
+
+HERE = Path(__file__).resolve().parent
+ADAPTERS = HERE.parents[1] / "Sources/Models/Generators/External/adapters"
+sys.path.insert(0, str(ADAPTERS))
+
+from i2vbench_diffusers import Unusable, packages, source
+from i2vbench_diffusers.model import Model
+from i2vbench_diffusers.runner import Runner
+
+PROGRAM = str(Path(sys.argv.pop(1)).resolve())
+SCRATCH = tempfile.TemporaryDirectory()
+FOLDER = Path(SCRATCH.name)
+SMALL = {"width": 32, "height": 32, "num_frames": 9, "num_inference_steps": 2}
+REQUEST = {"image": str(FOLDER / "image.png"), "prompt": "a ball", "negative_prompt": "", "seed": 2**63 + 5}
+
+
+def setUpModule() -> None:
+    for library in (diffusers, transformers):
+        library.logging.set_verbosity_error()
+        library.logging.disable_progress_bar()
+    with mock.patch.object(sys, "argv", ["", str(FOLDER)]):
+        runpy.run_path(str(HERE / "tiny_pipelines.py"))
+    Image.fromarray(numpy.random.default_rng(0).integers(0, 256, (40, 56, 3), "uint8")).save(REQUEST["image"])
+
+
+def tearDownModule() -> None:
+    SCRATCH.cleanup()
+
+
+def pipeline_of(model: str, class_name: str = "DiffusionPipeline") -> Any:
+    pipeline = getattr(diffusers, class_name).from_pretrained(FOLDER / model)
+    pipeline.set_progress_bar_config(disable=True)
+    return pipeline
+
+
+def plain(pipeline: Any, request: dict[str, Any] = REQUEST, **options: Any) -> numpy.ndarray:
+    """What a user's own script would do."""
+    arguments = SMALL | options
+    image = Image.open(request["image"]).convert("RGB")
+    arguments.setdefault("image", ImageOps.fit(image, (arguments["width"], arguments["height"]), Image.Resampling.LANCZOS))
+    if not isinstance(pipeline, diffusers.StableVideoDiffusionPipeline):
+        arguments["prompt"] = request["prompt"]
+    generator = torch.Generator("cpu").manual_seed(request["seed"] % 2**63)
+    frames = pipeline(**arguments, generator=generator, output_type="pil").frames[0]
+    return numpy.stack(frames)
+
+
+def describe(model: str, **given: Any) -> dict[str, Any]:
+    return Model({"model": str(FOLDER / model), **given}).description(lambda _: "fingerprint")
+
+
+def start(model: str, tell: Callable[..., None] = lambda **_: None, **given: Any) -> Callable[..., dict[str, Any]]:
+    """Loads a model as one worker does, and returns a function from a variant's options to its answer."""
+    described = Model({"model": str(FOLDER / model), **given})
+    declared = described.description(str)["options"]
+    runner = Runner(described, tell)
+    runner.load({"dtype": "auto", **given})
+
+    def generate(request: dict[str, Any] = REQUEST, **options: Any) -> dict[str, Any]:
+        assert {*given, *options} <= {*declared}, "i2vbench would reject these options"
+        return runner.generate({**request, "options": {**SMALL, **given, **options}})
+
+    return generate
+
+
+def edited(model: str, index: dict[str, Any] | None = None, transformer: dict[str, Any] | None = None) -> str:
+    """A copy of a model with other values in its configurations."""
+    copy = Path(tempfile.mkdtemp(dir=FOLDER))
+    shutil.copytree(FOLDER / model, copy, dirs_exist_ok=True)
+    for file, changes in [("model_index.json", index), ("transformer/config.json", transformer)]:
+        if changes:
+            (copy / file).write_text(json.dumps(json.loads((copy / file).read_text()) | changes))
+    return copy.name
+
+
+def write_lora(path: Path, seed: int, prefix: str = "transformer") -> str:
+    """For the tiny Wan pipelines."""
+    generator = torch.Generator().manual_seed(seed)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    shapes = {"lora_A": (2, 24), "lora_B": (24, 2)}
+    save_file(
+        {
+            f"{prefix}.blocks.0.attn1.to_v.{name}.weight": torch.randn(shape, generator=generator)
+            for name, shape in shapes.items()
+        },
+        path,
+    )
+    return str(path)
+
+
+class VideoTestCase(unittest.TestCase):
+    def assert_videos(self, found: list[numpy.ndarray], expected: list[numpy.ndarray]) -> None:
+        """The expected videos must differ from each other, or the test could not see a dropped option."""
+        self.assertEqual(len({video.tobytes() for video in expected}), len(expected))
+        for video, reference in zip(found, expected, strict=True):
+            numpy.testing.assert_array_equal(video, reference)
+
+
+#: A worker without `i2vbench_worker`, which also keeps the requests for the plain script.
+RECORDER = """
+import json, os, shutil, sys
+
+print(json.dumps({"protocol": 1, "name": "Recorder", "fps": 8}))
+for line in sys.stdin:
+    request = json.loads(line)
+    os.makedirs(request["output"])
+    for number in range(8):
+        shutil.copy(request["image"], f"{request['output']}/{number}.png")
+    request["image"] = os.path.abspath(shutil.copy(request["image"], "recorded.png"))
+    with open("request.json", "w") as file:
+        json.dump(request, file)
+    print(json.dumps({"id": request["id"]}))
+"""
+PLAN = """
+suites: [{ suite: demo, limit: 1 }]
+systems:
+  - consisti2v
+  - recorder.py
+  - { system: diffusers_i2v, options: { model: tiny-wan, <<: &small { width: 32, height: 32, num_frames: 9 }, guidance_scale: [0, 5] } }
+  - { system: diffusers_i2v, options: { model: tiny-cogvideox, <<: *small, text-guidance: 3 } }
+  - { system: diffusers_i2v, options: { model: tiny-ltx, <<: *small, fps: 12 } }
+  - { system: diffusers_i2v, options: { model: tiny-svd, <<: *small, motion_bucket_id: 0 } }
+options: { steps: 2 }
+lossless: true
+metrics: [subject_consistency, temporal_flickering]
+"""
+
+
+class ProgramTests(VideoTestCase):
+    def test_a_killed_and_resumed_sweep_equals_a_plain_script(self) -> None:
+        (FOLDER / "recorder.py").write_text(RECORDER)
+        (FOLDER / "plan.yaml").write_text(PLAN)
+        command = [PROGRAM, "sweep", "plan.yaml", "--quiet"]
+        with subprocess.Popen(command, cwd=FOLDER, stdout=subprocess.DEVNULL) as first:
+            wait_for_videos(first, FOLDER, count=2)
+            first.kill()
+        table = subprocess.check_output(command, cwd=FOLDER, text=True)
+        for name in ("ConsistI2V", "Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
+            self.assertIn(name, table)
+
+        request = json.loads((FOLDER / "request.json").read_text())
+        for model, rate, variants in [
+            ("tiny-wan", 16, [{"guidance_scale": 0}, {"guidance_scale": 5}]),
+            ("tiny-cogvideox", 8, [{"guidance_scale": 3}]),
+            ("tiny-ltx", 12, [{"frame_rate": 12}]),
+            ("tiny-svd", 7, [{"motion_bucket_id": 0}]),
+        ]:
+            with self.subTest(model):
+                videos = [read_video(path) for path in stored_videos(FOLDER) if path.parent.name.startswith(model)]
+                pipeline = pipeline_of(model)
+                self.assert_videos(
+                    [frames for frames, _ in videos], [plain(pipeline, request, **options) for options in variants]
+                )
+                self.assertEqual({found for _, found in videos}, {rate})
+
+    def test_what_cannot_run_stops_the_command(self) -> None:
+        for options, words in [
+            ([], ["needs the option “model”"]),
+            (["model=tiny-vace"], ["WanVACEPipeline has no argument “image”", "reference_images"]),
+            (["model=tiny-svd", "guidance_scale=9"], ["guidance_scale", "max_guidance_scale", "motion_bucket_id"]),
+            (["model=tiny-wan", "flow_shift=3"], ["flow_shift", "use_dynamic_shifting"]),
+        ]:
+            with self.subTest(options):
+                command = [PROGRAM, "run", "demo", "--limit", "1", "--generator", "diffusers_i2v", "--out", "stopped"]
+                command += [word for option in options for word in ("--generator-option", option)]
+                result = subprocess.run(command, cwd=FOLDER, capture_output=True, text=True, check=False)
+                self.assertEqual(result.returncode, 64, result.stderr)
+                for word in words:
+                    self.assertIn(word, " ".join(result.stderr.split()))
+                self.assertFalse((FOLDER / "stopped/videos").exists())
+
+
+class DescriptionTests(unittest.TestCase):
+    def test_describing_imports_no_large_library(self) -> None:
+        code = (
+            "import sys; from i2vbench_diffusers.model import Model; Model({'model': sys.argv[1]}).description(str); "
+            "print({'torch', 'diffusers', 'transformers'} & set(sys.modules))"
+        )
+        self.assertEqual(
+            subprocess.check_output([sys.executable, "-c", code, FOLDER / "tiny-wan"], cwd=ADAPTERS), b"set()\n"
+        )
+
+    def test_signatures_read_from_source_are_the_real_ones(self) -> None:
+        classes = [(name, "__call__") for name in dir(diffusers) if name.endswith("ImageToVideoPipeline")]
+        classes += [("UniPCMultistepScheduler", "__init__"), ("ClassifierFreeGuidance", "__init__")]
+        for name, method in classes:
+            with self.subTest(name):
+                real = inspect.signature(getattr(getattr(diffusers, name), method)).parameters
+                read = source.find_class(name).parameters(method)
+                self.assertEqual(["self", *read], list(real))
+                for key, parameter in read.items():
+                    self.assertEqual(parameter.is_required, real[key].default is inspect.Parameter.empty)
+                    if type(real[key].default) in (int, float, bool):
+                        self.assertEqual(parameter.default, real[key].default)
+
+    def test_types_and_aliases(self) -> None:
+        options = describe("tiny-cogvideox")["options"]
+        types = {
+            "guidance_scale": "number",
+            "width": "integer",
+            "use_dynamic_cfg": "flag",
+            "timesteps": "text",
+            "snr_shift_scale": "number",
+        }
+        self.assertEqual({name: options[name]["type"] for name in types}, types)
+        self.assertFalse({"image", "prompt", "latents", "prompt_embeds", "output_type", "lora_scale"} & {*options})
+        aliases = {name: option["aliases"] for name, option in options.items() if "aliases" in option}
+        self.assertEqual(
+            aliases, {"num_frames": ["frames"], "num_inference_steps": ["steps"], "guidance_scale": ["text-guidance"]}
+        )
+        self.assertEqual(describe("tiny-svd")["ignores"], ["prompt", "negative_prompt"])
+        self.assertNotIn("vae_tiling", describe("tiny-svd")["options"])
+        self.assertNotIn("eta", describe("tiny-cogvideox", scheduler="EulerDiscreteScheduler")["options"])
+
+    def test_released_videos_keep_their_keys(self) -> None:
+        for model in ("tiny-wan", "tiny-cogvideox", "tiny-svd"):
+            description = describe(model)
+            self.assertEqual(
+                (description["name"], description["weights"], description.get("version")), (model, "fingerprint", None)
+            )
+            defaults = {name: option["default"] for name, option in description["options"].items() if "default" in option}
+            self.assertEqual(defaults, {"dtype": "auto"})
+
+    def test_frame_rates(self) -> None:
+        for model, expected in {
+            "tiny-svd": (7, False, None),
+            "tiny-ltx": (25, False, "2"),
+            "tiny-wan": (16, True, None),
+            "tiny-wan-ti2v": (24, True, "2"),
+            "tiny-cogvideox": (8, True, None),
+            edited("tiny-cogvideox", transformer={"patch_size_t": 2}): (16, True, "2"),
+            edited("tiny-wan", index={"fps": 30}): (30, False, "2"),
+        }.items():
+            description = describe(model)
+            self.assertEqual((description["fps"], description["guessed_fps"], description.get("version")), expected, model)
+
+    def test_unusable_models(self) -> None:
+        def named(class_name: str, model: str = "tiny-ltx") -> str:
+            return edited(model, index={"_class_name": class_name})
+
+        for model, given, words in [
+            (
+                edited("tiny-wan-ti2v", index={"expand_timesteps": False}),
+                {},
+                "WanImageToVideoPipeline cannot use these weights",
+            ),
+            (named("HunyuanVideo15Pipeline", "tiny-cogvideox"), {}, "cannot use these weights"),
+            (named("SanaPipeline"), {}, "no argument “image”"),
+            (named("EasyAnimateInpaintPipeline"), {}, "no argument “image”.*mask_video"),
+            (named("LTX2ConditionPipeline"), {}, "no argument “image”.*conditions"),
+            (named("WanAnimatePipeline"), {}, "also needs pose_video and face_video"),
+            (named("StableDiffusionImg2ImgPipeline"), {}, "not a video pipeline"),
+            (named("FuturePipeline"), {}, "pip install --upgrade diffusers"),
+            ("tiny-wan/vae", {}, "has no model_index.json"),
+            ("absent", {}, "is not a folder"),
+            ("tiny-i2vgen-xl", {}, "I2VGen-XL does not run with transformers"),
+            ("tiny-wan", {"scheduler": "UniPC"}, "no scheduler “UniPC”.*UniPCMultistepScheduler"),
+            ("tiny-svd", {"lora": "any"}, "cannot load a LoRA"),
+        ]:
+            with self.subTest(words), self.assertRaisesRegex(Unusable, words):
+                describe(model, **given)
+
+    def test_missing_packages_are_named(self) -> None:
+        def without(*absent: str) -> Any:
+            find = importlib.util.find_spec
+            return mock.patch.object(
+                packages.importlib.util, "find_spec", lambda name: None if name in absent else find(name)
+            )
+
+        with without("ftfy", "peft", "sentencepiece"):
+            describe("tiny-cogvideox")
+            with self.assertRaisesRegex(Unusable, "pip install ftfy peft$"):
+                describe("tiny-wan", lora="any")
+        with without("accelerate"), self.assertRaisesRegex(Unusable, "pip install accelerate$"):
+            describe("tiny-svd")
+
+        # The repositories of CogVideoX and LTX have only a SentencePiece model.
+        model = edited("tiny-ltx")
+        (FOLDER / model / "tokenizer/tokenizer.json").unlink()
+        pieces = io.BytesIO()
+        sentencepiece.SentencePieceTrainer.train(
+            sentence_iterator=iter(["a ball rolls"]),
+            model_writer=pieces,
+            vocab_size=10,
+            pad_id=0,
+            eos_id=1,
+            unk_id=2,
+            bos_id=-1,
+            minloglevel=2,
+        )
+        (FOLDER / model / "tokenizer/spiece.model").write_bytes(pieces.getvalue())
+        with (
+            without("sentencepiece", "google.protobuf"),
+            self.assertRaisesRegex(Unusable, "pip install protobuf sentencepiece$"),
+        ):
+            describe(model)
+        generate = start(model)
+        self.assertFalse(numpy.array_equal(generate()["video"], generate(REQUEST | {"prompt": "a roll"})["video"]))
+
+
+class GenerationTests(VideoTestCase):
+    def test_arguments_arrive_and_steps_are_reported(self) -> None:
+        messages: list[dict[str, Any]] = []
+        generate = start("tiny-cogvideox", lambda **message: messages.append(message))
+        found = [
+            generate(guidance_scale=0),
+            generate(use_dynamic_cfg=True),
+            generate(REQUEST | {"negative_prompt": "blur"}),
+            generate(set_alpha_to_one=False),
+            generate(),
+        ]
+        pipeline = pipeline_of("tiny-cogvideox")
+        expected = [
+            plain(pipeline, **options)
+            for options in ({"guidance_scale": 0}, {"use_dynamic_cfg": True}, {"negative_prompt": "blur"})
+        ]
+        default = plain(pipeline)
+        pipeline.scheduler = diffusers.CogVideoXDDIMScheduler.from_config(pipeline.scheduler.config, set_alpha_to_one=False)
+        self.assert_videos([answer["video"] for answer in found], [*expected, plain(pipeline), default])
+        self.assertEqual([message["progress"] for message in messages if "progress" in message], [0.5, 1] * len(found))
+
+    def test_scheduler_and_its_settings(self) -> None:
+        flow = {"use_flow_sigmas": True, "prediction_type": "flow_prediction"}
+        variants = [flow | {"flow_shift": 8}, flow]
+        generate = start("tiny-wan", scheduler="UniPCMultistepScheduler")
+        pipeline = pipeline_of("tiny-wan")
+        configuration, expected = pipeline.scheduler.config, []
+        for settings in variants:
+            pipeline.scheduler = diffusers.UniPCMultistepScheduler.from_config(configuration, **settings)
+            expected.append(plain(pipeline))
+        self.assert_videos([generate(**settings)["video"] for settings in variants], expected)
+        with self.assertRaisesRegex(ValueError, "ignores flow_shift.*use_flow_sigmas=true"):
+            generate(flow_shift=8)
+
+    def test_loras_for_both_transformers(self) -> None:
+        pipeline = pipeline_of("tiny-wan-ti2v", "WanImageToVideoPipeline")
+        second = pipeline_of("tiny-wan-ti2v").transformer
+        pipeline = type(pipeline)(
+            **pipeline.components | {"transformer_2": second}, boundary_ratio=0.9, expand_timesteps=True
+        )
+        pipeline.set_progress_bar_config(disable=True)
+        pipeline.save_pretrained(FOLDER / "two")
+        files = {
+            name: write_lora(FOLDER / name / "weights.safetensors", seed) for seed, name in enumerate(["lora", "lora2"])
+        }
+        expected = [plain(pipeline)]
+        pipeline.load_lora_weights(files["lora"], adapter_name="a")
+        expected.append(plain(pipeline, attention_kwargs={"scale": 0.5}))
+        pipeline.load_lora_weights(files["lora2"], adapter_name="b", load_into_transformer_2=True)
+        expected += [plain(pipeline, attention_kwargs={"scale": 2}), plain(pipeline)]
+
+        generate = start("two", lora=files["lora"], lora2=str(FOLDER / "lora2"))
+        variants = [
+            {"lora_scale": 0, "lora2_scale": 0},
+            {"lora_scale": 0.5, "lora2_scale": 0},
+            {"attention_kwargs": "scale=2"},
+            {},
+        ]
+        self.assert_videos([generate(**options)["video"] for options in variants], expected)
+        self.assertIn("lora2", describe("two", lora=files["lora"])["warnings"][0])
+
+        with self.assertRaisesRegex(ValueError, "has no weights for WanImageToVideoPipeline"):
+            start("tiny-wan-ti2v", lora=write_lora(FOLDER / "lora/other.safetensors", 0, prefix="unet"))
+        with self.assertRaisesRegex(Unusable, "several weight files"):
+            describe("tiny-wan", lora=str(FOLDER / "lora"))
+
+    def test_model_and_lora_from_the_hubs_cache(self) -> None:
+        def snapshot(name: str, commit: str) -> Path:
+            (FOLDER / f"hub/models--me--{name}/refs").mkdir(parents=True)
+            (FOLDER / f"hub/models--me--{name}/refs/main").write_text(commit)
+            return FOLDER / f"hub/models--me--{name}/snapshots/{commit}"
+
+        shutil.copytree(FOLDER / "tiny-wan", snapshot("wan", "a" * 40))
+        file = write_lora(snapshot("style", "b" * 40) / "v1/style.safetensors", 0)
+        pipeline = pipeline_of("tiny-wan")
+        pipeline.load_lora_weights(file)
+        with mock.patch.multiple("huggingface_hub.constants", HF_HUB_CACHE=str(FOLDER / "hub"), HF_HUB_OFFLINE=True):
+            self.assertEqual(Model({"model": "me/wan"}).description(str)["weights"], "a" * 40)
+            model = Model({"model": "me/wan", "lora": "me/style/v1/style.safetensors"})
+            self.assertEqual(model.description(str)["weights"], f"{'a' * 40} lora {'b' * 40}")
+            (FOLDER / "hub/models--me--wan/refs/main").write_text("c" * 40)  # A newer commit must not be loaded.
+            runner = Runner(model, lambda **_: None)
+            runner.load({"dtype": "auto"})
+        self.assert_videos([runner.generate(REQUEST | {"options": SMALL})["video"]], [plain(pipeline)])
+
+    def test_offloading_replaces_the_move_to_the_gpu(self) -> None:
+        methods = {"none": "to", "model": "enable_model_cpu_offload", "sequential": "enable_sequential_cpu_offload"}
+        for mode, method in methods.items():
+            patch = mock.patch.multiple(diffusers.DiffusionPipeline, **dict.fromkeys(methods.values(), mock.DEFAULT))
+            with patch as calls, mock.patch("torch.cuda.is_available", return_value=True):
+                start("tiny-ltx", offload=mode)
+            self.assertEqual([name for name, call in calls.items() if call.called], [method])
+        with mock.patch("torch.cuda.is_available", return_value=False):
+            self.assertIn("no GPU", describe("tiny-ltx", offload="model")["warnings"][0])
+
+    def test_tiling(self) -> None:
+        pipeline = pipeline_of("tiny-cogvideox")
+        large = {"width": 64, "height": 64, "num_frames": 1, "num_inference_steps": 1}
+        expected = [plain(pipeline, **large)]
+        pipeline.vae.enable_tiling()
+        expected.append(plain(pipeline, **large))
+        found = [start("tiny-cogvideox", vae_tiling=tiling)(**large)["video"] for tiling in (False, True)]
+        self.assert_videos(found, expected)
+
+    def test_frame_rate_reaches_the_pipeline(self) -> None:
+        generate, pipeline = start("tiny-ltx"), pipeline_of("tiny-ltx")
+        answers = [generate(fps=2), generate(frame_rate=5), generate()]
+        self.assertEqual([answer["fps"] for answer in answers], [2, 5, 25])
+        self.assert_videos(
+            [answer["video"] for answer in answers], [plain(pipeline, frame_rate=rate) for rate in (2, 5, 25)]
+        )
+        with self.assertRaisesRegex(ValueError, "fps=2 and frame_rate=5"):
+            generate(fps=2, frame_rate=5)
+
+    def test_ltx_condition_pipeline_gets_the_image_as_its_first_frame(self) -> None:
+        from diffusers.pipelines.ltx.pipeline_ltx_condition import LTXVideoCondition
+
+        model = edited("tiny-ltx", index={"_class_name": "LTXConditionPipeline"})
+        image = ImageOps.fit(Image.open(REQUEST["image"]), (32, 32), Image.Resampling.LANCZOS)
+        condition = {"image": None, "conditions": [LTXVideoCondition(image=image, frame_index=0)]}
+        generate, pipeline = start(model), pipeline_of(model)
+        self.assert_videos(
+            [generate()["video"], generate(timesteps="[900, 700]")["video"]],
+            [plain(pipeline, **condition), plain(pipeline, **condition, timesteps=[900, 700])],
+        )
+
+    def test_a_setting_that_the_pipeline_stores_does_not_reach_the_next_variant(self) -> None:
+        wan = pipeline_of("tiny-wan-ti2v")
+        parts = {name: wan.components[name] for name in ("tokenizer", "text_encoder", "vae", "scheduler")}
+        transformer = diffusers.SkyReelsV2Transformer3DModel(
+            num_attention_heads=2,
+            attention_head_dim=12,
+            text_dim=32,
+            ffn_dim=32,
+            num_layers=1,
+            rope_max_seq_len=32,
+            inject_sample_info=True,
+        )
+        diffusers.SkyReelsV2DiffusionForcingPipeline(**parts, transformer=transformer).save_pretrained(FOLDER / "skyreels")
+        variants = [{"ar_step": 1, "causal_block_size": 3}, {"ar_step": 1}]
+        generate = start("skyreels")
+        self.assert_videos(
+            [generate(**options)["video"] for options in variants],
+            [
+                plain(pipeline_of("skyreels", "SkyReelsV2DiffusionForcingImageToVideoPipeline"), **options)
+                for options in variants
+            ],
+        )
+
+    def test_values_that_the_pipeline_would_replace(self) -> None:
+        wan, cogvideox = start("tiny-wan"), start("tiny-cogvideox")
+        for generate, options, words in [
+            (wan, {"num_frames": 8}, "Set num_frames to 5 or 9"),
+            (cogvideox, {"num_frames": 10}, "changed num_frames from 10 to 9"),
+            (cogvideox, {"num_frames": 0}, "cannot run with num_frames=0"),
+            (cogvideox, {"timesteps": "900, 500, 100"}, "3 values, but num_inference_steps is 2"),
+            (cogvideox, {"timesteps": "many"}, "must be a list in JSON"),
+        ]:
+            with self.subTest(words), self.assertRaisesRegex(ValueError, words):
+                generate(**options)
+
+    def test_broken_frames(self) -> None:
+        generate = start("tiny-ltx")
+        for value, words in [(numpy.nan, "NaN"), (0.0, "9 of 9 frames have a single colour")]:
+            broken = numpy.full((1, 9, 32, 32, 3), value)
+            patch = mock.patch("diffusers.video_processor.VideoProcessor.postprocess_video", return_value=broken)
+            with patch, self.assertRaisesRegex(ValueError, words):
+                generate()
+
+
+if __name__ == "__main__":
+    unittest.main(warnings="ignore")
