@@ -25,7 +25,7 @@ import torch
 import transformers
 from PIL import Image, ImageOps
 from safetensors.torch import save_file
-from videos import read_video, stored_videos, wait_for_videos
+from videos import read_video, stored_videos, wait_for_video
 
 HERE = Path(__file__).resolve().parent
 ADAPTERS = HERE.parents[1] / "Sources/Models/Generators/External/adapters"
@@ -160,7 +160,7 @@ class ProgramTests(VideoTestCase):
         (FOLDER / "plan.yaml").write_text(PLAN)
         command = [PROGRAM, "sweep", "plan.yaml", "--quiet"]
         with subprocess.Popen(command, cwd=FOLDER, stdout=subprocess.DEVNULL) as first:
-            wait_for_videos(first, FOLDER, count=2)
+            wait_for_video(first, FOLDER, "tiny-wan")
             first.kill()
         table = subprocess.check_output(command, cwd=FOLDER, text=True)
         for name in ("ConsistI2V", "Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
@@ -174,7 +174,7 @@ class ProgramTests(VideoTestCase):
             ("tiny-svd", 7, [{"motion_bucket_id": 0}]),
         ]:
             with self.subTest(model):
-                videos = [read_video(path) for path in stored_videos(FOLDER) if path.parent.name.startswith(model)]
+                videos = [read_video(path) for path in stored_videos(FOLDER, model)]
                 pipeline = pipeline_of(model)
                 self.assert_videos(
                     [frames for frames, _ in videos], [plain(pipeline, request, **options) for options in variants]

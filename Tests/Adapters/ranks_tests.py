@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 import numpy
-from videos import read_video, wait_for_videos
+from videos import read_video, wait_for_video
 
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 
@@ -33,9 +33,9 @@ class RanksTests(unittest.TestCase):
         mark = f"RANKS_TEST={folder}"
         self.addCleanup(lambda: [os.kill(pid, signal.SIGKILL) for pid in processes(mark)])
         launcher = Path(__file__).resolve().parent / "ranks/ranks.sh"
-        options = "--limit 2 --seeds 0..199 --generator-option speed=3 --lossless --metrics temporal_flickering --quiet"
+        options = "--limit 2 --seeds 0..999 --generator-option speed=3 --lossless --metrics temporal_flickering --quiet"
         run = subprocess.Popen(["env", mark, PROGRAM, "run", "demo", "--generator", launcher, *options.split()], cwd=folder)
-        video = wait_for_videos(run, folder, count=1)[0]
+        video = wait_for_video(run, folder, "Ranks")
 
         # Ranks that hang in a collective do not end by themselves.
         ranks = [pid for pid, variables in processes(mark).items() if {b"RANK=0", b"RANK=1"} & set(variables)]

@@ -18,19 +18,20 @@ python3 "$here/judge_tests.py" "$program"
 read -r -a installation < <(grep --max-count 1 '^pip install ' "$here/../../docs/diffusers.md")
 # An environment of an earlier day may not have the newest versions.
 stamp="$(date --utc +%F) ${installation[*]}"
-export PATH="$environment/bin:$PATH" HF_HOME="$environment/huggingface" PIP_QUIET=1 PIP_DISABLE_PIP_VERSION_CHECK=1
+export PIP_QUIET=1 PIP_DISABLE_PIP_VERSION_CHECK=1
 if [[ ! -e $environment/complete || $(<"$environment/complete") != "$stamp" ]]; then
     rm -rf "$environment"
     python3 -m venv "$environment"
     # PyPI has no CPU build of PyTorch, but a mirror or a folder of wheels in pip's configuration may have one.
-    torch=(pip install --no-deps 'torch==2.13.0+cpu')
+    torch=("$environment/bin/pip" install --no-deps 'torch==2.13.0+cpu')
     if ! { "${torch[@]}" || "${torch[@]}" --extra-index-url https://download.pytorch.org/whl/cpu; } >&2; then
         "$here/../skip.sh" 'needs the CPU build of PyTorch, and diffusers'
         exit
     fi
-    "${installation[@]}" >&2
+    PATH="$environment/bin:$PATH" "${installation[@]}" >&2
     printf '%s\n' "$stamp" >"$environment/complete"
 fi
+export PATH="$environment/bin:$PATH" HF_HOME="$environment/huggingface"
 cd "$work"
 HF_HUB_OFFLINE=1 python3 "$here/diffusers_tests.py" "$program"
 python3 "$here/ranks_tests.py" "$program"

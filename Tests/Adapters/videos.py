@@ -9,18 +9,18 @@ from pathlib import Path
 import numpy
 
 
-def stored_videos(folder: Path) -> list[Path]:
-    """The finished videos of the results folders in `folder`/runs."""
-    return sorted(path for path in folder.glob("runs/*/videos/**/*.mkv") if "/." not in str(path.relative_to(folder)))
+def stored_videos(folder: Path, model: str) -> list[Path]:
+    """The finished videos of a model's variants, in the results folders in `folder`/runs."""
+    return sorted(folder.glob(f"runs/*/videos/{model}-*/[!.]*.mkv"))
 
 
-def wait_for_videos(run: subprocess.Popen[bytes], folder: Path, count: int) -> list[Path]:
+def wait_for_video(run: subprocess.Popen[bytes], folder: Path, model: str) -> Path:
     deadline = time.monotonic() + 600
-    while len(videos := stored_videos(folder)) < count:
+    while not (videos := stored_videos(folder, model)):
         if run.poll() is not None or time.monotonic() > deadline:
-            raise AssertionError(f"i2vbench stored only {len(videos)} of {count} videos; its exit code is {run.poll()}")
+            raise AssertionError(f"i2vbench stored no video of {model}; its exit code is {run.poll()}")
         time.sleep(0.05)
-    return videos
+    return videos[0]
 
 
 def read_video(path: Path) -> tuple[numpy.ndarray, float]:

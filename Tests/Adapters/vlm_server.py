@@ -16,7 +16,8 @@ from transformers import AutoModelForImageTextToText, AutoProcessor
 name = "HuggingFaceTB/SmolVLM-256M-Instruct"
 try:
     processor = AutoProcessor.from_pretrained(name, do_image_splitting=False)
-    model = AutoModelForImageTextToText.from_pretrained(name).eval()
+    # The stored type, bfloat16, is much slower on most CPUs.
+    model = AutoModelForImageTextToText.from_pretrained(name, dtype=torch.float32).eval()
 except OSError as error:
     print(error, file=sys.stderr)
     sys.exit(3)
