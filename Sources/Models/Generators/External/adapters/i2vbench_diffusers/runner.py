@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import copy
+import gc
 import importlib
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager
+from functools import cache
 from typing import Any
 
 from . import packages
@@ -37,6 +39,7 @@ class Runner:
         self._configurations: dict[str, dict[str, Any]] = {}
 
     def load(self, options: Mapping[str, Any]) -> None:
+        pipeline_class = _import_pipeline(self.model.pipeline.name)
         import diffusers
         import torch
 
@@ -55,7 +58,7 @@ class Runner:
                 exact[part] = getattr(importlib.import_module(library), class_name).from_pretrained(
                     checkpoint.location, subfolder=part, torch_dtype=torch.float32, **revision
                 )
-        pipeline = getattr(diffusers, name).from_pretrained(
+        pipeline = pipeline_class.from_pretrained(
             checkpoint.location, torch_dtype=getattr(torch, precision), **revision, **exact
         )
         self._load_loras(pipeline)
@@ -206,6 +209,17 @@ class Runner:
         ]
         if changes:
             raise ValueError(f"{self.model.pipeline.name} changed {' and '.join(changes)}. Give a value that it supports.")
+
+
+@cache
+def _import_pipeline(name: str) -> Any:
+    """A quarter of the time would go into looking for garbage among objects that live as long as the process."""
+    gc.disable()
+    try:
+        return getattr(importlib.import_module("diffusers"), name)
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 def _check_switches(component: Any, settings: Mapping[str, Any]) -> None:
