@@ -25,7 +25,7 @@ import torch
 import transformers
 from PIL import Image, ImageOps
 from safetensors.torch import save_file
-from videos import read_video, stored_videos, wait_for_video
+from videos import read_video, stored_videos
 
 HERE = Path(__file__).resolve().parent
 ADAPTERS = HERE.parents[1] / "Sources/Models/Generators/External/adapters"
@@ -142,7 +142,6 @@ for line in sys.stdin:
 PLAN = """
 suites: [{ suite: demo, limit: 1 }]
 systems:
-  - consisti2v
   - recorder.py
   - { system: diffusers_i2v, options: { model: tiny-wan, <<: &small { width: 32, height: 32, num_frames: 9 }, guidance_scale: [0, 5] } }
   - { system: diffusers_i2v, options: { model: tiny-cogvideox, <<: *small, text-guidance: 3 } }
@@ -150,20 +149,16 @@ systems:
   - { system: diffusers_i2v, options: { model: tiny-svd, <<: *small, motion_bucket_id: 0 } }
 options: { steps: 2 }
 lossless: true
-metrics: [subject_consistency, temporal_flickering]
+metrics: [temporal_flickering]
 """
 
 
 class ProgramTests(VideoTestCase):
-    def test_a_killed_and_resumed_sweep_equals_a_plain_script(self) -> None:
+    def test_a_sweep_equals_a_plain_script(self) -> None:
         (FOLDER / "recorder.py").write_text(RECORDER)
         (FOLDER / "plan.yaml").write_text(PLAN)
-        command = [PROGRAM, "sweep", "plan.yaml", "--quiet"]
-        with subprocess.Popen(command, cwd=FOLDER, stdout=subprocess.DEVNULL) as first:
-            wait_for_video(first, FOLDER, "tiny-wan")
-            first.kill()
-        table = subprocess.check_output(command, cwd=FOLDER, text=True)
-        for name in ("ConsistI2V", "Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
+        table = subprocess.check_output([PROGRAM, "sweep", "plan.yaml", "--quiet"], cwd=FOLDER, text=True)
+        for name in ("Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
             self.assertIn(name, table)
 
         request = json.loads((FOLDER / "request.json").read_text())

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 import numpy
-from videos import read_video, wait_for_video
+from videos import read_video, stored_videos
 
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 
@@ -27,13 +27,22 @@ def processes(variable: str) -> dict[int, list[bytes]]:
     return found
 
 
+def wait_for_video(run: subprocess.Popen[bytes], folder: Path, model: str) -> Path:
+    deadline = time.monotonic() + 600
+    while not (videos := stored_videos(folder, model)):
+        if run.poll() is not None or time.monotonic() > deadline:
+            raise AssertionError(f"i2vbench stored no video of {model}; its exit code is {run.poll()}")
+        time.sleep(0.05)
+    return videos[0]
+
+
 class RanksTests(unittest.TestCase):
     def test_ranks_work_together_and_none_survives(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         mark = f"RANKS_TEST={folder}"
         self.addCleanup(lambda: [os.kill(pid, signal.SIGKILL) for pid in processes(mark)])
         launcher = Path(__file__).resolve().parent / "ranks/ranks.sh"
-        options = "--limit 2 --seeds 0..999 --generator-option speed=3 --lossless --metrics temporal_flickering --quiet"
+        options = "--limit 2 --seeds 0..299 --generator-option speed=3 --lossless --metrics temporal_flickering --quiet"
         run = subprocess.Popen(["env", mark, PROGRAM, "run", "demo", "--generator", launcher, *options.split()], cwd=folder)
         video = wait_for_video(run, folder, "Ranks")
 

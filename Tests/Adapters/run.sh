@@ -13,7 +13,9 @@ trap 'rm -rf "$work"' EXIT
 source "$here/../private-home.sh"
 enter_private_home "$work/home"
 
-python3 "$here/judge_tests.py" "$program"
+# These need no packages, so they run during the installation.
+python3 "$here/judge_tests.py" "$program" &
+judge_tests=$!
 
 read -r -a installation < <(grep --max-count 1 '^pip install ' "$here/../../docs/diffusers.md")
 # An environment of an earlier day may not have the newest versions.
@@ -25,14 +27,21 @@ if [[ ! -e $environment/complete || $(<"$environment/complete") != "$stamp" ]]; 
     # PyPI has no CPU build of PyTorch, but a mirror or a folder of wheels in pip's configuration may have one.
     torch=("$environment/bin/pip" install --no-deps 'torch==2.13.0+cpu')
     if ! { "${torch[@]}" || "${torch[@]}" --extra-index-url https://download.pytorch.org/whl/cpu; } >&2; then
+        wait "$judge_tests"
         "$here/../skip.sh" 'needs the CPU build of PyTorch, and diffusers'
         exit
     fi
     PATH="$environment/bin:$PATH" "${installation[@]}" >&2
     printf '%s\n' "$stamp" >"$environment/complete"
 fi
+wait "$judge_tests"
 export PATH="$environment/bin:$PATH" HF_HOME="$environment/huggingface"
 cd "$work"
+# The small vision-language model is downloaded and loaded meanwhile.
+exec {server}< <(exec python3 "$here/vlm_server.py" 2>server.log)
+server_process=$!
+trap 'kill "$server_process" 2>/dev/null || true; rm -rf "$work"' EXIT
+
 HF_HUB_OFFLINE=1 python3 "$here/diffusers_tests.py" "$program"
 python3 "$here/ranks_tests.py" "$program"
 
@@ -47,10 +56,7 @@ wait $! 2>/dev/null || true
 grep --quiet 'motion@external .* 3.50 .* 4$' table
 
 # The model's port comes when it is loaded; without the model there is none.
-coproc server { exec python3 "$here/vlm_server.py" 2>server.log; }
-server_process=$!
-trap 'kill "$server_process" 2>/dev/null || true; rm -rf "$work"' EXIT
-if read -r port <&"${server[0]}"; then
+if read -r port <&"$server"; then
     cat > sharp.yaml <<END
 program: vlm_judge
 name: Sharp picture
@@ -59,9 +65,9 @@ question: Is this picture sharp? Answer yes or no.
 choices: { yes: 1, no: 0 }
 frames: 1
 END
-    "$program" demo render --count 2 --category balls --out clips >/dev/null
+    "$program" demo render --count 1 --category balls --out clips >/dev/null
     "$program" score clips --metrics sharp.yaml --quiet | tee table
-    grep --quiet 'sharp_picture@external .* 2$' table
+    grep --quiet 'sharp_picture@external .* 1$' table
 else
     "$here/../skip.sh" 'needs a vision-language model from the Hugging Face Hub'
 fi

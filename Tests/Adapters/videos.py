@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-import time
 from fractions import Fraction
 from pathlib import Path
 
@@ -12,15 +11,6 @@ import numpy
 def stored_videos(folder: Path, model: str) -> list[Path]:
     """The finished videos of a model's variants, in the results folders in `folder`/runs."""
     return sorted(folder.glob(f"runs/*/videos/{model}-*/[!.]*.mkv"))
-
-
-def wait_for_video(run: subprocess.Popen[bytes], folder: Path, model: str) -> Path:
-    deadline = time.monotonic() + 600
-    while not (videos := stored_videos(folder, model)):
-        if run.poll() is not None or time.monotonic() > deadline:
-            raise AssertionError(f"i2vbench stored no video of {model}; its exit code is {run.poll()}")
-        time.sleep(0.05)
-    return videos[0]
 
 
 def read_video(path: Path) -> tuple[numpy.ndarray, float]:
