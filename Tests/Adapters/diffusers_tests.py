@@ -24,6 +24,7 @@ import sentencepiece
 import torch
 import transformers
 from PIL import Image, ImageOps
+from result_tests import ResultTests  # noqa: F401 (they share the import of PyTorch)
 from safetensors.torch import save_file
 from videos import read_video, stored_videos
 

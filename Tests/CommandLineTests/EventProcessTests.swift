@@ -121,6 +121,8 @@ struct EventProcessTests {
                     DROP VIEW current_frames; DROP VIEW current_events; DROP VIEW frame_values; DROP VIEW video_events;
                     DROP VIEW event_counts; DROP TABLE inspection; DROP TABLE run_frames;
                     DROP VIEW experiments; DROP VIEW experiment_suites; DROP TABLE recorded_suite; DROP TABLE recorded_experiment;
+                    DROP VIEW source_files; DROP VIEW package_versions; DROP TABLE derived_seed; DROP TABLE harmless_edit;
+                    DROP TABLE program_file; DROP TABLE program_package; DROP TABLE program;
                     UPDATE grdb_migrations SET identifier = '12-views'; PRAGMA user_version = 13
                     """)
         }

@@ -5,6 +5,7 @@ import Media
 import Metrics
 import Store
 import Tensor
+import Workers
 
 extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
@@ -13,6 +14,9 @@ extension EvaluationDriver {
     {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
         noteSettings(of: plans, observer)
+        if context.keepsVideos, plans.flatMap(\.programs).allSatisfy(\.code.keptEdits.isEmpty) {
+            observer.note("warning: --keep-videos has no effect: it covers only edits since the last results")
+        }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (plan, request) in zip(plans, requests) {

@@ -37,7 +37,7 @@ extension ResolvedPlan {
             let edit =
                 "\(PlanWarnings.listed(code.editedFiles)) \(code.editedFiles.count == 1 ? "has" : "have") changed"
             if code.hasResults {
-                return "\(edit); \(name) has stored \(results) of this version, which are used"
+                return "\(edit) back to an earlier version, so \(name) goes on with its \(results) from then"
             }
             return
                 "\(edit), so \(name) gets new \(results); to keep the old ones after a harmless edit, stop and add "
