@@ -119,6 +119,11 @@ struct WeightFolderTests {
         }
         let files = WeightFolder(folder.url.path).files
         #expect(files.map { ($0 as NSString).lastPathComponent } == ["x", "02"])
+
+        let elsewhere = try ScratchFolder()
+        try FileManager.default.createSymbolicLink(
+            atPath: elsewhere.path("link"), withDestinationPath: folder.url.path)
+        #expect(WeightFolder(elsewhere.path("link")).files.count == 2)
     }
 
     @Test func differentFilesForOneNetworkAreNotGuessedAt() throws {

@@ -12,7 +12,9 @@ package struct WeightFolder: CustomStringConvertible {
     package init(_ path: String) {
         self.path = path
         FileDigests.current.see(path)
-        let names = FileManager.default.enumerator(atPath: path)?.compactMap { $0 as? String } ?? []
+        // The enumerator does not enter a link, and a folder of weights often is one.
+        let real = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
+        let names = FileManager.default.enumerator(atPath: real)?.compactMap { $0 as? String } ?? []
         var (seen, repositories): (Set<String>, Set<Substring>) = ([], [])
         files = names.filter { !$0.hasSuffix(".incomplete") && !$0.hasSuffix(".lock") }
             .sorted { Self.order($0) < Self.order($1) }
