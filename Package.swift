@@ -188,8 +188,9 @@ let package = Package(
         module(
             "Reports", path: "Reports", ["Records", "Statistics", "Files", "Hashing"],
             resources: [
-                .copy("Published/published-results.json"), .copy("Gallery/gallery.js"),
-                .copy("Gallery/page.css"), .copy("Gallery/explain.js"), .copy("Gallery/timeline.js"),
+                .copy("Content/Published/published-results.json"), .copy("Pages/Gallery/gallery.js"),
+                .copy("Pages/Gallery/page.css"), .copy("Pages/Gallery/explain.js"),
+                .copy("Pages/Gallery/timeline.js"),
             ]),
         module("Studies", ["Records", "Reports", "Statistics", "Store"]),
         module(
