@@ -13,8 +13,8 @@ struct StudyTests {
     ) {
         try bench.run()
         let home = URL(fileURLWithPath: bench.folder, isDirectory: true)
-        let run = try RunReport(store: try bench.open(), run: 1)
-        let folder = RunReport.studyFolder(store: run.store, run: 1)
+        let run = try StoredRun(store: try bench.open(), run: 1)
+        let folder = StoredRun.studyFolder(store: run.store, run: 1)
         var maker = StudyMaker(words: try StudyWords(form))
         (maker.form, maker.raters, maker.ratings) = (form, 5, ratings)
         let study = try maker.make([(run, home)], in: folder).study
@@ -77,7 +77,7 @@ struct StudyTests {
             try store.save(answers, of: rater)
         }
         let people = try #require(
-            try RunReport(store: try bench.open(), run: 1).report().content.people)
+            try StoredRun(store: try bench.open(), run: 1).report().content.people)
         #expect(people.form == form && people.raters == 5 && people.samples == 8 && people.excluded.isEmpty)
         let question = try #require(people.questions.first)
         #expect(question.results.map(\.system) == ["bare", "full"])
@@ -99,13 +99,13 @@ struct StudyTests {
         bench.metrics = [.spread]
         try bench.run()
         let last = try #require(bench.open().runs().last).id
-        let people = try RunReport(store: try bench.open(), run: last).report().content.people
+        let people = try StoredRun(store: try bench.open(), run: last).report().content.people
         #expect(last == 2 && people?.raters == 5)
         #expect(people?.questions.first?.correlations.contains { $0.metric.contains("spread") } == true)
     }
 
     private func content(_ bench: Bench) throws -> ReportContent {
-        try RunReport(store: try bench.open(), run: 1).report().content
+        try StoredRun(store: try bench.open(), run: 1).report().content
     }
 
     @Test("Who fails the checks is named and left out")
@@ -175,7 +175,7 @@ struct StudyTests {
         try bench.run(interruption: interruption)
         let store = try bench.open()
         try store.finish(run: 1, state: .running)
-        let content = try RunReport(store: store, run: 1).content()
+        let content = try StoredRun(store: store, run: 1).content()
         #expect(content.allFailures.isEmpty && content.scores.contains { $0.status == .skipped })
         try bench.run()
         let newest = try RunStatus(store: store, run: try #require(store.runs().last).id).newest

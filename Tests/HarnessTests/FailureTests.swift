@@ -85,7 +85,7 @@ struct FailureTests {
         let bench = try Bench()
         bench.unavailable = isFinished ? [] : [.wordiness]
         func values(_ run: Int64) throws -> [Double] {
-            try RunReport(store: bench.open(), run: run).content().scores
+            try StoredRun(store: bench.open(), run: run).content().scores
                 .filter { $0.metric == "spread" }.compactMap(\.value)
         }
         let first = try bench.run()
@@ -115,7 +115,7 @@ struct FailureTests {
         bench.samples[1].prompt = ""
         let outcome = try bench.run()
         #expect(outcome.exitCode == 0 && outcome.skippedScores == 8 && outcome.finishedScores == 24)
-        let report = try RunReport(store: bench.open(), run: outcome.run).content()
+        let report = try StoredRun(store: bench.open(), run: outcome.run).content()
         let skipped = report.scores.filter { $0.status == .skipped }
         #expect(skipped.count == 8 && skipped.allSatisfy { $0.cause == .lacks(.prompt) })
         #expect(try bench.run().work == RunOutcome.Work())

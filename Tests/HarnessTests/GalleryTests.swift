@@ -12,7 +12,7 @@ struct GalleryTests {
         let bench = try Bench(samples: 2)
         try bench.run()
         let folder = URL(fileURLWithPath: bench.folder + "/again")
-        let report = try RunReport(store: try bench.open(), run: 1)
+        let report = try StoredRun(store: try bench.open(), run: 1)
         try ReportWriter(formats: [.html, .vbench]).write(
             JoinedReport(report, home: URL(fileURLWithPath: bench.folder)), to: folder)
         let page = try String(contentsOf: folder.appendingPathComponent("report.html"), encoding: .utf8)
@@ -32,7 +32,7 @@ struct GalleryTests {
         let bench = try Bench(samples: 2)
         let outcome = try bench.run()
         let home = URL(fileURLWithPath: bench.folder + "/home")
-        let report = try RunReport(store: try bench.open(), run: outcome.run)
+        let report = try StoredRun(store: try bench.open(), run: outcome.run)
         try ReportWriter().write(JoinedReport(report, home: home), to: home, inputs: .init(bench.plan()))
         let bundle = URL(fileURLWithPath: bench.folder + "/bundle")
         try ReportWriter(formats: [.html, .json], bundles: true).write(
@@ -62,7 +62,7 @@ struct GalleryTests {
         let bench = try Bench(samples: 2)
         let outcome = try bench.run()
         let home = URL(fileURLWithPath: bench.folder + "/home")
-        let report = try RunReport(store: try bench.open(), run: outcome.run)
+        let report = try StoredRun(store: try bench.open(), run: outcome.run)
         try ReportWriter().write(JoinedReport(report, home: home), to: home, inputs: .init(bench.plan()))
         let other = URL(fileURLWithPath: bench.folder + "/other")
         try ReportWriter(formats: [.html]).write(JoinedReport(report, home: home), to: other)

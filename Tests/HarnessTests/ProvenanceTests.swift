@@ -24,7 +24,7 @@ struct ProvenanceTests {
     func mean() throws {
         let bench = try Bench()
         try bench.run()
-        let content = try RunReport(store: try bench.open(), run: 1).report().content
+        let content = try StoredRun(store: try bench.open(), run: 1).report().content
         let metric = try #require(content.metrics.first)
         let found = try explanation(bench, "summary:full/\(metric.id)", check: true)
         #expect(found.videos.count == 8 && found.videos.allSatisfy { $0.file == .unchanged })
@@ -55,7 +55,7 @@ struct ProvenanceTests {
         let bench = try Bench(samples: 12)
         defer { withExtendedLifetime(bench) {} }
         try bench.run()
-        let metrics = try RunReport(store: try bench.open(), run: 1).report().content.metrics
+        let metrics = try StoredRun(store: try bench.open(), run: 1).report().content.metrics
         for system in ["full", "bare"] {
             for metric in metrics {
                 #expect(
@@ -70,7 +70,7 @@ struct ProvenanceTests {
         bench.seeds = [0]
         try bench.run()
         let metric = try #require(
-            try RunReport(store: try bench.open(), run: 1).report().content.metrics.first)
+            try StoredRun(store: try bench.open(), run: 1).report().content.metrics.first)
         let before = try explanation(bench, "summary:full/\(metric.id)")
         let paths = before.videos.compactMap(\.path)
         try Data("else".utf8).write(to: URL(fileURLWithPath: paths[0]))
@@ -123,7 +123,7 @@ struct ProvenanceTests {
     private static func content() throws -> ReportContent {
         let bench = try Bench()
         try bench.run()
-        return try RunReport(store: try bench.open(), run: 1).report().content
+        return try StoredRun(store: try bench.open(), run: 1).report().content
     }
 
     @Test("A paper's number leads to its table, and a misprint is told")

@@ -78,7 +78,7 @@ struct RoundTests {
         #expect(outcome.finishedVideos == 7)
         #expect(outcome.scoredVideos == 6)
         #expect(try store.setScores(run: outcome.run).map(\.count) == [3, 3])
-        let content = try RunReport(store: store, run: outcome.run).content()
+        let content = try StoredRun(store: store, run: outcome.run).content()
         #expect(!content.scores.contains { $0.status == .failed })
 
         #expect(try stopped.run().isComplete)

@@ -95,7 +95,7 @@ struct SystemTests {
             ]
             let (outcome, _) = try lab.run(try lab.resolve(files))
             let store = try Store(path: lab.folder + "/store.sqlite", access: .readOnly)
-            return try RunReport(alone: outcome.run, in: store).content().provenance.deviations
+            return try StoredRun(alone: outcome.run, in: store).content().provenance.deviations
         }
         #expect(try departures(8) == [])
         let found = try departures(5)
@@ -192,7 +192,7 @@ struct SystemTests {
         )
         func text(_ systems: [String]) throws -> (ReportContent, String) {
             let (outcome, _) = try lab.run(try lab.resolve(systems))
-            let report = try RunReport(store: try Store(path: lab.folder + "/store.sqlite"), run: outcome.run)
+            let report = try StoredRun(store: try Store(path: lab.folder + "/store.sqlite"), run: outcome.run)
                 .report()
             return (report.content, MarkdownRenderer().render(report.document))
         }

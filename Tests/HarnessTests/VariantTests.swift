@@ -90,7 +90,7 @@ struct VariantTests {
                     + "WHERE stage = 'generate.denoise'") == [
                     #""full" | 8 | 0.25 | 0.025 | 20000000.0 | 0.08"#
                 ])
-        let content = try RunReport(store: store, run: outcome.run).report().content
+        let content = try StoredRun(store: store, run: outcome.run).report().content
         let cost = try #require(content.costs.first)
         #expect(cost.videos == 8 && cost.flopsPerForward == 1e6 && cost.profiledFlopsPerForward == 3e6)
         #expect(cost.stages.map(\.stage) == ["load", "denoise", "write", "wait"])
@@ -105,7 +105,7 @@ struct VariantTests {
         let bench = try Bench()
         bench.sets = [MeanOfSet(needsReference: false)]
         let outcome = try bench.run()
-        let report = try RunReport(store: bench.open(), run: outcome.run).report()
+        let report = try StoredRun(store: bench.open(), run: outcome.run).report()
         let values = report.content.setValues
         #expect(values.count == 2 && values[0].pairing != nil && values[0].pairing == values[1].pairing)
         #expect(values.allSatisfy { $0.blocks.map(\.sizes.count) == [8] })
@@ -117,7 +117,7 @@ struct VariantTests {
         bench.generators[1].failing = ["prompt 1"]
         bench.generators[1].name = "other"
         let partial = try bench.run()
-        let unpaired = try RunReport(store: bench.open(), run: partial.run).report()
+        let unpaired = try StoredRun(store: bench.open(), run: partial.run).report()
         #expect(Set(unpaired.content.setValues.map(\.pairing)).count == 2)
         #expect(!unpaired.comparisons.all.contains { $0.metric == "set_mean" })
         #expect(unpaired.comparisons.all.first { $0.metric == "brightness" }?.count == 6)

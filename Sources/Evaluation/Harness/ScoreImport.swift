@@ -48,7 +48,7 @@ package struct ScoreImport {
         let run = try store.register(request)
         let unreadable = isKnown ? [] : try keep(table, of: resolved.plan, as: run, in: store)
         _ = try CarriedRows(storingFor: resolved, run: run, in: store)
-        let report = try RunReport(store: store, run: run)
+        let report = try StoredRun(store: store, run: run)
         let files = ResultFiles(of: store, in: home)
         try files.retire(pending: [nil])
         let written = try files.write(report, to: home)

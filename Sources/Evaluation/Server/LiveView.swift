@@ -315,7 +315,7 @@ extension LiveView {
         var blocks: [Block] = []
         do {
             let runs = try JoinedReport.united(
-                [one, other].map { try RunReport(store: $0.store, run: $0.run) }
+                [one, other].map { try StoredRun(store: $0.store, run: $0.run) }
             ).reports
             blocks += try RunComparison(runs[0], with: runs[1], pairs: Self.pairs(runs)).document.blocks
                 .dropFirst()

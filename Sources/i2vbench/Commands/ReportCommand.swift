@@ -100,7 +100,7 @@ struct ReportCommand: ExampleCommand {
         print("tables: \(folder.relativePath)")
     }
 
-    private func read(_ run: ExperimentResults.Run) throws -> (report: RunReport, home: URL) {
+    private func read(_ run: ExperimentResults.Run) throws -> (report: StoredRun, home: URL) {
         var report = try run.report()
         if let margins = margin.margins { try report.judge(with: margins) }
         if let out { try report.checkDestination(URL(fileURLWithPath: out)) }
@@ -135,7 +135,7 @@ struct ReportCommand: ExampleCommand {
         )
     }
 
-    private func table(of runs: [(report: RunReport, home: URL)]) throws -> String {
+    private func table(of runs: [(report: StoredRun, home: URL)]) throws -> String {
         guard !paper, let joined = try JoinedReport(runs, withPublished: withPublished) else {
             return try single.markdown(of: paperDocument(runs))
         }
@@ -145,7 +145,7 @@ struct ReportCommand: ExampleCommand {
     }
 
     /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
-    private func paperDocument(_ runs: [(report: RunReport, home: URL)]) throws -> Document {
+    private func paperDocument(_ runs: [(report: StoredRun, home: URL)]) throws -> Document {
         let reports = try reportsBySuite(runs)
         guard paper || Set(reports.map(\.content.suite.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
@@ -166,7 +166,7 @@ struct ReportCommand: ExampleCommand {
     }
 
     /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
-    private func reportsBySuite(_ runs: [(report: RunReport, home: URL)]) throws -> [Report] {
+    private func reportsBySuite(_ runs: [(report: StoredRun, home: URL)]) throws -> [Report] {
         let reports = try runs.map(\.report.record.suite.name).uniqued().flatMap { suite -> [Report] in
             let own = runs.filter { $0.report.record.suite.name == suite }
             do {

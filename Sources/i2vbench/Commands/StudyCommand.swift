@@ -43,7 +43,7 @@ struct StudyCommand: ExampleCommand {
             let folder = URL(fileURLWithPath: study, isDirectory: true)
             if holds(folder) { return folder }
             if let run = try? RunReference(argument: study)?.open(store: nil),
-                let usual = try RunReport.studies(store: run.store, run: run.id).first
+                let usual = try StoredRun.studies(store: run.store, run: run.id).first
             {
                 return usual
             }
@@ -137,7 +137,7 @@ extension StudyCommand {
             maker.systems = systems.map(HarnessOptions.list) ?? []
             let folder =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }
-                ?? RunReport.studyFolder(store: first.report.store, run: first.report.record.id)
+                ?? StoredRun.studyFolder(store: first.report.store, run: first.report.record.id)
             let (study, notes) = try maker.make(found, in: folder)
             notes.forEach { printToStandardError("note: \($0)") }
             let shown = Set(study.clips.filter { $0.system != nil }.map(\.sample)).count

@@ -40,7 +40,7 @@ extension StudyCommand {
                 let store = URL(fileURLWithPath: source.store, relativeTo: folder).standardizedFileURL
                 let home = URL(fileURLWithPath: source.home, isDirectory: true, relativeTo: folder)
                 return (
-                    report: try RunReport(
+                    report: try StoredRun(
                         store: Store(path: store.path, access: .readOnly), run: source.run),
                     home: home.standardizedFileURL
                 )

@@ -33,7 +33,7 @@ package struct StudyMaker {
     /// Writes the study's folder.
     ///
     /// - Returns: the study, and notes on what raters could tell systems apart by.
-    package func make(_ runs: [(report: RunReport, home: URL)], in folder: URL) throws -> (
+    package func make(_ runs: [(report: StoredRun, home: URL)], in folder: URL) throws -> (
         study: BlindStudy, notes: [String]
     ) {
         let store = folder.appendingPathComponent(File.study)
@@ -159,7 +159,7 @@ package struct StudyMaker {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// Lets the run's report find a study that lies elsewhere.
     fileprivate func linkStudy(to folder: URL) {
         let (files, place) = (FileManager.default, Self.studyFolder(store: store, run: record.id))

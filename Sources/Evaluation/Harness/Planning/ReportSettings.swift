@@ -11,7 +11,7 @@ package struct ReportSettings: Sendable, Hashable, Codable {
     package init() {}
 }
 
-extension RunReport {
+extension StoredRun {
     /// Takes other margins than the run's own.
     package mutating func judge(with margins: Margins) throws {
         try margins.check(against: plan.metrics)

@@ -15,7 +15,7 @@ struct FrameNotes {
         var content: String { FrameView(ofVideo: selection).content(file.sha256) }
     }
 
-    private let report: RunReport
+    private let report: StoredRun
     private let videos: [Video]
     /// The built-in metrics that have values.
     private let metrics: [MetricDescriptor]
@@ -25,7 +25,7 @@ struct FrameNotes {
     /// FVD is said to miss most of a video from three times the frames that it reads.
     private static let clipFrames = 16
 
-    init(_ report: RunReport) {
+    init(_ report: StoredRun) {
         self.report = report
         let plan = report.plan
         videos = report.units.compactMap { unit in

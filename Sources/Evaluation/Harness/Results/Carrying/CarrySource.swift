@@ -5,7 +5,7 @@ import Store
 /// A run that rows may be carried from.
 final class CarrySource {
     /// With its own rows alone.
-    let run: RunReport
+    let run: StoredRun
     /// The name of its results folder, if that is another one.
     let folder: String?
     /// Whether its reference has the contents of the one that the receiving run has.
@@ -15,7 +15,7 @@ final class CarrySource {
     private let byContent: [String: [RunUnit]]
     private let bySample: [String: [RunUnit]]
 
-    init(_ run: RunReport, folder: String?, reference: PlannedReference?, checksFiles: Bool) {
+    init(_ run: StoredRun, folder: String?, reference: PlannedReference?, checksFiles: Bool) {
         self.run = run
         self.folder = folder
         self.checksFiles = checksFiles

@@ -78,7 +78,7 @@ struct CarryTarget {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// What metrics have read beside a video. Earlier formats stored that for samples alone.
     func inputs(of unit: RunUnit) -> RecordedInputs {
         if let inputs = unit.inputs { return inputs }

@@ -69,7 +69,7 @@ struct RowCarrier {
     }
 
     /// For a run of a format before `11-keys`, which stored no carried rows. It gets those of the runs before it.
-    init(legacy run: RunReport) {
+    init(legacy run: StoredRun) {
         store = run.store
         resolved = nil
         id = run.record.id
@@ -171,7 +171,7 @@ extension RowCarrier {
 
     private func load(_ candidate: Candidate) throws -> CarrySource {
         CarrySource(
-            try RunReport(alone: candidate.id, in: candidate.store, withKeys: true), folder: candidate.folder,
+            try StoredRun(alone: candidate.id, in: candidate.store, withKeys: true), folder: candidate.folder,
             reference: plan.reference, checksFiles: resolved != nil)
     }
 
@@ -391,7 +391,7 @@ extension MetricInfo {
     fileprivate var computation: String { "\(id) \(version) \(identity ?? "")" }
 }
 
-extension RunReport {
+extension StoredRun {
     fileprivate func hasValues(of metric: String) -> Bool {
         scores.values.joined().contains { $0.metric == metric && $0.status == .finished }
     }

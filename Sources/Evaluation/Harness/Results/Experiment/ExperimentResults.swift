@@ -25,8 +25,8 @@ package struct ExperimentResults: Sendable {
         /// The number of suites in the experiment that it is read as part of; nil if it is read alone.
         var suiteCount: Int?
 
-        package func report() throws -> RunReport {
-            var report = try RunReport(
+        package func report() throws -> StoredRun {
+            var report = try StoredRun(
                 store: store, run: id, status: status == .current ? statusToday : status)
             if let suiteCount { report.suiteCount = suiteCount }
             return report

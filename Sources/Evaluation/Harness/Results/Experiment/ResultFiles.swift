@@ -33,7 +33,7 @@ package final class ResultFiles {
     }
 
     /// A report whose folder records another subject is superseded.
-    static func subject(of run: RunReport) -> String {
+    static func subject(of run: StoredRun) -> String {
         subject(run: run.record.id, planHash: run.record.planHash, run.status, suites: run.suiteCount)
     }
 
@@ -123,14 +123,14 @@ package final class ResultFiles {
     }
 
     /// The report in a folder, if writing it again would give the same files.
-    func unchangedReport(_ run: RunReport, in folder: URL) throws -> Report? {
+    func unchangedReport(_ run: StoredRun, in folder: URL) throws -> Report? {
         guard let report = try run.written(in: folder, withPublished: withPublished) else { return nil }
         pages[Self.subject(of: run)] = Self.pages(of: report, in: folder)
         return report
     }
 
     /// Writes the standard formats, and the exports that were asked for in this folder before.
-    func write(_ run: RunReport, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report {
+    func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report {
         observer.begin(.report, total: 1, done: 0)
         defer { observer.end(.report) }
 
@@ -142,7 +142,7 @@ package final class ResultFiles {
         writer.note = observer.note
         let written = try writer.write(
             JoinedReport(run, home: folder, withPublished: withPublished), to: folder, inputs: inputs)
-        RunReport.markWhole(folder)
+        StoredRun.markWhole(folder)
 
         pages[subject] = written
         observer.advance(.report, done: 1)

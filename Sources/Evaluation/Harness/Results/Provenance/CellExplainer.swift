@@ -9,7 +9,7 @@ import Media
 
 /// Traces numbers of a run back to their videos, weights and code.
 public struct CellExplainer {
-    private let run: RunReport
+    private let run: StoredRun
     private let report: Report
     /// The metrics of sets that can be computed again.
     private let sets: [any SetMetric]
@@ -20,7 +20,7 @@ public struct CellExplainer {
     }
 
     package init(store: Store, run: Int64, sets: [any SetMetric]) throws {
-        self.run = try RunReport(store: store, run: run)
+        self.run = try StoredRun(store: store, run: run)
         report = try Report(try self.run.content())
         self.sets = sets
     }
@@ -127,7 +127,7 @@ public struct CellExplainer {
 
     /// A number computed once more, with what it is made from; or why there is none.
     private func again(
-        _ row: Int, _ metric: String, in origin: RunReport, isSet: Bool, _ values: [Double]
+        _ row: Int, _ metric: String, in origin: StoredRun, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
         guard isSet else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
@@ -219,7 +219,7 @@ extension CellExplainer {
             settings: report.content.suite.protocolSettings.map { "\($0.name) \($0.value)" })
     }
 
-    private func code(_ system: String, _ metric: String, in origin: RunReport) -> CellExplanation.Code {
+    private func code(_ system: String, _ metric: String, in origin: StoredRun) -> CellExplanation.Code {
         let record = origin.record
         let place = run.plan.systems.firstIndex { $0.id == system }
         let sets = run.sets.map(\.score).filter { $0.system == place && $0.metric == metric }.map(\.engine)

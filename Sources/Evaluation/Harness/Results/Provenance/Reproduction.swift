@@ -60,7 +60,7 @@ package struct Reproduction: Sendable {
 
     /// What repeats a run's report when all of it goes into one store: the earlier runs that rows come from, then the run itself.
     package static func all(store: Store, run: Int64) throws -> [Reproduction] {
-        let report = try RunReport(store: store, run: run)
+        let report = try StoredRun(store: store, run: run)
         var own = try Reproduction(store: store, run: run)
         if case let rows = report.unrepeatedRows, !rows.isEmpty {
             own.notices.append(
@@ -77,7 +77,7 @@ package struct Reproduction: Sendable {
     package static func all(of metrics: [String], system: String, store: Store, run: Int64) throws
         -> [Reproduction]
     {
-        let report = try RunReport(store: store, run: run)
+        let report = try StoredRun(store: store, run: run)
         return try metrics.grouped { report.source(of: $0, system: system)?.run.name }.map { metrics in
             let (origin, place) = try report.origin(of: metrics[0], system: system)
             var reproduction = try Reproduction(store: origin.store, run: origin.record.id)
@@ -208,8 +208,8 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         of run: Int64, in store: Store, against newRun: Int64, in newStore: Store, metrics: [String]? = nil,
         row: String? = nil
     ) throws {
-        let before = try RunReport(store: store, run: run)
-        let after = try RunReport(store: newStore, run: newRun)
+        let before = try StoredRun(store: store, run: run)
+        let after = try StoredRun(store: newStore, run: newRun)
         let unrepeated = before.unrepeatedRows
         let (old, new) = (try before.content(), try after.content())
         func takesPart(_ metric: String, _ system: String) -> Bool {
@@ -259,7 +259,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         return both
     }
 
-    private static func files(_ builder: RunReport) -> [ReportContent.VideoKey: String] {
+    private static func files(_ builder: StoredRun) -> [ReportContent.VideoKey: String] {
         Dictionary(
             builder.units.compactMap { unit in unit.file.map { (builder.key(unit), $0.sha256) } },
             uniquingKeysWith: { first, _ in first })

@@ -8,12 +8,12 @@ import Store
 /// Neither weights nor videos are read, and nothing is written. What is computed from is first shown to be what the
 /// stored value was computed from, by its hash.
 struct SetRecomputation {
-    private let report: RunReport
+    private let report: StoredRun
     private let metrics: [any SetMetric]
     private let sets: VideoSets
 
     /// - Parameter metrics: those that this program computes.
-    init(_ report: RunReport, metrics: [any SetMetric]) {
+    init(_ report: StoredRun, metrics: [any SetMetric]) {
         (self.report, self.metrics, sets) = (report, metrics, report.videoSets)
     }
 

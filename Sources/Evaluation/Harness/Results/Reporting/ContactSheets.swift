@@ -9,7 +9,7 @@ import Synchronization
 
 /// Draws what a reader looks at before trusting a number: input and four frames of a few videos.
 struct ContactSheets {
-    let report: RunReport
+    let report: StoredRun
     let resolved: ResolvedPlan
     let decoded: ShownFrames?
     let decoder: GuardedDecoder

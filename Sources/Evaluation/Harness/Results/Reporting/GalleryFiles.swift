@@ -9,7 +9,7 @@ import Tensor
 /// The files behind a run's gallery: videos as they lie on disk, input images, and copies of videos that browsers do
 /// not play.
 struct GalleryFiles {
-    let report: RunReport
+    let report: StoredRun
     let decoder: GuardedDecoder
     let folder: URL
     /// Whether the page gets copies of all videos, so that it can be sent with its folder.
@@ -192,7 +192,7 @@ struct GalleryFiles {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// Every sample with its finished videos.
     ///
     /// - Parameters:

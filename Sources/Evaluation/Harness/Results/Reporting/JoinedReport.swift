@@ -8,12 +8,12 @@ import Store
 /// The report of a run from the store alone, or one of several runs over the same samples, whatever each run calls them.
 package struct JoinedReport {
     /// Under the names of this report, each with the folder that it wrote its own report to.
-    let runs: [(report: RunReport, home: URL)]
+    let runs: [(report: StoredRun, home: URL)]
     /// What the report says; a study that lies elsewhere can be added.
     package var content: ReportContent
 
     /// The report of a single run.
-    package init(_ run: RunReport, home: URL, withPublished: Bool = false, withPeople: Bool = true) throws {
+    package init(_ run: StoredRun, home: URL, withPublished: Bool = false, withPeople: Bool = true) throws {
         runs = [(run, home)]
         content = try run.content(withPublished: withPublished, withPeople: withPeople)
     }
@@ -25,7 +25,7 @@ package struct JoinedReport {
     /// - Returns: nil for runs over different samples.
     /// - Throws: `ReportError` for a metric that was computed in different ways.
     package init?(
-        _ runs: [(report: RunReport, home: URL)], withPublished: Bool = false, withPeople: Bool = true
+        _ runs: [(report: StoredRun, home: URL)], withPublished: Bool = false, withPeople: Bool = true
     ) throws {
         if runs.count == 1 {
             self = try JoinedReport(
@@ -67,11 +67,11 @@ package struct JoinedReport {
             content.sources?[source].title = runs[run].report.plan.systems[place].title
             content.sources?[source].samples = reports[run].ownNames.isEmpty ? nil : reports[run].ownNames
         }
-        if withPeople { content.people = try RunReport.people(reports, in: content) }
+        if withPeople { content.people = try StoredRun.people(reports, in: content) }
         self.init(runs: zip(reports, runs).map { ($0, $1.home) }, content: content)
     }
 
-    private init(runs: [(report: RunReport, home: URL)], content: ReportContent) {
+    private init(runs: [(report: StoredRun, home: URL)], content: ReportContent) {
         self.runs = runs
         self.content = content
     }
@@ -80,7 +80,7 @@ package struct JoinedReport {
     ///
     /// - Returns: also how samples with different names were recognised; nil where there are none.
     /// - Throws: `ReportError`.
-    package static func united(_ runs: [RunReport]) throws -> (reports: [Report], matching: String?) {
+    package static func united(_ runs: [StoredRun]) throws -> (reports: [Report], matching: String?) {
         var runs = runs
         let matching = nameSamples(of: &runs)
         return (try runs.map { try Report($0.content(), isRanked: false) }, matching)
@@ -108,7 +108,7 @@ extension JoinedReport {
     /// A row that a run shows from an earlier trial with other weights must not keep it from being joined.
     ///
     /// - Returns: what was left out, in words.
-    private static func leaveOutTrials(_ runs: inout [RunReport]) throws -> [String] {
+    private static func leaveOutTrials(_ runs: inout [StoredRun]) throws -> [String] {
         let metrics = runs.flatMap { run in
             let computed = Set(
                 run.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
@@ -120,7 +120,7 @@ extension JoinedReport {
             let trials = run.carried.filter { !$0.sources.allSatisfy(\.hasSameWeights) }
             let omitted = mixed.intersection(trials.map(\.metric.id))
             guard !omitted.isEmpty else { continue }
-            runs[place] = try RunReport(
+            runs[place] = try StoredRun(
                 store: run.store, run: run.record.id, status: run.status, without: omitted)
             runs[place].suiteCount = run.suiteCount
             notes += omitted.sorted().map { "\($0) of \(run.reference) has other weights and is left out" }
@@ -131,7 +131,7 @@ extension JoinedReport {
     /// Lists the samples of all runs in each of them, under the names of the first run that has them.
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.
-    private static func nameSamples(of runs: inout [RunReport]) -> String? {
+    private static func nameSamples(of runs: inout [StoredRun]) -> String? {
         // Somebody's own files are one suite, whether their videos were generated, scored or rated.
         if runs.allSatisfy(\.plan.suite.areUserFiles) {
             for place in runs.indices { runs[place].plan.suite.id = runs[0].plan.suite.id }
@@ -156,7 +156,7 @@ extension JoinedReport {
     }
 
     /// A key for each sample of each run, equal for equal samples; nil where the runs have none in common.
-    private static func keys(of runs: [RunReport]) -> (rule: SampleMatching.Rule, keys: [[String]])? {
+    private static func keys(of runs: [StoredRun]) -> (rule: SampleMatching.Rule, keys: [[String]])? {
         // Only files that lie in folders have names that mean little.
         guard runs.allSatisfy({ $0.plan.systems.allSatisfy { $0.kind == .imported } }) else {
             let names = runs.map { $0.samples.map(\.id) }

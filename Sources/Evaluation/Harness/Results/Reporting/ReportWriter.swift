@@ -114,7 +114,7 @@ package struct ReportWriter {
     }
 
     /// The commands of the runs, and the plan files as these commands read them.
-    private func writePlans(of runs: [RunReport], to folder: ReportFolder) throws {
+    private func writePlans(of runs: [StoredRun], to folder: ReportFolder) throws {
         let commands = runs.flatMap { $0.earlierRuns.map(\.command) + [$0.plan.command] }
         try folder.write(commands.joined(separator: "\n") + "\n", as: "command.txt", in: .plan)
         for (index, run) in runs.enumerated() {
@@ -126,7 +126,7 @@ package struct ReportWriter {
     private func writeExports(of report: Report, _ galleries: [GalleryFiles], to folder: ReportFolder) throws
     {
         let runs = galleries.map(\.report)
-        if formats.contains(.frames) { try RunReport.writeFrames(of: runs, to: folder) }
+        if formats.contains(.frames) { try StoredRun.writeFrames(of: runs, to: folder) }
         if bundles { try writePlans(of: runs, to: folder) }
         guard runs.count == 1 else { return }
 

@@ -22,7 +22,7 @@ struct SampleGrouping {
 
     /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
     /// further samples of the same groups.
-    init(_ run: RunReport) {
+    init(_ run: StoredRun) {
         let samples = run.samples
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
@@ -57,7 +57,7 @@ struct SampleGrouping {
         notes.append(note)
     }
 
-    private static func sources(of run: RunReport) -> [Source] {
+    private static func sources(of run: StoredRun) -> [Source] {
         let clipName = #/v_([A-Za-z]+_g[0-9]{2})_c[0-9]{2}/#
         return [
             Source("input image", run.samples) { run.samplesByID[$0.id]?.imageHash ?? $0.imageHash },

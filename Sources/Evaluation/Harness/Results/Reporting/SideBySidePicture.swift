@@ -20,7 +20,7 @@ struct SideBySidePicture {
     }
 
     /// Each with the folder of its own report, where the picture of videos that are gone may be left.
-    let runs: [(report: RunReport, home: URL)]
+    let runs: [(report: StoredRun, home: URL)]
     let folder: URL
 
     /// Part of the file name's hash. Raise it when the drawing changes, so that existing pictures are replaced.

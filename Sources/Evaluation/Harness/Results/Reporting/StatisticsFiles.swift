@@ -24,14 +24,14 @@ package struct StatisticsFiles {
         }
     }
 
-    private let report: RunReport
+    private let report: StoredRun
     private let metrics: [any FrechetMetric]
     /// Beside the report.
     package static let folder = "statistics"
 
     /// - Parameter metrics: those that are looked for.
     package init(
-        _ report: RunReport,
+        _ report: StoredRun,
         metrics: [any FrechetMetric] = MetricRegistry.sets.compactMap { $0 as? any FrechetMetric }
     ) {
         (self.report, self.metrics) = (report, metrics)
@@ -68,7 +68,7 @@ package struct StatisticsFiles {
     }
 
     private func statistics(
-        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System, in origin: RunReport
+        _ set: StoredFeatureSet, _ metric: any FrechetMetric, _ row: System, in origin: StoredRun
     ) throws
         -> ReferenceStatistics
     {

@@ -24,7 +24,7 @@ struct WorstCasePictures {
     }
 
     /// Each with the folder of its own report, where pictures of videos that are gone may be left.
-    let runs: [(report: RunReport, home: URL)]
+    let runs: [(report: StoredRun, home: URL)]
     let folder: URL
 
     /// Returns the pictures' paths below the folder. A video whose file is gone or has changed gets none.
@@ -57,7 +57,7 @@ struct WorstCasePictures {
         return paths
     }
 
-    private func jobs(for cases: [WorstCase], in run: RunReport) -> [Job] {
+    private func jobs(for cases: [WorstCase], in run: StoredRun) -> [Job] {
         cases.compactMap { worst in
             guard let frame = worst.frame, let earlier = worst.earlierFrame,
                 let unit = run.units.first(where: {

@@ -56,7 +56,7 @@ extension EvaluationDriver {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// - Throws: `RunnerError.option` if the pictures of a report in this folder would become samples of the run's test set.
     package func checkDestination(_ destination: URL) throws {
         let images = Set(units.compactMap { $0.inputs?.imagePath?.parentFolder }).map {

@@ -150,7 +150,7 @@ extension EvaluationDriver {
     /// Says how to see the newest results of the store that the report has no place for: those of other videos, or of
     /// the same ones with other weights, prompts, images or reference videos.
     func noteOthers(
-        in store: Store, than report: RunReport, _ carried: CarriedRows, _ observer: any RunObserver
+        in store: Store, than report: StoredRun, _ carried: CarriedRows, _ observer: any RunObserver
     ) throws {
         let folder = context.folder
         guard FileManager.default.fileExists(atPath: folder.path + "/report.md") else { return }

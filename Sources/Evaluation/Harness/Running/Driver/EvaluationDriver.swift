@@ -232,7 +232,7 @@ package struct EvaluationDriver: Sendable {
         _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store, _ files: ResultFiles,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
-        let run = try RunReport(store: store, run: outcome.run)
+        let run = try StoredRun(store: store, run: outcome.run)
         // Another process may have started another experiment in this folder. Folders that share a store have one each.
         let isShown = run.status != nil || context.store != nil
         let folder =

@@ -45,7 +45,7 @@ package final class BatchScorer {
             context.networks = plan.features
             let outcome = try driver.runner(for: plan, in: store).run()
             return EvaluationReport(
-                report: try RunReport(store: store, run: outcome.run).report(), outcome: outcome,
+                report: try StoredRun(store: store, run: outcome.run).report(), outcome: outcome,
                 folder: driver.home)
         }
     }

@@ -42,7 +42,7 @@ package struct RunStatus: Sendable {
         store: Store, run: Int64, withPeople: Bool = false,
         address: (_ video: Int64, _ path: String) -> String = { $1 }
     ) throws {
-        let builder = try RunReport(alone: run, in: store)
+        let builder = try StoredRun(alone: run, in: store)
         let units = builder.units
         record = builder.record
         // While it goes on, older values must not stand in for those that it is about to compute.

@@ -4,7 +4,7 @@ import Reports
 import Store
 import Studies
 
-extension RunReport {
+extension StoredRun {
     /// What VBench's scripts read, with the videos under their names.
     ///
     /// - Parameter location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
@@ -65,7 +65,7 @@ extension RunReport {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// Where the study of a run lies, or a link to it.
     package static func studyFolder(store: Store, run: Int64) -> URL {
         URL(fileURLWithPath: store.path).deletingLastPathComponent()
@@ -85,18 +85,18 @@ extension RunReport {
     }
 
     /// What people said of just these runs' videos, which may have been scored again since; nil where nobody was asked.
-    static func people(_ runs: [RunReport], in content: ReportContent) throws -> ReportContent.People? {
-        func files(_ runs: [RunReport]) -> Set<String> {
+    static func people(_ runs: [StoredRun], in content: ReportContent) throws -> ReportContent.People? {
+        func files(_ runs: [StoredRun]) -> Set<String> {
             Set(runs.flatMap { $0.units.compactMap(\.file?.sha256) })
         }
         for folder in try runs.flatMap({ try studies(store: $0.store, run: $0.record.id) }) {
             let folder = folder.resolvingSymlinksInPath()
             let results = try StudyResults(
                 StudyStore(path: folder.appendingPathComponent(BlindStudy.fileName).path))
-            let judged = results.sources.compactMap { source -> RunReport? in
+            let judged = results.sources.compactMap { source -> StoredRun? in
                 let store = URL(fileURLWithPath: source.store, relativeTo: folder).standardizedFileURL.path
                 // A run that is gone is none of these.
-                return try? RunReport(alone: source.run, in: Store(path: store, access: .readOnly))
+                return try? StoredRun(alone: source.run, in: Store(path: store, access: .readOnly))
             }
             if judged.count == results.sources.count, files(judged) == files(runs) {
                 return results.people(in: content)

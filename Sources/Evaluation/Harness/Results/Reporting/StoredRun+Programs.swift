@@ -1,7 +1,7 @@
 import Store
 
 // What a reader should know of custom models and metrics.
-extension RunReport {
+extension StoredRun {
     /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
     var repeatedVideos: [String] {
         let custom = units.filter {

@@ -3,7 +3,7 @@ import Hashing
 import Store
 
 // The rows that a run shows from earlier commands; `RowCarrier` has chosen them.
-extension RunReport {
+extension StoredRun {
     /// - Parameter omitted: metrics that are not shown.
     mutating func showCarriedRows(without omitted: Set<String>) throws {
         let rows = try carriedRows()
@@ -110,17 +110,17 @@ extension RunReport {
     /// The run that has computed a metric for the videos of a system, with its own rows alone, and the system's position there.
     ///
     /// - Throws: `StoreError` if that run was in another results folder which is gone.
-    func origin(of metric: String, system: String) throws -> (run: RunReport, system: Int) {
+    func origin(of metric: String, system: String) throws -> (run: StoredRun, system: Int) {
         guard let own = plan.systems.firstIndex(where: { $0.id == system }) else {
             preconditionFailure("an address names rows of its plan")
         }
         guard let source = source(of: metric, system: system) else {
-            return (carried.isEmpty ? self : try RunReport(alone: record.id, in: store), own)
+            return (carried.isEmpty ? self : try StoredRun(alone: record.id, in: store), own)
         }
         let around = URL(fileURLWithPath: store.path).deletingLastPathComponent().deletingLastPathComponent()
         let other = try source.run.folder.map {
             try Store(path: around.appendingPathComponent("\($0)/store.sqlite").path, access: .readOnly)
         }
-        return (try RunReport(alone: source.run.run, in: other ?? store), source.system)
+        return (try StoredRun(alone: source.run.run, in: other ?? store), source.system)
     }
 }

@@ -7,8 +7,8 @@ import Reports
 import Statistics
 import Store
 
-/// The report of a run: what the store knows of its videos.
-package struct RunReport {
+/// What the store knows of a run and its videos. Reports are made from it.
+package struct StoredRun {
     package let store: Store
     package let record: RunRecord
     var plan: RunPlan
@@ -218,7 +218,7 @@ package struct RunReport {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// The values of a video, or why it has none. A metric of sets has none of single videos.
     private func scores(of unit: RunUnit) -> [ReportContent.Score] {
         let key = key(unit)

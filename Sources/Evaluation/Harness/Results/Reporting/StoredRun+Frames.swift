@@ -4,7 +4,7 @@ import Reports
 import Store
 
 // Per-frame values and events.
-extension RunReport {
+extension StoredRun {
     /// The finished videos, without sets of images.
     private var videoUnits: [RunUnit] {
         units.expected.filter { $0.status == .finished && $0.file?.traits.contains(.setOfImages) == false }
@@ -106,7 +106,7 @@ extension RunReport {
     }
 
     /// Writes `frames.csv`. A metric that several runs have for a video is taken from the first.
-    static func writeFrames(of runs: [RunReport], to folder: ReportFolder) throws {
+    static func writeFrames(of runs: [StoredRun], to folder: ReportFolder) throws {
         var text = FramesCSV.header
         var written: [ReportContent.VideoKey: Set<String>] = [:]
         for run in runs {

@@ -7,7 +7,7 @@ import Reports
 import Store
 import Tensor
 
-extension RunReport {
+extension StoredRun {
     /// What changes numbers without being visible: traits of the videos, each with the number of videos that have it,
     /// and of the reference videos; sets whose sizes differ.
     var notes: [String] {
@@ -51,7 +51,7 @@ extension RunReport {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// Names finished videos that hold the same frames: two seeds or models with one result, or a file that was copied.
     /// They count as videos each.
     var equalVideos: [String] {
@@ -113,7 +113,7 @@ extension RunReport {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// What a reader who compares with published numbers has to know.
     var deviations: [String] {
         var found: [String] = []
@@ -196,7 +196,7 @@ extension [EngineRecord] {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     /// Tables of papers that belong beside this run.
     ///
     /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own suite.
@@ -223,7 +223,7 @@ extension RunReport {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     private static let generation = "generate"
     private static let scoring = ["score", "decode", "extract"]
     /// Stages of a generation in the order in which they follow each other; others come after them.

@@ -2,7 +2,7 @@ import Reports
 import Store
 
 // What the scores of a run were computed from, and how its samples were taken.
-extension RunReport {
+extension StoredRun {
     func basis(of metric: MetricInfo, _ unit: RunUnit) -> ScoreBasis {
         let system = plan.systems[unit.system]
         let ownSample = ownNames[unit.sample]
@@ -78,7 +78,7 @@ extension RunReport {
     }
 
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
-    func scoresAlike(_ system: Int, _ other: RunReport, _ otherSystem: Int) -> Bool {
+    func scoresAlike(_ system: Int, _ other: StoredRun, _ otherSystem: Int) -> Bool {
         let theirs = Dictionary(grouping: other.units.filter { $0.system == otherSystem }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
         return units.filter { $0.system == system }.allSatisfy { unit in

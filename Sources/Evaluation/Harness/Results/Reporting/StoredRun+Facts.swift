@@ -5,7 +5,7 @@ import Metrics
 import Reports
 import Store
 
-extension RunReport {
+extension StoredRun {
     func files() throws -> [ReportContent.Files]? {
         let areFinished = plan.systems.allSatisfy { $0.kind == .imported }
         // What one set cannot use, another may.
@@ -165,7 +165,7 @@ extension ReportContent.Files {
     }
 }
 
-extension RunReport {
+extension StoredRun {
     var provenance: ReportContent.Provenance {
         let libraries = machine.libraries.map { "; \($0.text)" } ?? ""
         var provenance = ReportContent.Provenance(

@@ -2,7 +2,7 @@ import Metrics
 import Reports
 import Store
 
-extension RunReport {
+extension StoredRun {
     /// Says where other metrics would suit the videos better.
     var metricAdvice: [String] {
         MetricRegistry.advice(
