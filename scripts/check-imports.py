@@ -2,7 +2,8 @@
 """Fails if a Swift file imports a module of this package that its target does not depend on.
 
 Package.swift checks that dependencies follow the layers. The compiler, however, finds any module that happens to be built
-already, so an import alone could still point upwards.
+already, so an import alone could still point upwards. The stages of Reports are folders of one module, so they are checked by
+the names of their types.
 """
 
 import json
@@ -18,6 +19,10 @@ IMPORT = re.compile(
     r"^\s*(?:@\w+ |public |package |internal |private )*import (?:(?:struct|class|enum|protocol|func|typealias) )?(\w+)",
     re.MULTILINE,
 )
+TYPE = re.compile(r"^(?:(?:public|package|final|indirect) )*(?:struct|class|enum|protocol|typealias) (\w+)", re.MULTILINE)
+# Followed by what follows a type, but not a word in a sentence.
+TYPE_USE = re.compile(r"(?<![.\w\"])([A-Z]\w+)(?=[.(\]?>,)]|$| \{| =)", re.MULTILINE)
+COMMENT = re.compile(r"//.*")
 
 
 @dataclass(frozen=True)
@@ -48,6 +53,19 @@ def targets() -> Iterator[Target]:
         )
 
 
+def uses_of_pages() -> Iterator[str]:
+    """The places where input values or the analysis name a type that builds pages."""
+    reports = ROOT / "Reports"
+    pages = {name for file in (reports / "Pages").rglob("*.swift") for name in TYPE.findall(file.read_text(encoding="utf-8"))}
+    for stage in ("Content", "Analysis"):
+        for file in sorted((reports / stage).rglob("*.swift")):
+            code = COMMENT.sub("", file.read_text(encoding="utf-8"))
+            # A nested type of the file's own hides one of the same name.
+            own = set(re.findall(r"(?:struct|class|enum|typealias) (\w+)", code))
+            for name in sorted(pages.intersection(TYPE_USE.findall(code)) - own):
+                yield f"{file.relative_to(ROOT)}: uses {name} from Reports/Pages, which comes after {stage}"
+
+
 def main() -> None:
     modules = {target.name: target for target in targets()}
     problems = [
@@ -57,6 +75,7 @@ def main() -> None:
         for name in IMPORT.findall(file.read_text(encoding="utf-8"))
         if name in modules and name not in target.dependencies
     ]
+    problems += uses_of_pages()
     if problems:
         sys.exit("\n".join(problems))
     print(f"the imports of {len(modules)} targets follow their dependencies")

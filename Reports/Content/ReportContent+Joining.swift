@@ -197,7 +197,7 @@ extension ReportContent {
                 expected:
                     "one \(isReference ? "set of reference videos" : "version and one set of weights") in all experiments",
                 found: isReference
-                    ? "\(ReportSections.listed(references)), which differ"
+                    ? "\(Phrase.quoted(references)), which differ"
                     : "a difference in \(difference.text)",
                 advice: "Score all models with the same \(isReference ? "--reference" : "weights").")
         }

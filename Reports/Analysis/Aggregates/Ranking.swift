@@ -50,7 +50,7 @@ package struct Ranking: Sendable {
             let needed = shortfalls.compactMap(\.needed).max()
         else { return }
         shortage =
-            "No best model for \(ReportSections.listed(few.map(\.title))): with \(CountText.text(samples, "sample")), "
+            "No best model for \(Phrase.quoted(few.map(\.title))): with \(CountText.text(samples, "sample")), "
             + "no difference can be significant; at least \(needed) are needed."
     }
 

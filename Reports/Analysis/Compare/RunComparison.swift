@@ -196,8 +196,8 @@ extension RunComparison {
             throw ReportError.incomparable(
                 what: "the models of the two experiments",
                 expected: "models with the same name, or a single model each",
-                found: ReportSections.listed(systems.map(\.title)) + " and "
-                    + ReportSections.listed(others.map(\.title)),
+                found: Phrase.quoted(systems.map(\.title)) + " and "
+                    + Phrase.quoted(others.map(\.title)),
                 advice: "Name two of them with --system and --baseline.")
         }
         return [(systems[0], others[0])]

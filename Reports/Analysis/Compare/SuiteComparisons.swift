@@ -81,7 +81,7 @@ package struct SuiteComparisons: Sendable {
         let missing = outcome == .undecided ? gaps.filter(\.isRequired).map(\.suite) : []
         let names = parts.filter { $0.gate?.outcome == outcome }.compactMap(\.suite) + missing
         let suites = names.count == 1 ? "the test set" : "the test sets"
-        return "\(outcome.rawValue.withCapital) in \(suites) \(ReportSections.listed(names))."
+        return "\(outcome.rawValue.withCapital) in \(suites) \(Phrase.quoted(names))."
     }
 }
 

@@ -20,6 +20,9 @@ enum Phrase {
         return list(named + ["\(metrics.count - named.count) more metrics"], last: last)
     }
 
+    /// `“a”, “b”`
+    static func quoted(_ titles: [String]) -> String { titles.map { "“\($0)”" }.joined(separator: ", ") }
+
     /// `a, b and c`
     static func list(_ texts: [String], last word: String = "and") -> String {
         guard let last = texts.last, texts.count > 1 else { return texts.first ?? "" }

@@ -137,7 +137,7 @@ struct ChartSet {
         }
         let label = Self.label([metric.weights] + systems.map(\.weights))
         let description =
-            "Bars: \(metric.title) of \(ReportSections.listed(systems.map(\.title))), by category and over all "
+            "Bars: \(metric.title) of \(Phrase.quoted(systems.map(\.title))), by category and over all "
             + "videos. The numbers are in the table above."
         let chart = BarChart(
             title: metric.title + " by category", subtitle: "means over videos, bars from zero" + label,

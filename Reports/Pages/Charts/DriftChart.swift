@@ -102,7 +102,7 @@ struct DriftChart {
         title = curves[0].title
         subtitle = "means over \(Self.videos(curves.flatMap(\.counts))) per model" + label
         description =
-            "Lines over frames: \(curves[0].title), for \(ReportSections.listed(names)). "
+            "Lines over frames: \(curves[0].title), for \(Phrase.quoted(names)). "
             + ends.joined(separator: " ")
         countsFrames = true
         panels = [Panel(axisTitle: curves[0].axisTitle, lines: lines)]

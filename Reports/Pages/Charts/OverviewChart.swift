@@ -93,7 +93,7 @@ extension OverviewChart {
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
             + (noisy.isEmpty ? "" : "; without noisy metrics")
         description =
-            "For every metric, the values of \(ReportSections.listed(ranked.map(content.title(of:)))) with their "
+            "For every metric, the values of \(Phrase.quoted(ranked.map(content.title(of:)))) with their "
             + "intervals, better values to the right. The numbers are in the summary table."
     }
 

@@ -81,7 +81,7 @@ struct TradeOff {
         }
         let description =
             "Points: \(motion.title), \(consistency.title). \(values.joined(separator: " ")) On the Pareto front: "
-            + ReportSections.listed(front.map { entries[$0].system.title }) + "."
+            + Phrase.quoted(front.map { entries[$0].system.title }) + "."
         let chart = ScatterChart(
             title: title, subtitle: "Means over videos; line: best combinations of both" + label,
             horizontalTitle: motion.title + ReportSections.unit(motion) + " → more motion",

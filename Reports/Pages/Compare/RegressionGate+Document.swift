@@ -48,10 +48,10 @@ extension RegressionGate {
                 ? nil : "Not checked, because neither direction is better: \(Phrase.names(unchecked)).",
             comparison.newModels.isEmpty
                 ? nil
-                : "Not checked, because the baseline lacks them: \(ReportSections.listed(comparison.newModels)).",
+                : "Not checked, because the baseline lacks them: \(Phrase.quoted(comparison.newModels)).",
             uninspected.isEmpty
                 ? nil
-                : "Not checked for blank or frozen videos, because the experiment has no events: \(ReportSections.listed(uninspected)).",
+                : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
             extraSamples, comparison.marginAdvice, correction,
         ]
         return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)

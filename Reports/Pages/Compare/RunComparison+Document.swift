@@ -142,7 +142,7 @@ extension RunComparison {
     package var unpairedModels: [String] {
         zip(["Only the baseline has", "The baseline lacks"], [missingModels, newModels])
             .compactMap { start, models in
-                models.isEmpty ? nil : "\(start) \(ReportSections.listed(models))."
+                models.isEmpty ? nil : "\(start) \(Phrase.quoted(models))."
             }
     }
 

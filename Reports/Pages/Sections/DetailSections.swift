@@ -20,7 +20,7 @@ extension ReportSections {
             let titles = content.systems.filter { $0.weights == weights }.map(\.title)
             // The top of the report says what holds for all.
             return titles.isEmpty || titles.count == content.systems.count(where: \.competes)
-                ? nil : "Made with \(weights.words): \(Self.listed(titles))."
+                ? nil : "Made with \(weights.words): \(Phrase.quoted(titles))."
         }
         return [.heading(2, Self.samplesTitle)]
             + content.pictures.map { picture in
@@ -87,7 +87,7 @@ extension ReportSections {
             set.cautions.map { (subject: $0.subject ?? set.title, matter: $0.matter) }
         }
         return all.grouped(by: \.matter).map { alike in
-            let subjects = Self.listed(alike.map(\.subject).uniqued())
+            let subjects = Phrase.quoted(alike.map(\.subject).uniqued())
             return .paragraph([.strong("Note."), .text(" \(subjects): \(alike[0].matter)")])
         }
     }

@@ -285,7 +285,6 @@ extension ReportSections {
     static let rankingRule =
         "Only models with the same test set, protocol and kind of weights are ranked."
 
-    static func listed(_ titles: [String]) -> String { titles.map { "“\($0)”" }.joined(separator: ", ") }
 }
 
 extension Table.Column {

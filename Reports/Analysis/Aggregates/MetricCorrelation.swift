@@ -1,0 +1,49 @@
+import Statistics
+
+package struct MetricCorrelation: Sendable, Codable, Equatable {
+    /// Ids of the metrics, in the order of the report.
+    package var metric: String
+    package var other: String
+    /// Pearson correlation after subtracting each system's mean, so that differences between systems do not count;
+    /// nil if a metric does not vary.
+    package var pearson: Double?
+    package var spearman: Double?
+    package var videos: Int
+
+    package static let fewestVideos = 4
+
+    /// All pairs of metrics with enough common videos.
+    ///
+    /// - Parameter pooled: ids of the systems whose videos count.
+    package static func all(in content: ReportContent, pooled: [String]) -> [MetricCorrelation] {
+        let scores = content.scores.filter { $0.value != nil && pooled.contains($0.video.system) }
+        let videos = Set(scores.map(\.video)).sorted()
+        let columns = Dictionary(grouping: scores, by: \.metric).mapValues { scores in
+            let values = Dictionary(uniqueKeysWithValues: scores.map { ($0.video, $0.value) })
+            return videos.map { values[$0] ?? nil }
+        }
+        let metrics = content.metrics.map(\.id).filter { columns[$0] != nil }
+        return metrics.indices.flatMap { first in
+            metrics[(first + 1)...].compactMap { second -> MetricCorrelation? in
+                let pair = [columns[metrics[first]] ?? [], columns[second] ?? []]
+                let both = videos.indices.filter { pair[0][$0] != nil && pair[1][$0] != nil }
+                guard both.count >= fewestVideos else { return nil }
+                let names = both.map { videos[$0].system }
+                let values = pair.map { column in centred(both.compactMap { column[$0] }, by: names) }
+                return MetricCorrelation(
+                    metric: metrics[first], other: second, pearson: Correlation.pearson(values[0], values[1]),
+                    spearman: Correlation.spearman(values[0], values[1]), videos: both.count)
+            }
+        }
+    }
+
+    /// The values minus the mean of their group; exactly 0 for a group of equal values.
+    private static func centred(_ values: [Double], by names: [String]) -> [Double] {
+        let groups = Dictionary(grouping: values.indices) { names[$0] }.mapValues { places in
+            let members = places.map { values[$0] }
+            let isConstant = members.allSatisfy { $0 == members[0] }
+            return isConstant ? members[0] : members.reduce(0, +) / Double(members.count)
+        }
+        return values.indices.map { values[$0] - (groups[names[$0]] ?? 0) }
+    }
+}
