@@ -30,6 +30,8 @@ package struct RegressionGate: Sendable {
         /// Why no result of the test counts.
         fileprivate var obstacle: String?
         fileprivate var missingVideos = 0
+        /// Says so if the videos that have a score may not stand for the model.
+        fileprivate var manyFailures: String?
 
         /// The number of samples that were compared.
         package var samples: Int? { assessment.flatMap { $0.samples ?? setSamples } }
@@ -162,6 +164,15 @@ extension RegressionGate.Check {
         setSamples = comparison.run.content.set(model?.id ?? "", metric.id).map { $0.samples ?? $0.videos }
         missingVideos = Self.missingVideos(
             in: metric, of: pair, comparison, columns?.sequence, samples: assessment.samples ?? 0)
+        manyFailures = Self.manyFailures(of: model, in: metric, comparison.run)
+    }
+
+    /// nil if at most a tenth of a model's videos have failed. It does not help that the baseline has failed on the same ones.
+    private static func manyFailures(of system: System?, in metric: MetricInfo, _ report: Report) -> String? {
+        let scores = report.content.scores.filter { $0.metric == metric.id && $0.video.system == system?.id }
+        let failed = scores.count { $0.status == .failed }
+        let tried = failed + scores.count { $0.status == .scored }
+        return 10 * failed > tried ? "\(failed) of \(tried) videos failed in both models" : nil
     }
 
     /// - Parameter adjustedPValue: after the correction over all checks; nil for a sequential test.
@@ -177,6 +188,8 @@ extension RegressionGate.Check {
             outcome = .failed
         } else if missingVideos > 0 {
             reason = "\(CountText.text(missingVideos, "video")) failed or missing in only one of the models"
+        } else if let manyFailures {
+            reason = manyFailures
         } else if assessment.isNoWorseThanMargin {
             outcome = .passed
         } else if isWorse, adjustedPValue != nil {

@@ -89,6 +89,11 @@ struct CompareCommand: ExampleCommand {
     func run() throws {
         let pairing = try SuitePairing(
             first.openAll(store: store), baseline: (second ?? first).openAll(store: store))
+        let comparesItself = system == baseline && pairing.pairs.allSatisfy(\.isOneRun)
+        try require(
+            !(failIfWorse && comparesItself),
+            "both names stand for the same results, which would always pass. `i2vbench runs` lists the experiments "
+                + "of a folder; name an earlier one as FOLDER@N.")
         let united = try pairing.pairs.map { pair in
             let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { found, name in
                 var report = try found.report()

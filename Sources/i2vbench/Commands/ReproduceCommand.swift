@@ -1,4 +1,5 @@
 import ArgumentParser
+import Files
 import Foundation
 import I2VBenchKit
 import Store
@@ -34,7 +35,8 @@ struct ReproduceCommand: ExampleCommand {
         help: .value(
             "folder",
             "Folder for the new results (default: reproduced-RUN in the original's results folder, or in "
-                + "the current folder if that is read-only)."))
+                + "the current folder if that is read-only). If it has results already, a number is added to its name."
+        ))
     var out: String?
 
     @Flag(help: "Run the command and compare the results.")
@@ -55,7 +57,7 @@ struct ReproduceCommand: ExampleCommand {
                 try cell.map { try Self.parts(of: $0, run).map { [$0] } } ?? [
                     Reproduction.all(store: run.store, run: run.id)
                 ]
-            return groups.map { Job($0, of: run, out: out, isAlone: groups.count == 1) }
+            return try groups.map { try Job($0, of: run, out: out, isAlone: groups.count == 1) }
         }
         for notice in jobs.flatMap(\.parts).flatMap(\.notices).uniqued() {
             printToStandardError("note: \(notice)")
@@ -122,7 +124,7 @@ private struct Job {
     private let home: String
     private let folder: String
 
-    init(_ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool) {
+    init(_ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool) throws {
         let last = parts[parts.count - 1]
         let results = URL(fileURLWithPath: run.store.path).standardizedFileURL.deletingLastPathComponent()
         let isWritable = FileManager.default.isWritableFile(atPath: results.path)
@@ -133,7 +135,25 @@ private struct Job {
         self.parts = parts
         self.last = last
         home = results.path
-        folder = URL(fileURLWithPath: out.map { isAlone ? $0 : "\($0)/\(last.run)" } ?? usual).path
+        let wanted = URL(fileURLWithPath: out.map { isAlone ? $0 : "\($0)/\(last.run)" } ?? usual)
+        try require(
+            wanted.resolvingSymlinksInPath().path != results.resolvingSymlinksInPath().path,
+            "--out: expected another folder than the original's, whose videos would only be reused.")
+        folder = try Self.unusedFolder(like: wanted.path)
+    }
+
+    /// The folder, or `FOLDER-2` and so on if it has results, which would be reused instead of computed. An interrupted
+    /// reproduction goes on.
+    private static func unusedFolder(like wanted: String) throws -> String {
+        var number = 1
+        while true {
+            let folder = number == 1 ? wanted : "\(wanted)-\(number)"
+            let store = folder + "/store.sqlite"
+            guard PathKind(at: store) != nil else { return folder }
+            let states = try Store(path: store, access: .readOnly).runs().map(\.state)
+            if states.allSatisfy({ $0 == .interrupted }) { return folder }
+            number += 1
+        }
     }
 
     func command(of part: Reproduction) throws -> String {

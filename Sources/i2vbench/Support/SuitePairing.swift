@@ -1,3 +1,4 @@
+import Foundation
 import I2VBenchKit
 import Store
 
@@ -8,6 +9,14 @@ struct SuitePairing {
         var suite: String?
         var run: ExperimentResults.Run
         var baseline: ExperimentResults.Run
+
+        /// Whether both are the same run of the same database, under whatever names.
+        var isOneRun: Bool {
+            let files = [run, baseline].map {
+                URL(fileURLWithPath: $0.store.path).resolvingSymlinksInPath().path
+            }
+            return run.id == baseline.id && files[0] == files[1]
+        }
 
         /// Says which of the two is not current; nil if both are.
         var caution: String? {

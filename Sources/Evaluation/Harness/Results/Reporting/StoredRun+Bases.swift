@@ -31,8 +31,7 @@ extension StoredRun {
         basis.ownSample = ownSample
         // A custom model may return fewer frames than it was asked for.
         let isBundled = system.kind == .generated && system.generator?.id != GeneratorIdentity.customID
-        basis.isLengthStated =
-            isBundled || system.settings?.contains { $0.value == basis.values[.length] } == true
+        basis.isLengthStated = isBundled || unit.file.map { system.requests(frames: $0.frames) } == true
         return basis
     }
 
@@ -149,5 +148,23 @@ extension VideoInputs {
     fileprivate var labelText: String? {
         let all = objects + ([scene, movement?.rawValue] + (labels?.fields ?? [])).compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: ", ")
+    }
+}
+
+extension System {
+    /// What models call the number of frames. Another setting may have the same value by chance, as `steps: 8` does.
+    private static let frameCountNames = Set(
+        [
+            "frames", "num_frames", "n_frames", "frame_num", "frame_count", "num_video_frames",
+            "video_frames",
+            "length", "video_length",
+        ].map(Spelling.init))
+
+    fileprivate func requests(frames: Int) -> Bool {
+        (settings ?? []).contains { setting in
+            // Hydra's settings are paths, such as `sampler.num_frames`.
+            let name = String(setting.name.split(separator: ".").last ?? "")
+            return Self.frameCountNames.contains(Spelling(name)) && setting.value == "\(frames)"
+        }
     }
 }
