@@ -54,6 +54,38 @@ struct PruneTests {
         try expectWork(4)
     }
 
+    @Test func referencesOfPairedMetricsStay() throws {
+        try sweep.plan(suites: ["A"])
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores ORDER BY sample")
+        let rows = old.enumerated().map { "A/\($0).png,scene,\($1)\n" }
+        try sweep.project.write("image,prompt,reference\n" + rows.joined(), to: "paired.csv")
+        try sweep.retrain()
+        try sweep.plan(suites: ["paired.csv"])
+        try sweep.run("sweep plan.yaml --metrics psnr")
+        try sweep.run("prune runs/plan --delete")
+        #expect(old.allSatisfy(sweep.exists))
+    }
+
+    @Test func aLinkIsFollowedOnlyOnRequest() throws {
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        try sweep.project.move("runs/plan/videos", to: "disk")
+        try FileManager.default.createSymbolicLink(
+            atPath: sweep.project.path("runs/plan/videos"), withDestinationPath: "../../disk")
+        try sweep.retrain()
+        try sweep.run("sweep plan.yaml")
+        let delivery = "disk/.delivered-0/video/0.png"
+        try sweep.project.write("left by a kill", to: delivery)
+        try sweep.project.move("runs/plan/store.sqlite", to: "runs/plan/results.sqlite")
+
+        try sweep.run("prune runs/plan --delete")
+        #expect((old + [delivery]).allSatisfy(sweep.exists))
+        #expect(
+            try sweep.object("prune runs/plan --delete --follow-link --json")["experiments"] as? [Int] == [1])
+        #expect(!(old + ["disk/.delivered-0"]).contains(where: sweep.exists))
+    }
+
     @Test func scoredVideosInTheResultsFolderStay() throws {
         for name in ["out/videos/a.npy", "other/b.npy"] { try sweep.project.put(name, name.count) }
         for folder in ["out/videos", "other"] { try sweep.run("score \(folder) --metrics flicker --out out") }

@@ -7,7 +7,7 @@ extension Store {
         /// Relative to the store's folder.
         package var path: String
         package var sha256: String
-        /// Whether the last experiment needs it, or a run has read it as one of the user's videos.
+        /// Whether the last experiment needs it, or a run has read it as a reference or as one of the user's videos.
         package var isUsed: Bool
     }
 
@@ -25,12 +25,27 @@ extension Store {
                     SELECT value FROM entry, json_each(generators) WHERE entry.status <> 'current')
                 UNION
                 SELECT path FROM run_reference
+                UNION
+                -- What identifies the reference of a paired metric begins with the hash of its file.
+                SELECT path FROM video WHERE sha256 IN (SELECT substr(clip, 1, 64) FROM run_video)
             )
             SELECT DISTINCT path, sha256, coalesce(path IN used, 0) AS is_used
             FROM video JOIN generator ON generator.id = video.generator
             WHERE generator.name <> 'external' AND path GLOB 'videos/*' AND path NOT GLOB '*/../*' ORDER BY path
             """
         ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
+    }
+
+    /// The numbers of the experiments that have any of some videos.
+    ///
+    /// - Parameter paths: as `OwnVideo` has them.
+    package func experiments(withVideosAt paths: [String]) throws -> [Int64] {
+        try fetch(
+            """
+            SELECT DISTINCT experiment FROM recorded_suite JOIN run_video USING (run) JOIN video ON video.id = run_video.video
+            WHERE coverage <> 'outdated' AND path IN (SELECT value FROM json_each(?)) ORDER BY experiment
+            """, arguments: [try CanonicalJSON.text(paths)]
+        ) { $0[0] }
     }
 
     /// A text for every finished video and score, which is the same in each store that has it.

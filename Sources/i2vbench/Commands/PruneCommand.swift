@@ -1,5 +1,7 @@
 import ArgumentParser
 import Downloads
+import Files
+import Foundation
 import I2VBenchKit
 
 struct PruneCommand: ExampleCommand {
@@ -18,22 +20,35 @@ struct PruneCommand: ExampleCommand {
         i2vbench prune runs/demo --delete
         """
 
-    @Argument(help: .value("folder", "Results folder."))
+    @Argument(help: .value("folder", "Results folder, or its database."))
     var folder: String
 
     @Flag(help: "Delete the files. Without this, they are only listed.")
     var delete = false
 
+    @Flag(
+        help: "Also delete in videos/ if that is a link. Copies of the results folder lose these videos too.")
+    var followLink = false
+
     @Flag(help: "Print the result as JSON, with every file.")
     var json = false
 
+    /// A folder may hold its database under another name, as the demo's does.
+    private var storePath: String {
+        guard PathKind(at: folder) != .file else { return folder }
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        let databases = names.filter { $0.hasSuffix(".sqlite") && !$0.hasSuffix("-before-upgrade.sqlite") }
+        return "\(folder)/\(databases.count == 1 ? databases[0] : "store.sqlite")"
+    }
+
     func run() throws {
-        let unused = try UnusedFiles(in: folder)
+        let unused = try UnusedFiles(ofStoreAt: storePath, followsLink: followLink)
         if delete { try unused.remove() }
 
         let bytes = unused.items.map(\.bytes).reduce(0, +)
         let record: JSONObject = [
             "items": unused.items, "bytes": bytes, "deleted": delete, "notes": unused.notes,
+            "experiments": unused.experiments,
         ]
         if json { return print(try jsonText(record)) }
 
@@ -42,6 +57,12 @@ struct PruneCommand: ExampleCommand {
         var table = ConsoleTable(["unused in"], numbers: ["videos", "size"])
         table.rows = unused.items.map { [$0.folder, "\($0.videos)", ByteText.text($0.bytes)] }
         print(table.text)
+        if !unused.experiments.isEmpty {
+            let names = unused.experiments.map { "@\($0)" }.joined(separator: ", ")
+            print(
+                "experiments that lose videos: \(names). Other results folders that use them are not checked."
+            )
+        }
         print(
             delete
                 ? "freed \(ByteText.text(bytes))"

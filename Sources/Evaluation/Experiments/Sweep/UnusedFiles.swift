@@ -9,7 +9,7 @@ import Store
 /// Only files that a store has recorded count, and only while they have the recorded contents.
 package struct UnusedFiles {
     package struct Item: Encodable {
-        package enum Kind: String, Encodable { case videos, shard }
+        package enum Kind: String, Encodable { case videos, shard, delivery }
 
         package var kind: Kind
         /// Relative to the results folder, like `files`.
@@ -23,20 +23,43 @@ package struct UnusedFiles {
     package private(set) var items: [Item] = []
     /// Says what is kept although it may look unused.
     package private(set) var notes: [String] = []
+    /// The earlier experiments that lose videos.
+    package private(set) var experiments: [Int64] = []
     private let root: SweepFolder
+    private let storePath: String
 
+    /// - Parameters:
+    ///   - storePath: the database, in the results folder.
+    ///   - followsLink: whether to look into `videos` if that is a link. Copies of the results folder then share it.
     /// - Throws: `RunnerError.shards` while shards are not merged, because they may need any video.
-    package init(in path: String) throws {
+    package init(ofStoreAt storePath: String, followsLink: Bool) throws {
+        let path = storePath.parentFolder.isEmpty ? "." : storePath.parentFolder
         root = SweepFolder(path)
+        self.storePath = storePath
         guard try UnmergedShards(in: path) == nil else {
             throw RunnerError.shards(
                 "the shards in \(path) are not merged yet", advice: "Run `i2vbench merge PLAN` first.")
         }
-        let store = try Store(path: root.store, access: .readOnly)
+        let store = try Store(path: storePath, access: .readOnly)
         defer { try? store.close() }
 
         let videos = try store.ownVideos()
-        let unused = intact(videos.filter { !$0.isUsed }, in: root)
+        if !followsLink, let target = try? FileManager.default.destinationOfSymbolicLink(atPath: root.videos)
+        {
+            notes.append(
+                "\(root.videos) is kept: it is a link to \(target), which other results folders may use; "
+                    + "add --follow-link if none does")
+        } else {
+            try addVideos(videos.filter { !$0.isUsed }, of: store)
+            try addDeliveries(of: store)
+        }
+        try addShards(mergedInto: store, used: videos.filter(\.isUsed))
+        measure()
+    }
+
+    private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
+        let unused = intact(videos, in: root)
+        experiments = try store.experiments(withVideosAt: unused)
         for group in unused.grouped(by: { $0.split(separator: "/").prefix(2) }) {
             let folder = group[0].split(separator: "/").prefix(2).joined(separator: "/")
             items.append(
@@ -44,8 +67,21 @@ package struct UnusedFiles {
                     kind: .videos, folder: folder, videos: group.count, files: Self.files(of: group, in: root)
                 ))
         }
-        try addShards(mergedInto: store, used: videos.filter(\.isUsed))
-        measure()
+    }
+
+    /// What custom models had delivered when a command was killed. An unfinished test set may still take it up.
+    private mutating func addDeliveries(of store: Store) throws {
+        let suites = try store.lastExperiment()?.suites ?? []
+        guard suites.allSatisfy({ $0.status == .current }) else { return }
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: root.videos)) ?? []
+        for folder in names.filter({ $0.hasPrefix(".delivered-") }).sorted().map({ "videos/\($0)" }) {
+            let contents =
+                (try? FileManager.default.subpathsOfDirectory(atPath: "\(root.path)/\(folder)")) ?? []
+            let files = contents.map { "\(folder)/\($0)" }.filter {
+                PathKind(at: "\(root.path)/\($0)") == .file
+            }
+            items.append(Item(kind: .delivery, folder: folder, videos: 1, files: files.sorted()))
+        }
     }
 
     private mutating func addShards(mergedInto store: Store, used: [Store.OwnVideo]) throws {
@@ -116,7 +152,7 @@ package struct UnusedFiles {
 
     /// Removes the files, and the folders that become empty. The results folder's store is not changed.
     package func remove() throws {
-        let stores = ([root] + root.shardFolders.map(SweepFolder.init)).map(\.store)
+        let stores = [storePath] + root.shardFolders.map { SweepFolder($0).store }
         if let busy = stores.first(where: Store.isInUse) {
             throw RunnerError.shards(
                 "another process is working with \(busy)", advice: "Try again when it has ended.")
