@@ -37,7 +37,7 @@ package final class ExternalJudge: Metric {
     package init(_ program: WorkerProgram, named name: String, timeLimit: Double, history: ProgramHistory)
         throws
     {
-        worker = try Worker(program, timeLimit: timeLimit)
+        worker = try Worker(program, timeLimit: timeLimit, history: history)
         let about = worker.description
         func wrong(_ expected: String, _ found: String) -> WorkerError {
             .unusable(path: program.path, expected: expected, found: found, advice: "")

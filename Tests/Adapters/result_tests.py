@@ -47,7 +47,8 @@ class ResultTests(unittest.TestCase):
         request = {"id": 1, "seed": 2**63, "options": {}}
         if not is_metric:
             request["output"] = tempfile.mkdtemp(dir=self.folder) + "/video0"
-        with mock.patch("sys.stdin", [json.dumps(request)]), mock.patch("sys.stderr", io.StringIO()):
+        requests = mock.patch("os.fdopen", return_value=[json.dumps(request)])
+        with requests, mock.patch("os.dup2"), mock.patch("sys.stderr", io.StringIO()):
             self.worker["serve"](function, name="Test")
         return json.loads(self.answers.getvalue().splitlines()[-1])
 

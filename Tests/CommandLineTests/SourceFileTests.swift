@@ -55,6 +55,48 @@ import Testing
         #expect(calls == [3, 0, 3])
     }
 
+    /// The second folder is added to the search path only while the model works, so nothing shows before it is loaded again.
+    @Test(arguments: [false, true]) func twoCheckoutsAreNeverMixed(isAddedLate: Bool) throws {
+        let addition = "sys.path.insert(0, open('checkout.txt').read())"
+        try script.writeModel(isAddedLate ? addition : "pass")
+        if !isAddedLate { try script.append("import sys; \(addition)", to: "net.py") }
+        try project.write("VALUE = 2\n", to: "../other/plugin.py")
+        try project.write("../library", to: "checkout.txt")
+        try script.sweep("--limit 2")
+        try script.sweep("--shard 1/2", out: "one/shard")
+
+        try project.write("../other", to: "checkout.txt")
+        if isAddedLate { try script.sweep(status: 2) }
+        #expect(try script.sweep().calls == 3)
+        #expect(try script.videos() == script.freshVideos())
+        try script.sweep("--shard 2/2", out: "two/shard")
+        try script.run("merge plan.yaml one/shard two/shard --out merged", status: 65)
+    }
+
+    @Test func aConfigurationThatTheScriptReadsCounts() throws {
+        try script.writeModel(
+            "net.VALUE = open('model.yaml').read()\nopen('log.yaml', 'w').write(str(time.time())); open('log.yaml').read()"
+        )
+        try project.write("depth: 1", to: "model.yaml")
+        try script.sweep("--limit 2")
+        #expect(try script.sweep().calls == 1)
+        try project.write("depth: 2", to: "model.yaml")
+        try script.run("reproduce out --execute", status: 65)
+        #expect(try script.sweep().calls == 3)
+    }
+
+    @Test func aCheckpointThatIsOverwrittenAndRestoredIsLoadedAgain() throws {
+        let fresh = try script.freshVideos()
+        try script.writeModel(
+            """
+            if not os.path.exists('done'):
+                for file, text in [('done', ''), ('a.ckpt', 'a')]: open(file, 'w').write(text)
+                state['weights'] = 'other'
+            """)
+        try script.sweep()
+        #expect(try script.videos() == fresh)
+    }
+
     @Test func versionsOfPackagesAreRecordedOutsideTheKey() throws {
         try script.writeModel("sys.path.append('site-packages')\nimport engine")
         try project.write("__version__ = '1.0'", to: "site-packages/engine.py")

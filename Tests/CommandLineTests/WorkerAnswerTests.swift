@@ -55,6 +55,12 @@ import Testing
         #expect(try script.sweep("--limit 1 --keep-videos").calls == 1)
     }
 
+    /// A script that read the worker's input would wait until the time limit.
+    @Test func theScriptHasAnEmptyInput() throws {
+        try script.writeModel("assert sys.stdin.read() == ''")
+        #expect(try script.sweep("--time-limit 20").calls == 3)
+    }
+
     @Test func anAssumedFrameRateIsNamed() throws {
         try script.writeModel(fields: "fps=None")
         #expect(try script.sweep().messages.contains("8 fps"))

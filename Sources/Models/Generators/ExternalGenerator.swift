@@ -48,7 +48,7 @@ package final class ExternalGenerator: VideoGenerator {
         for other in others where described == nil && other.processes == processes {
             described = try Worker(program, describedBy: other.workers[0])
         }
-        let first = try described ?? Worker(program, timeLimit: processes.timeLimit)
+        let first = try described ?? Worker(program, timeLimit: processes.timeLimit, history: history)
         self.processes = processes
         self.pool = pool
         description = first.description

@@ -232,7 +232,7 @@ extension ShardMerge {
         ("the samples", { "\($0.selection.count): \($0.selection.joined(separator: ", "))" }),
         ("the seeds", { SeedList.describe($0.seeds) }), ("the weights", { $0.weights }),
         ("the variants", { $0.systems.map(\.id).joined(separator: ", ") }),
-        ("the models' weights or settings", generators),
+        ("the source code of custom models", revisions), ("the models' weights or settings", generators),
         ("the video files", { $0.encoding }), ("the arithmetic", { $0.arithmetic }),
         ("the metrics", { $0.metrics.map { "\($0.id) \($0.version)" }.joined(separator: ", ") }),
         ("the metrics' weights", weights),
@@ -246,6 +246,11 @@ extension ShardMerge {
         let settings = plan.suite.settings
         return "\(settings.width)×\(settings.height), \(settings.frames) frames, "
             + "\(settings.framesPerSecond) fps"
+    }
+
+    private static func revisions(_ plan: RunPlan) -> String {
+        let revisions = plan.systems.compactMap { $0.generator?.settings["program"] }.uniqued()
+        return "code with the hash " + revisions.map { "\($0.prefix(12))…" }.joined(separator: ", ")
     }
 
     private static func generators(_ plan: RunPlan) throws -> String {

@@ -35,7 +35,7 @@ extension ResolvedPlan {
         fileprivate var editWarning: String? {
             guard !code.editedFiles.isEmpty else { return nil }
             let edit =
-                "\(PlanWarnings.listed(code.editedFiles)) \(code.editedFiles.count == 1 ? "has" : "have") changed"
+                "\(PlanWarnings.listed(code.editedFiles.map(\.path))) \(code.editedFiles.count == 1 ? "has" : "have") changed"
             if code.hasResults {
                 return "\(edit) back to an earlier version, so \(name) goes on with its \(results) from then"
             }

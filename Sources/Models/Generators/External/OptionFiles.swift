@@ -36,6 +36,9 @@ package struct OptionFiles: Sendable {
         }
     }
 
+    /// The present state of the files, which every write changes.
+    var stamps: Set<FileStamp> { Set(hashes.keys.map(FileStamp.current)) }
+
     /// The name of an option whose file or folder no longer has the contents in `settings`.
     func changedOption() -> String? {
         var now = self

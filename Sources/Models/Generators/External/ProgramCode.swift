@@ -10,7 +10,7 @@ package final class ProgramCode: Sendable {
     /// `ProgramRecord.key`
     package let key: String
     /// The files that were edited since the last results, without that being declared harmless.
-    package let editedFiles: [String]
+    package let editedFiles: [SourceFile]
     /// The files whose edits were declared harmless.
     package let keptEdits: [String]
 
@@ -37,7 +37,7 @@ package final class ProgramCode: Sendable {
     private let saved = Mutex<Facts?>(nil)
 
     init(
-        _ record: ProgramRecord, hasResults: Bool, editedFiles: [String], _ tree: SourceTree,
+        _ record: ProgramRecord, hasResults: Bool, editedFiles: [SourceFile], _ tree: SourceTree,
         history: ProgramHistory
     ) {
         settings = record.settings
@@ -82,10 +82,12 @@ package final class ProgramCode: Sendable {
         state.withLock { state in
             var new: [SourceFile] = []
             for (path, hash) in usage.files.sorted(by: { $0.key < $1.key }) {
-                let file = state.handled.contains(path) ? nil : tree.file(at: path)
+                let file = state.handled.contains(path) ? nil : tree.file(at: path, in: usage)
                 guard let expected = state.expected[path] ?? file?.sha256 else { continue }
                 guard hash == expected else { return tree.file(at: path)?.path ?? path }
-                new += [file].compactMap(\.self)
+                guard let file else { continue }
+                if !Self.relocate(file, in: &state.facts.record) { return file.path }
+                new.append(file)
             }
             for file in new { state.expected[file.fullPath] = file.sha256 }
             state.handled.formUnion(usage.files.keys)
@@ -93,6 +95,20 @@ package final class ProgramCode: Sendable {
             state.facts.packages.merge(usage.packages) { $1 }
             return nil
         }
+    }
+
+    /// Records the place that a module has come from, so that the next command looks there before it starts.
+    ///
+    /// - Returns: false if it is another copy than before, with other contents.
+    private static func relocate(_ file: SourceFile, in record: inout ProgramRecord) -> Bool {
+        let versions = record.files.filter { $0.name == file.name }
+        record.files.subtract(versions)
+        for version in versions {
+            var moved = file
+            moved.sha256 = version.sha256
+            record.files.insert(moved)
+        }
+        return versions.isEmpty || versions.contains { $0.sha256 == file.sha256 }
     }
 
     /// Whether the results of another database with the same keys were made by this code. If so, their files count here too.

@@ -41,6 +41,11 @@ package final class ProgramHistory: Sendable {
     /// The stored ones, and those that this command has declared.
     package var harmlessEdits: Set<HarmlessEdit> { edits.withLock { $0 } }
 
+    /// Those that recorded files were imported from.
+    var topLevelModules: [String] {
+        Set(records.flatMap(\.files).compactMap(SourceTree.topLevelModule)).sorted()
+    }
+
     package func code(of worker: Worker, with settings: Settings) -> ProgramCode {
         let tree = SourceTree(worker.program, worker.description)
         let ofScript = records(ofScript: tree, named: settings.values["name"])
@@ -63,7 +68,7 @@ package final class ProgramHistory: Sendable {
         record.files = updatedFiles(of: record, isNew: found == nil, tree)
         record.script = tree.script.fullPath
 
-        let edited = latest.map { changes(since: $0, tree).map(\.path) } ?? []
+        let edited = latest.map { changes(since: $0, tree) } ?? []
         return ProgramCode(record, hasResults: found != nil, editedFiles: edited, tree, history: self)
     }
 
@@ -151,15 +156,27 @@ extension ProgramHistory {
         }
     }
 
-    /// The recorded files whose contents are others now.
-    private func differences(from record: ProgramRecord, _ tree: SourceTree) -> [SourceFile] {
-        (record.files + absentFiles(in: record, tree)).filter { tree.present($0).sha256 != $0.sha256 }
+    private struct Difference {
+        var recorded: SourceFile
+        var present: SourceFile
+    }
+
+    /// The recorded files whose contents are others now. Shards may have loaded one module from two places, so each of its
+    /// versions is compared with each place.
+    private func differences(from record: ProgramRecord, _ tree: SourceTree) -> [Difference] {
+        (record.files + absentFiles(in: record, tree)).grouped(by: \.name).flatMap { versions in
+            versions.map(tree.present).flatMap { present in
+                versions.filter { $0.sha256 != present.sha256 }.map {
+                    Difference(recorded: $0, present: present)
+                }
+            }
+        }
     }
 
     /// The present state of the files that have had an edit which is not known to be harmless.
     func changes(since record: ProgramRecord, _ tree: SourceTree) -> [SourceFile] {
-        let changed = differences(from: record, tree).filter { !areEquivalent($0, tree.present($0)) }
-        return changed.map(tree.present).uniqued(by: \.name).sorted { $0.path < $1.path }
+        let harmful = differences(from: record, tree).filter { !areEquivalent($0.recorded, $0.present) }
+        return harmful.map(\.present).sorted { $0.path < $1.path }.uniqued(by: \.name)
     }
 
     /// Whether a chain of harmless edits, forwards or backwards, leads from one version of a file to another.

@@ -15,6 +15,8 @@ struct SourceTree: Sendable {
     /// Python resolves links to the script before it looks for modules beside it.
     private let folder: String
     private let realScript: String
+    /// `WorkerDescription.locations`
+    private let locations: [String: String]
     private var byName: [String: SourceFile] = [:]
     private var byPath: [String: SourceFile] = [:]
 
@@ -23,6 +25,7 @@ struct SourceTree: Sendable {
             name: SourceFile.scriptName, path: program.path.fileName, fullPath: program.path,
             sha256: program.sha256)
         scriptContents = program.contents
+        locations = description.locations ?? [:]
         realScript = Self.resolved(program.path)
         folder = program.path.hasPrefix(WorkerProgram.adapters) ? program.folder : realScript.parentFolder
         byName[script.name] = script
@@ -57,11 +60,52 @@ struct SourceTree: Sendable {
         return SourceFile(name: path, path: path, fullPath: fullPath, sha256: hash)
     }
 
+    /// The same for a file that a process has loaded. A module is named so that another copy of it can be recognised.
+    func file(at fullPath: String, in usage: WorkerUsage) -> SourceFile? {
+        guard var file = file(at: fullPath) else { return nil }
+        guard byPath[fullPath] == nil, let module = usage.modules[fullPath] else { return file }
+        let isOnSearchPath = Self.path(of: module, like: fullPath, in: usage.locations) == fullPath
+        file.name = (isOnSearchPath ? Self.onSearchPath : Self.offSearchPath) + module
+        return file
+    }
+
+    /// These begin the names of modules that only a working process has shown. The second kind lies in a folder that the script
+    /// adds to the search path while it works, so only a working process can tell where it is.
+    private static let onSearchPath = "import "
+    private static let offSearchPath = "load "
+
+    /// The top-level module to ask a program about, in order to find a recorded file.
+    static func topLevelModule(of file: SourceFile) -> String? {
+        guard file.name.hasPrefix(onSearchPath) else { return nil }
+        return String(file.name.dropFirst(onSearchPath.count).prefix { $0 != "." })
+    }
+
+    /// Where a module such as `net.blocks.conv` is, given where `net` is.
+    ///
+    /// - Parameter former: a path that it had, which tells a package from a file.
+    private static func path(of module: String, like former: String, in locations: [String: String])
+        -> String?
+    {
+        let parts = module.split(separator: ".")
+        guard let top = parts.first, let location = locations[String(top)], !location.isEmpty else {
+            return nil
+        }
+        guard parts.count > 1 else { return location }
+        let depth = former.fileName.hasPrefix("__init__.") ? parts.count : parts.count - 1
+        return location.parentFolder + "/" + former.split(separator: "/").suffix(depth).joined(separator: "/")
+    }
+
     /// What has become of a recorded file. A module is what its name leads to today, which may be another checkout.
     func present(_ recorded: SourceFile) -> SourceFile {
         if let known = byName[recorded.name] { return known }
         var file = recorded
-        if !recorded.path.hasPrefix("/") {
+        let module = String(recorded.name.dropFirst(Self.onSearchPath.count))
+        if recorded.name.hasPrefix(Self.onSearchPath),
+            let found = Self.path(of: module, like: recorded.fullPath, in: locations)
+        {
+            file.fullPath = found
+            file.path = RelativePath.text(to: found, from: folder)
+        } else if !recorded.path.hasPrefix("/") {
             let moved = URL(fileURLWithPath: "\(folder)/\(recorded.path)").standardizedFileURL.path
             if !recorded.path.hasPrefix("../") || PathKind(at: moved) != nil { file.fullPath = moved }
         }

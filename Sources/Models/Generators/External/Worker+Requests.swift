@@ -6,6 +6,10 @@ import Tensor
 package struct WorkerUsage: Sendable, Hashable, Codable {
     /// SHA-256 of the user's source files as they were run, by their full paths.
     var files: [String: String] = [:]
+    /// The names of those that are modules, by the same paths.
+    var modules: [String: String] = [:]
+    /// `WorkerDescription.locations` of their top-level modules.
+    var locations: [String: String] = [:]
     /// Versions of installed packages, by their names.
     var packages: [String: String] = [:]
     /// The options that it has read only once.
@@ -124,6 +128,8 @@ private struct Exchange {
     var reply = Worker.Reply()
     /// The requests that have failed in a process that may have been broken.
     private var repeated: Set<Int> = []
+    /// Only once, because a script may touch its files itself.
+    private var hasDistrustedFiles = false
     /// The positions of the requests that the process has now, by their ids.
     private var pending: [Int: Int] = [:]
     /// Since when time has not been counted.
@@ -211,6 +217,11 @@ private struct Exchange {
             throw WorkerError.garbled(worker: name, found: "an answer to request \(message.id ?? 0)")
         }
         try worker.checkFiles(isStarting: false)
+        // A checkpoint may have been overwritten and restored while it was read.
+        if worker.optionFiles.stamps != session.stamps, !hasDistrustedFiles {
+            hasDistrustedFiles = true
+            return false
+        }
         if let file = worker.code?.add(session.usage) { throw worker.changed(file) }
         if let reason = message.error { return takeError(reason, of: position, from: session) }
 

@@ -28,6 +28,8 @@ package final class Worker: @unchecked Sendable {
         let process: WorkerProcess
         /// The options that it was started with.
         let options: [String: OptionValue]
+        /// The files that they name, as they were before it started.
+        let stamps: Set<FileStamp>
         var requests = 0
         /// Whether the model is known to be in memory, because the program has said so or has answered a request.
         var hasLoaded = false
@@ -37,7 +39,8 @@ package final class Worker: @unchecked Sendable {
         /// The sample of that error, if it has failed in two processes, and so is bad itself.
         var badSample: String?
 
-        init(_ process: WorkerProcess, options: [String: OptionValue]) {
+        init(_ process: WorkerProcess, options: [String: OptionValue], stamps: Set<FileStamp>) {
+            self.stamps = stamps
             self.process = process
             self.options = options
         }
@@ -55,21 +58,22 @@ package final class Worker: @unchecked Sendable {
 
     /// Starts the program and reads its description.
     ///
-    /// - Parameter check: called several times a second; what it throws ends the waiting.
+    /// - Parameter history: has the modules to ask it about.
     /// - Throws: `WorkerError`.
-    package init(_ program: WorkerProgram, timeLimit: Double, check: () throws -> Void = {}) throws {
-        let first = try Self.describe(program, within: timeLimit, check)
+    package init(_ program: WorkerProgram, timeLimit: Double, history: ProgramHistory) throws {
+        let question = ["I2VBENCH_PACKAGES": history.topLevelModules.joined(separator: " ")]
+        let first = try Self.describe(program, within: timeLimit, environment: question)
         let typed = program.withSpellings(for: first)
         self.program = typed
         self.timeLimit = timeLimit
         // A description may depend on the options.
-        description = typed == program ? first : try Self.describe(typed, within: timeLimit, check)
+        description =
+            typed == program ? first : try Self.describe(typed, within: timeLimit, environment: question)
         options = try description.values(for: typed)
         optionFiles = try OptionFiles(options, of: typed, description)
         startOptions = StartOptions()
         if let unknown = description.restart?.first(where: { [description] in description.options?[$0] == nil
-            })
-        {
+        }) {
             throw WorkerError.unusable(
                 path: program.path, expected: "names of its options in “restart”", found: "“\(unknown)”",
                 advice: "Declare this option in “options”, or remove it from “restart”.")
@@ -94,15 +98,17 @@ package final class Worker: @unchecked Sendable {
         startOptions = other.startOptions
     }
 
-    private static func describe(_ program: WorkerProgram, within seconds: Double, _ check: () throws -> Void)
+    private static func describe(
+        _ program: WorkerProgram, within seconds: Double, environment: [String: String]
+    )
         throws -> WorkerDescription
     {
         let errors = try Scratch()
-        let process = try start(program, environment: [:], log: errors.file)
+        let process = try start(program, environment: environment, log: errors.file)
         // It is started again for the first request: until then, others may need its memory.
         defer { process.stop(patience: 0) }
         do {
-            return try description(of: process, program, within: seconds, check)
+            return try description(of: process, program, within: seconds) {}
         } catch let failure as WorkerError {
             throw failure.adding(errors.lastLine)
         }
@@ -169,6 +175,7 @@ package final class Worker: @unchecked Sendable {
     /// The running process, or a new one that has been found to be the planned model.
     func running(_ check: () throws -> Void) throws -> Session {
         if let session { return session }
+        let stamps = optionFiles.stamps
         try checkFiles(isStarting: true)
         let process = try Self.start(program, environment: environment, log: log)
         let found = try Self.description(of: process, program, within: timeLimit, check)
@@ -176,7 +183,7 @@ package final class Worker: @unchecked Sendable {
         guard found.agrees(with: description) else {
             throw changed("the description of \(program.path.fileName), such as its “weights”,")
         }
-        let started = Session(process, options: options)
+        let started = Session(process, options: options, stamps: stamps)
         session = started
         return started
     }

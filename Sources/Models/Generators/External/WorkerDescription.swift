@@ -51,6 +51,8 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     var modules: [String: String]?
     /// The same for those that it may import later, by the look of its code.
     var laterModules: [String: String]?
+    /// Where it would find the top-level modules that it was asked about; empty for one that it cannot find yet.
+    var locations: [String: String]?
     /// What the user should know before the first video, and readers of the report too.
     package var warnings: [String]?
     /// Most requests at once; nil for one.
@@ -106,6 +108,7 @@ extension WorkerDescription {
         var other = other
         other.files = files
         other.modules = modules
+        other.locations = locations
         other.laterModules = laterModules
         return self == other
     }

@@ -37,7 +37,9 @@ package struct RunInputs {
     init(_ resolved: ResolvedPlan) {
         plan = resolved.plan
         samples = resolved.members
-        for program in resolved.programs { sources[program.user] = program.code.files }
+        for program in resolved.programs {
+            sources[program.user] = program.code.files + program.code.editedFiles
+        }
         for (system, source) in zip(plan.systems, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
             for video in files.readable(of: plan.selection) {

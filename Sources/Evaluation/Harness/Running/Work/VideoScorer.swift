@@ -235,6 +235,7 @@ struct VideoScorer {
             record.key = key.digest
         } catch let error as WorkerError where error.endsWorker {
             share.tellOnce("stopped: \(error)")
+            if let code = (metric as? ExternalJudge)?.code, code.hasResults { try store.save(code) }
             return nil
         } catch  where !error.endsRun {
             record = ScoreRecord(

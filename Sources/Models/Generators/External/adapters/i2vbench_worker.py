@@ -13,8 +13,6 @@
 Any Python that i2vbench starts finds this module. It is one file, so that it can be copied into a container.
 """
 
-from __future__ import annotations
-
 import contextlib
 import glob
 import hashlib
@@ -29,13 +27,14 @@ import tempfile
 import time
 import traceback
 import warnings
+from collections.abc import Callable, Iterator
 from importlib.machinery import PathFinder
 from numbers import Real
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Callable, Dict, Iterator, NoReturn
+from typing import Any, Dict, NoReturn  # noqa: UP035
 
-Fields = Dict[str, Any]
+Fields = Dict[str, Any]  # noqa: UP006 (like the quoted types, for research code on Python 3.6)
 
 # Libraries print what they like; that goes to the log. Only answers go to i2vbench.
 _answers = os.fdopen(os.dup(1), "w", buffering=1)
@@ -53,7 +52,7 @@ def reject(reason: str) -> NoReturn:
     sys.exit(1)
 
 
-def serve(answer: Callable[[Fields], Any], load: Callable[[Fields], Any] | None = None, **description: Any) -> None:
+def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | None" = None, **description: Any) -> None:
     """Describes the worker and answers requests until i2vbench ends it.
 
     `answer` gets the fields of a request. A model returns a video, and a metric a number.
@@ -64,9 +63,10 @@ def serve(answer: Callable[[Fields], Any], load: Callable[[Fields], Any] | None 
     # Old versions of Lightning only warn of a 64-bit seed, and go on with a random one.
     warnings.filterwarnings("error", message=r"\d{11,} is not in bounds, numpy accepts")
     takes_batches = (description.get("batch") or 1) > 1
-    for line in sys.stdin:
+    for line in _take_input():
         requests = json.loads(line)
         for request in requests if isinstance(requests, list) else [requests]:
+            _usage.ignore(request.get("options") or {})
             try:
                 try:
                     if load:
@@ -81,9 +81,17 @@ def serve(answer: Callable[[Fields], Any], load: Callable[[Fields], Any] | None 
                 if takes_batches and "video" in fields:
                     fields.update(_private_copy(fields["video"], request["output"]))
                 tell(**{**fields, "id": request["id"]})
-            except Exception as error:  # This sample fails, the next one may work.
+            except Exception as error:  # noqa: BLE001 (this sample fails, the next one may work)
                 traceback.print_exc()
                 tell(id=request["id"], error=_reason(error))
+
+
+def _take_input() -> "Iterator[str]":
+    """Keeps the requests from the script and its children: input() and ffmpeg would wait for them, or swallow them."""
+    requests = os.fdopen(os.dup(0), encoding="utf-8")
+    with open(os.devnull) as nothing:
+        os.dup2(nothing.fileno(), 0)
+    return requests
 
 
 def _describe(description: Fields) -> None:
@@ -96,7 +104,10 @@ def _describe(description: Fields) -> None:
         read = declared if _ALL_OPTIONS in _usage.options else declared & _usage.options
         description["restart"] = sorted(read.union(description["restart"]))
     description["files"] = [os.path.abspath(path) for path in description.get("files") or []]
-    tell(protocol=1, modules=modules, later_modules=later, **description)
+    _usage.start_path = list(sys.path)
+    # Earlier processes have imported these while they worked. By now, they may come from another checkout.
+    located = {name: _locate(name) for name in os.environ.get("I2VBENCH_PACKAGES", "").split()}
+    tell(protocol=1, modules=modules, later_modules=later, locations=located, **description)
 
 
 def _reason(error: Exception) -> str:
@@ -107,7 +118,7 @@ def _reason(error: Exception) -> str:
     return reason
 
 
-def fingerprint(folder: str | Path) -> str:
+def fingerprint(folder: "str | Path") -> str:
     """Tells the files of a model from others by their names, sizes and samples of their bytes."""
     digest = hashlib.sha256()
     for path in sorted(path for path in Path(folder).rglob("*") if path.is_file()):
@@ -244,7 +255,7 @@ def _saved_array(frames: Any, output: str) -> str:
     return output + ".npz"
 
 
-def _saved_files(paths: list[Any], output: str) -> str:
+def _saved_files(paths: "list[Any]", output: str) -> str:
     # The frames themselves may lie in `output`.
     folder = output + "-frames"
     os.mkdir(folder)
@@ -274,9 +285,10 @@ def _process_start() -> float:
     """In seconds since 1970."""
     try:
         ticks = int(Path("/proc/self/stat").read_text().rpartition(")")[2].split()[19])
+        uptime = float(Path("/proc/uptime").read_text().split()[0])
     except OSError:
         return time.time()
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
+    return time.time() - uptime + ticks / os.sysconf("SC_CLK_TCK")
 
 
 _STARTED = _process_start()
@@ -304,7 +316,7 @@ def _is_own(path: str) -> bool:
     return not (is_temporary and os.path.getmtime(path) >= _STARTED)
 
 
-def _module_files() -> Iterator[tuple[str, str]]:
+def _module_files() -> "Iterator[tuple[str, str]]":
     for name, module in list(sys.modules.items()):
         # vars() avoids the imports that lazy modules start when an attribute is read.
         path = vars(module).get("__file__") if issubclass(type(module), ModuleType) else None
@@ -312,7 +324,7 @@ def _module_files() -> Iterator[tuple[str, str]]:
             yield name, os.path.abspath(path)
 
 
-def _own_modules() -> dict[str, str]:
+def _own_modules() -> "dict[str, str]":
     """The paths of the user's modules that are imported now, by their names."""
     return {name: path for name, path in _module_files() if name != "__mp_main__" and _is_own(path)}
 
@@ -320,7 +332,7 @@ def _own_modules() -> dict[str, str]:
 _IMPORT = re.compile(r"(?:^|[;:])[ \t]*(?:from[ \t]+([.\w]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w \t.,*]+)", re.MULTILINE)
 
 
-def _later_modules(modules: dict[str, str]) -> dict[str, str]:
+def _later_modules(modules: "dict[str, str]") -> "dict[str, str]":
     """The user's modules that further import statements name, such as those in `load`. None of them is run.
 
     They give shards on different machines the same name for the same code before any has loaded the model.
@@ -341,7 +353,7 @@ def _later_modules(modules: dict[str, str]) -> dict[str, str]:
     return {name: path for name, path in found.items() if name not in modules}
 
 
-def _imported_names(importer: str, path: str) -> Iterator[str]:
+def _imported_names(importer: str, path: str) -> "Iterator[str]":
     """Everything that the import statements of a file may mean, with parent packages."""
     if not path.endswith(".py"):
         return
@@ -360,7 +372,7 @@ def _imported_names(importer: str, path: str) -> Iterator[str]:
                 yield ".".join(parts[:count])
 
 
-def _find(name: str) -> str | None:
+def _find(name: str) -> "str | None":
     """The file of a module. importlib's own function would import the parent packages."""
     top, *rest = name.split(".")
     try:
@@ -368,9 +380,24 @@ def _find(name: str) -> str | None:
         for part in rest:
             folders = spec.submodule_search_locations if spec else None
             spec = PathFinder.find_spec(part, list(folders)) if folders else None
-    except Exception:  # Any library may have installed a finder, and a module that is not found here is noticed later.
+    except Exception:  # noqa: BLE001
+        # Any library may have installed a finder. A module that is not found here is noticed when it is loaded.
         return None
     return os.path.abspath(spec.origin) if spec and spec.origin and spec.has_location else None
+
+
+def _locate(package: str) -> str:
+    """The file of a top-level module, by the search path that the script had before `serve`; empty if there is none."""
+    for finder in sys.meta_path:
+        try:
+            spec = finder.find_spec(package, _usage.start_path if finder is PathFinder else None)
+        except Exception:  # noqa: BLE001, S112 (as in `_find`)
+            continue
+        if spec and spec.origin and spec.has_location:
+            return os.path.abspath(spec.origin)
+        if spec and spec.submodule_search_locations:
+            return os.path.abspath(os.path.join(next(iter(spec.submodule_search_locations)), "__init__.py"))
+    return ""
 
 
 def _discard_stale_bytecode(path: str) -> None:
@@ -381,7 +408,7 @@ def _discard_stale_bytecode(path: str) -> None:
             os.remove(bytecode)
 
 
-def _packages() -> dict[str, str]:
+def _packages() -> "dict[str, str]":
     """The versions of Python and of the imported packages, as they state them."""
     versions = {"python": ".".join(map(str, sys.version_info[:3]))}
     for name, module in list(sys.modules.items()):
@@ -403,38 +430,68 @@ class _Usage:
 
     def __init__(self) -> None:
         self.options: set[str] = set()
+        self.start_path: list[str] = []
         self._files: dict[str, str] = {}
         self._seen: set[str] = set()
+        self._ignored: set[str] = set()
         self._module_count = 0
+        self._imports: Fields = {}
         self._reported: Fields = {}
-        self._add_modules()
+        for _, path in _module_files():
+            self._add(path)
         # The hook sees a file when it is run, before an edit can change it, and also files that never enter sys.modules.
         if hasattr(sys, "addaudithook"):
             sys.addaudithook(self._audit)
 
-    def _audit(self, event: str, arguments: tuple[Any, ...]) -> None:
+    def _audit(self, event: str, arguments: "tuple[Any, ...]") -> None:
         if event == "exec" and hasattr(arguments[0], "co_filename"):
             self._add(os.path.abspath(arguments[0].co_filename))
+        elif event == "open" and isinstance(arguments[0], (str, os.PathLike)):
+            path = str(os.fspath(arguments[0]))
+            if path.endswith((".yaml", ".yml")):
+                self._add_configuration(os.path.abspath(path), is_read=arguments[2] & os.O_ACCMODE == os.O_RDONLY)
 
     def _add(self, path: str) -> None:
-        if path in self._seen:
+        if path not in self._seen:
+            self._seen.add(path)
+            self._hash(path)
+
+    def _add_configuration(self, path: str, is_read: bool) -> None:
+        """A model's YAML files are as good as code, unless it writes them itself. They may be read again at any time."""
+        if path in self._ignored:
             return
-        self._seen.add(path)
+        # Hashing opens the file too.
+        self._ignored.add(path)
+        if is_read:
+            self._hash(path)
+            self._ignored.remove(path)
+        else:
+            self._files.pop(path, None)
+
+    def ignore(self, options: Fields) -> None:
+        """The files that options name are in the key already, and belong to one variant only."""
+        self._ignored.update(os.path.abspath(value) for value in options.values() if isinstance(value, str))
+
+    def _hash(self, path: str) -> None:
         with contextlib.suppress(OSError):  # A temporary module may be gone already.
             if _is_own(path):
                 self._files[path] = hashlib.sha256(Path(path).read_bytes()).hexdigest()
 
-    def _add_modules(self) -> None:
+    def _look_at_modules(self) -> None:
         self._module_count = len(sys.modules)
-        for _, path in _module_files():
+        modules: dict[str, str] = {}
+        for name, path in _module_files():
             self._add(path)
+            if path in self._files:
+                modules.setdefault(path, name)
+        packages = {name.partition(".")[0] for name in modules.values()}
+        locations = {name: _locate(name) for name in packages}
+        self._imports = {"modules": modules, "locations": locations, "packages": _packages()}
 
     def report(self) -> None:
-        packages = self._reported.get("packages")
-        if packages is None or len(sys.modules) != self._module_count:
-            self._add_modules()
-            packages = _packages()
-        usage = {"files": dict(self._files), "packages": packages, "options": sorted(self.options)}
+        if len(sys.modules) != self._module_count:
+            self._look_at_modules()
+        usage = {"files": dict(self._files), "options": sorted(self.options), **self._imports}
         if usage != self._reported:
             self._reported = usage
             tell(used=usage)
@@ -471,7 +528,7 @@ class _StartOptions(Fields):
         _usage.options.add(_ALL_OPTIONS)
         return dict(super().items())
 
-    def __iter__(self) -> Iterator[str]:
+    def __iter__(self) -> "Iterator[str]":
         return iter(self._all())
 
     def keys(self) -> Any:
@@ -492,5 +549,8 @@ class _StartOptions(Fields):
 
 _usage = _Usage()
 
-given: Fields = _StartOptions(json.loads(os.environ.get("I2VBENCH_OPTIONS", "{}")))
+_given = json.loads(os.environ.get("I2VBENCH_OPTIONS", "{}"))
+_usage.ignore(_given)
+
+given: Fields = _StartOptions(_given)
 """Options as the user wrote them, for descriptions that depend on them."""

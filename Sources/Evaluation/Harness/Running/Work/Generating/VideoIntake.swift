@@ -107,6 +107,9 @@ final class VideoIntake {
     func generatorFailed(on unit: RunUnit, _ error: any Error) throws {
         if let error = error as? WorkerError, error.endsWorker {
             streaks.recordChange(of: unit.system)
+            if let code = run.resolved.sources[unit.system].custom?.code, code.hasResults {
+                try run.store.save(code)
+            }
             share.tellOnce("stopped: \(error)")
             return settle(unit)
         }
