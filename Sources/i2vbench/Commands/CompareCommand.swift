@@ -89,7 +89,9 @@ struct CompareCommand: ExampleCommand {
     func run() throws {
         let pairing = try SuitePairing(
             first.openAll(store: store), baseline: (second ?? first).openAll(store: store))
-        let comparesItself = system == baseline && pairing.pairs.allSatisfy(\.isOneRun)
+        // An outdated run cannot pass either: the gate is undecided and says why.
+        let comparesItself =
+            system == baseline && pairing.pairs.allSatisfy { $0.isOneRun && $0.caution == nil }
         try require(
             !(failIfWorse && comparesItself),
             "both names stand for the same results, which would always pass. `i2vbench runs` lists the experiments "
