@@ -8,7 +8,7 @@ import Testing
 struct ExperimentHistoryTests {
     @Test func oneHistory() throws { try History(seed: 1).play() }
 
-    @Test(.exhaustive) func anotherHistory() throws { try History(seed: 2).play() }
+    @Test func anotherHistory() throws { try History(seed: 2).play() }
 }
 
 private final class History {

@@ -10,10 +10,10 @@ import Testing
 struct RandomHistoryTests {
     @Test func ofScoring() throws { try ScoringHistory(seed: 1).play() }
 
-    @Test(.exhaustive, arguments: 2...3)
+    @Test(arguments: 2...3)
     func ofScoringInOtherOrders(seed: UInt64) throws { try ScoringHistory(seed: seed).play() }
 
-    @Test(.exhaustive, arguments: 1...2)
+    @Test(arguments: 1...2)
     func ofSweeps(seed: UInt64) throws { try SweepHistory(seed: seed).play() }
 }
 

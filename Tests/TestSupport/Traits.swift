@@ -4,9 +4,6 @@ import Testing
 extension Trait where Self == SlowTrait {
     /// For tests that take seconds or wait.
     public static var slow: Self { SlowTrait() }
-
-    /// Another name for `slow`.
-    public static var exhaustive: Self { slow }
 }
 
 extension Trait where Self == ConditionTrait {
