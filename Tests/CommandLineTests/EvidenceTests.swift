@@ -32,7 +32,7 @@ import Testing
         try script.writeModel("assert number(request) >= \(failures)")
         try script.plan("options: {level: [x, y]}")
         try script.sweep(status: 2)
-        try script.run("compare out --system y --baseline x \(Self.gate)", status: status)
+        try gate(script, of: "level y", against: "level x", status: status)
     }
 
     /// The second variant returns two of the four frames.
@@ -51,6 +51,14 @@ import Testing
             options: "'\(setting)': {'type': 'integer'}")
         try script.plan("options: {\(setting): [2, 4]}")
         try script.sweep()
-        try script.run("compare out --system 2 --baseline 4 \(Self.gate)", status: status)
+        try gate(script, of: "\(setting) 2", against: "\(setting) 4", status: status)
+    }
+
+    private func gate(_ script: ScriptProject, of variant: String, against baseline: String, status: Int32)
+        throws
+    {
+        let pair = ["--system", "Model (\(variant))", "--baseline", "Model (\(baseline))"]
+        try script.project.run(
+            ["compare", "out"] + pair + Self.gate.components(separatedBy: " "), status: status)
     }
 }

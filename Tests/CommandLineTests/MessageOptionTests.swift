@@ -22,6 +22,7 @@ struct MessageOptionTests {
         "Sources/i2vbench/Support/DeviceProcesses": evaluating,
         "Sources/i2vbench/Support/SweepOptions": ["sweep", "merge", "slurm submit"],
         "Sources/i2vbench": [],
+        "Sources/Evaluation/Experiments/Sweep/UnusedFiles": ["prune"],
         "Sources/Evaluation/Experiments/Sweep": ["sweep"],
         "Sources/Evaluation/Experiments": [],
         "Sources/Evaluation/Server": [],

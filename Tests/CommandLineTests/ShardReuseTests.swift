@@ -95,10 +95,11 @@ import Testing
         try project.write("", to: "fail")
         let first = try project.run(["sweep", "plan.yaml"], status: 2)
         #expect(first.errors.contains("stopped: 5 videos of Model failed in a row"), "\(first.errors)")
-        #expect(project.takeCalls() < 8)
+        // Each error after the first is tried again in a new process.
+        #expect(project.takeCalls() == 5 + 4)
         // Failed videos do not count again, so bad samples cannot keep the others from their turn.
         try project.run(["sweep", "plan.yaml"], status: 2)
-        #expect(project.takeCalls() == 8)
+        #expect(project.takeCalls() == 8 + 7)
         try FileManager.default.removeItem(atPath: project.path("fail"))
         try project.run(["sweep", "plan.yaml"])
     }

@@ -98,9 +98,14 @@ struct UntilDecidedTests {
             ], status: 4)
     }
 
-    @Test func aFailedVideoIsRequestedOnceInACommand() throws {
+    @Test func laterTestsDoNotRequestAFailedVideoAgain() throws {
         let failing = Project.generator.replacing(
-            "    draw = ", with: "    if request['seed'] % 3 == 0: raise ValueError('no video')\n    draw = ")
+            "    draw =",
+            with: """
+                    print(request['seed'], request['options']['ckpt'], file=open('requests.txt', 'a'))
+                    if request['seed'] % 3 == 0: raise ValueError('no video')
+                    draw =
+                """)
         try project.write(failing, to: "model.py")
         for name in ["a", "b"] { try project.write(name, to: name) }
         let words = ["run", "demo", "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics", "flicker"]
@@ -108,7 +113,11 @@ struct UntilDecidedTests {
             try stopping(words + Self.flag + ["--margin", "0", "--out", "out"], status: 2))
         // All 32 samples take several tests, and each test could have asked again.
         #expect(found.usedVideos == 64)
-        #expect(try project.text("calls.txt").split(separator: "\n").count == 64)
+        // An error that follows another one is tried once more, at once, in a new process.
+        let requests = try project.text("requests.txt").split(separator: "\n")
+        let repeats = zip(requests, requests.dropFirst()).count(where: ==)
+        #expect(Set(requests).count == 64)
+        #expect(requests.count - repeats == 64)
     }
 
     @Test func anyNumberOfAStoppedRunCanBeReproduced() throws {
