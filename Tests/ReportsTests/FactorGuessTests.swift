@@ -63,6 +63,16 @@ struct FactorGuessTests {
         #expect(factors(Array(recorded.prefix(3)) + systems("step_4")) == "step checkpoint 1/2/3/4")
     }
 
+    @Test(arguments: [
+        ("ours|my_baseline", ["my_baseline"]), ("ours|base", ["base"]), ("ours|seine", []), ("baseline", []),
+        ("full|wo_cfg|wo_baseline_loss", []),
+    ])
+    func aBaselineIsGuessedFromItsName(names: String, expected: [String]) {
+        let guess = FactorGuess(systems(names))
+        #expect(guess.systems.filter { $0.isGuessedBaseline == true }.map(\.id) == expected)
+        #expect(guess.notes.count { $0.contains("--baseline") } == expected.count)
+    }
+
     @Test func recordedFactorsAreNotGuessedAgain() throws {
         var content = VerdictContent.make(systems("full|wo_a"), samples: 2) { _, _, _ in 0.5 }
         #expect(try Report(content).design.factors.count == 1)

@@ -117,17 +117,15 @@ extension ReportContent {
     /// The id of the variant that the user has named as the baseline.
     var statedBaseline: String? { systems.first { $0.isBaseline == true }?.id }
 
-    /// The id of the variant that the others are measured against: the stated one, a model called “baseline”, the one that a stopping
+    /// The id of the variant that the others are measured against: the stated one, the one that was guessed, the one that a stopping
     /// rule names, the full model, or the first.
     ///
     /// - Parameter preferred: takes the place of all but the first two of these.
     func baseline(preferring preferred: String? = nil) -> String? {
         let systems = systems.filter(\.competes)
-        let named = systems.first {
-            $0.title.lowercased().contains("baseline") || $0.title.lowercased() == "base"
-        }
+        let guessed = systems.first { $0.isGuessedBaseline == true }
         let full = systems.first?.hasComponents == true ? systems.first(where: \.isFullModel) : nil
         let usual = stopping?.pairs.first?.baseline ?? (full ?? systems.first)?.id
-        return statedBaseline ?? named?.id ?? preferred ?? usual
+        return statedBaseline ?? guessed?.id ?? preferred ?? usual
     }
 }

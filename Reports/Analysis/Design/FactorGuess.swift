@@ -1,6 +1,6 @@
 import Foundation
 
-/// Reads factors from the names of models, where a name allows only one reading.
+/// Reads factors and the baseline from the names of models, where a name allows only one reading.
 ///
 /// A run does this once, before its first video, and records the result. ``Design`` reads only recorded values.
 package struct FactorGuess {
@@ -21,6 +21,7 @@ package struct FactorGuess {
         readCheckpoints()
         readRemovals()
         classifyValues()
+        readBaseline()
     }
 
     /// The variants that share a name of their model.
@@ -190,6 +191,29 @@ extension FactorGuess {
         guard ungrouped.count == 1, ungrouped[0].members.contains(where: { systems[$0].isBaseline == true })
         else { return nil }
         return ungrouped[0]
+    }
+}
+
+// MARK: - Baseline
+
+extension FactorGuess {
+    /// In `wo_baseline_loss`, the word names a component. So a variant that lacks a component is never taken.
+    private mutating func readBaseline() {
+        let candidates = systems.indices.filter { systems[$0].competes }
+        let isKnown = systems.contains { $0.isBaseline == true || $0.isGuessedBaseline == true }
+        guard candidates.count > 1, !isKnown else { return }
+
+        for index in candidates {
+            let system = systems[index]
+            let title = system.title.lowercased()
+            let isAblated = system.hasComponents && !system.isFullModel
+            guard title.contains("baseline") || title == "base", !isAblated else { continue }
+            systems[index].isGuessedBaseline = true
+            note(
+                "this is the baseline; --baseline names another",
+                from: [Model(name: system.title, members: [index])])
+            return
+        }
     }
 }
 

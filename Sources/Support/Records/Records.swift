@@ -168,10 +168,12 @@ public struct System: Sendable, Codable, Hashable {
     package var isControl: Bool?
     /// Whether the user has named it as the variant to compare with; nil for no.
     package var isBaseline: Bool?
+    /// Whether its name suggests that, and the user has named none; nil for no.
+    package var isGuessedBaseline: Bool?
 
     private enum CodingKeys: String, CodingKey {
         case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline
+            settings, model, isControl, isBaseline, isGuessedBaseline
     }
 
     /// Videos in their original size, length and frame rate.
