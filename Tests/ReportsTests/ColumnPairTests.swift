@@ -79,9 +79,9 @@ struct ColumnPairTests {
         #expect(joined.haveIdenticalVideos("copy", "base"))
         #expect(!joined.haveIdenticalVideos("ntsc", "base"))
         #expect(!joined.haveIdenticalVideos("empty", "base"))
-        #expect(joined.formatDifference("ntsc", "base") == nil)
+        #expect(ColumnPair.formatText("ntsc", "base", in: joined) == nil)
         #expect(
-            joined.formatDifference("small", "base")
+            ColumnPair.formatText("small", "base", in: joined)
                 == "frame size 16×16 against 64×64 and frame rate 8 against 30 fps")
     }
 

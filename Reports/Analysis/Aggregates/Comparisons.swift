@@ -209,7 +209,7 @@ struct RowPairs {
     }
 
     private func pair(_ row: Int, above: Int) -> Comparisons.Pair? {
-        guard Mismatch.all(rows[above], rows[row]).isEmpty else { return nil }
+        guard ColumnPair.canCompare(rows[above], rows[row]) else { return nil }
         return Comparisons.Pair(system: rows[row].id, baseline: rows[above].id)
     }
 }

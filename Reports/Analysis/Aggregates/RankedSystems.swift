@@ -43,18 +43,18 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let rankedIDs = Set(ranked)
         apart = content.systems.filter { !rankedIDs.contains($0.id) }.map {
             Apart(
-                system: $0.id, reason: short[$0.id]?.text ?? Mismatch.reason($0, unlike: example),
+                system: $0.id, reason: short[$0.id]?.text ?? Self.reason(toExclude: $0, from: example),
                 isShort: short[$0.id] != nil)
         }
     }
 
-    /// Ids of systems that share a protocol and have no mismatch, real videos and controls apart; in the order of their first rows.
+    /// Ids of systems that share a protocol and can be compared, real videos and controls apart; in the order of their first rows.
     private static func largestGroups(_ systems: [System]) -> [[String]] {
         let kinds = systems.uniqued {
             ["\($0.competes)", Provenance.warning([$0.weights])?.rawValue] + $0.protocolNames
         }
         let groups = kinds.flatMap { system in
-            let alike = systems.filter { $0.competes == system.competes && Mismatch.all($0, system).isEmpty }
+            let alike = systems.filter { $0.competes == system.competes && ColumnPair.canCompare($0, system) }
             return system.protocolNames.sorted().map { name in
                 alike.filter { $0.protocolNames.contains(name) }.map(\.id)
             }
@@ -62,50 +62,32 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let size = groups.map(\.count).max()
         return groups.filter { $0.count == size }.uniqued()
     }
-}
 
-/// What keeps two systems from being ranked or tested with each other, in one run or two.
-enum Mismatch: CaseIterable {
-    case weights, protocols
-
-    /// None for systems that may be compared.
-    static func all(_ one: System, _ other: System) -> [Mismatch] {
-        allCases.filter {
-            switch $0 {
-            // A control has no weights, and is meant to stand beside any.
-            case .weights:
-                one.isControl != true && other.isControl != true
-                    && Provenance.warning([one.weights]) != Provenance.warning([other.weights])
-            case .protocols: !one.protocolNames.contains(where: other.protocolNames.contains)
-            }
-        }
-    }
-
-    func text(of system: System) -> String {
-        switch self {
-        case .weights: system.weights.map { "made with \($0.words)" } ?? "finished videos"
-        case .protocols:
-            system.protocolNames.contains(System.nativeProtocol)
-                ? "original size and length"
-                : "converted to the protocol \(system.protocolNames.joined(separator: ", "))"
-        }
-    }
-
-    /// The weights and protocol of a system, as far as they differ from another one's.
-    static func reason(_ system: System, unlike other: System?) -> String {
+    /// The weights and protocol of a system, as far as they differ from those of a ranked one.
+    static func reason(toExclude system: System, from ranked: System?) -> String {
         guard system.isReal != true else { return "real videos" }
         guard system.isControl != true else { return "repeats the input image" }
-        let found = other.map { all(system, $0) } ?? allCases
-        let own = (found.isEmpty ? [.protocols] : found).map { $0.text(of: system) }.joined(separator: ", ")
+        guard let ranked else { return "\(system.weightsText), \(system.protocolText)" }
+        let obstacles = ColumnPair.obstacles(system, ranked)
         // Finished videos are no obstacle by themselves.
-        guard found == [.weights], system.weights == nil, let other else { return own }
-        return "\(own), while the others were \(Mismatch.weights.text(of: other))"
+        if obstacles.map(\.kind) == [.weights], system.weights == nil {
+            return "\(system.weightsText), while the others were \(ranked.weightsText)"
+        }
+        return obstacles.isEmpty ? system.protocolText : obstacles.map(\.value).joined(separator: ", ")
     }
 }
 
 extension System {
     /// Names under which the videos may be compared.
     var protocolNames: [String] { protocols ?? [System.nativeProtocol] }
+
+    var protocolText: String {
+        protocolNames.contains(System.nativeProtocol)
+            ? "original size and length"
+            : "converted to the protocol \(protocolNames.joined(separator: ", "))"
+    }
+
+    var weightsText: String { weights.map { "made with \($0.words)" } ?? "finished videos" }
 }
 
 /// How many of the samples a system has that lacks more than a tenth of them.

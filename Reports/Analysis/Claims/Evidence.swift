@@ -129,7 +129,7 @@ package final class Evidence: Sendable {
         let ids = contrast.variants + contrast.baselines
         let members = ids.compactMap { positions[$0] }
         guard members.count == ids.count,
-            members.dropFirst().allSatisfy({ Mismatch.all(systems[$0], systems[members[0]]).isEmpty }),
+            members.dropFirst().allSatisfy({ ColumnPair.canCompare(systems[$0], systems[members[0]]) }),
             ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil })
         else { return nil }
 

@@ -3,7 +3,7 @@ import Statistics
 /// Two columns of scores. This is the one place that decides whether they may be compared, and by which test.
 ///
 /// The result depends on the two columns alone: not on other models, on which is named first, or on what a report calls the samples.
-struct ColumnPair {
+package struct ColumnPair {
     let model: ScoreColumn
     let baseline: ScoreColumn
     /// The unintended ones.
@@ -19,11 +19,9 @@ struct ColumnPair {
         paired = PairedScores(model.scores, baseline.scores, groups: groups)
         var found = Self.differences(between: model.metric, baseline.metric)
         if let set = model.set, let other = baseline.set {
-            found += set.basis.unintendedDifferences(from: other.basis).map {
-                Self.difference(in: $0, set.basis, other.basis)
-            }
+            found += set.basis.unintendedDifferences(from: other.basis)
         }
-        differences = found + Self.differences(among: paired.matches)
+        differences = found + Self.differences(among: paired.matches, by: \.basis)
     }
 
     /// The sequence that the test follows; nil for a test with a fixed number of samples.
@@ -81,33 +79,120 @@ struct ColumnPair {
         return [BasisDifference(kind: .weights, value: own, baselineValue: theirs)]
     }
 
-    private static func differences(among matches: [PairedScores.Match]) -> [BasisDifference] {
+    /// One difference of each kind, with the number of pairs that have it.
+    private static func differences<Value>(among matches: [Match<Value>], by basis: (Value) -> ScoreBasis)
+        -> [BasisDifference]
+    {
         var found: [BasisDifference.Kind: BasisDifference] = [:]
         for match in matches {
-            let basis = match.score.basis
-            for kind in basis.unintendedDifferences(from: match.baseline.basis) {
-                var entry = found[kind] ?? difference(in: kind, basis, match.baseline.basis)
+            for difference in basis(match.model).unintendedDifferences(from: basis(match.baseline)) {
+                var entry = found[difference.kind] ?? difference
                 entry.videos = (entry.videos ?? 0) + 1
-                found[kind] = entry
+                found[difference.kind] = entry
             }
         }
         return BasisDifference.Kind.allCases.compactMap { found[$0] }
     }
+}
 
-    private static func difference(in kind: BasisDifference.Kind, _ basis: ScoreBasis, _ other: ScoreBasis)
-        -> BasisDifference
+// MARK: - All columns of two systems
+
+extension ColumnPair {
+    /// What keeps two systems from being ranked or tested with each other in any metric.
+    struct Obstacle {
+        enum Kind { case weights, protocols, format }
+
+        var kind: Kind
+        /// What each of the two has, in words.
+        var value: String
+        var baselineValue: String
+    }
+
+    static func canCompare(_ model: System, _ baseline: System) -> Bool { obstacles(model, baseline).isEmpty }
+
+    /// - Parameter changes: the settings of the test set that differ, if the systems are from two runs.
+    static func obstacles(
+        _ model: System, _ baseline: System, changes: [ProtocolChange] = [],
+        allowed: Allowances = Allowances()
+    ) -> [Obstacle] {
+        var found: [Obstacle] = []
+        // A control has no weights, and is meant to be compared with any model.
+        let hasControl = model.isControl == true || baseline.isControl == true
+        if !hasControl, Provenance.warning([model.weights]) != Provenance.warning([baseline.weights]) {
+            found.append(
+                Obstacle(kind: .weights, value: model.weightsText, baselineValue: baseline.weightsText))
+        }
+        let common = model.protocolNames.filter(baseline.protocolNames.contains)
+        if common.isEmpty {
+            found.append(
+                Obstacle(kind: .protocols, value: model.protocolText, baselineValue: baseline.protocolText))
+        }
+        // The original length and size of generated videos are those that their test set asked for.
+        guard common == [System.nativeProtocol], model.weights != nil, baseline.weights != nil else {
+            return found
+        }
+        for change in changes {
+            let form = ReportContent.Setting.Form(rawValue: change.name)
+            let matters = form == .frames || form == .size && !allowed.contains(BasisDifference.Kind.size)
+            guard matters, let value = change.value, let other = change.baselineValue else { continue }
+            found.append(Obstacle(kind: .format, value: "\(change.name) \(value)", baselineValue: other))
+        }
+        return found
+    }
+
+    /// `frame size 64×64 against 128×128`, for the ids of two systems; nil if their videos agree in size and frame rate.
+    package static func formatText(_ model: String, _ baseline: String, in content: ReportContent) -> String?
     {
-        BasisDifference(kind: kind, value: basis.values[kind] ?? "", baselineValue: other.values[kind] ?? "")
+        let matches = content.pairedVideos(model, baseline)
+        let texts = differences(among: matches, by: \.format).map { difference in
+            let count = difference.videos ?? 0
+            let scope = count < matches.count ? " in \(count) of \(matches.count) videos" : ""
+            return "\(difference.kind.title) \(difference.valuesText ?? "")\(scope)"
+        }
+        return texts.isEmpty ? nil : Phrase.list(texts)
+    }
+}
+
+/// A setting of the test set in which two runs differ.
+struct ProtocolChange {
+    var name: String
+    /// nil if the run does not have the setting.
+    var value: String?
+    var baselineValue: String?
+
+    static func all(_ settings: [ReportContent.Setting], _ baseline: [ReportContent.Setting])
+        -> [ProtocolChange]
+    {
+        (settings + baseline).map(\.name).uniqued().compactMap { name in
+            let value = settings.first { $0.name == name }?.value
+            let other = baseline.first { $0.name == name }?.value
+            return value == other ? nil : ProtocolChange(name: name, value: value, baselineValue: other)
+        }
+    }
+}
+
+/// The videos or scores of two models that have the same sample and seed.
+struct Match<Value> {
+    var model: Value
+    var baseline: Value
+
+    /// A video without a seed, which came finished, is paired with every seed of the other side.
+    ///
+    /// - Parameter candidates: those of the baseline for the same sample.
+    static func all(of value: Value, among candidates: [Value], seed: (Value) -> UInt64?) -> [Match] {
+        let wanted = seed(value)
+        // By far the most common case, which needs no search.
+        if candidates.count == 1, seed(candidates[0]) == wanted {
+            return [Match(model: value, baseline: candidates[0])]
+        }
+        let exact = candidates.filter { seed($0) == wanted }
+        let found = exact.isEmpty ? candidates.filter { wanted == nil || seed($0) == nil } : exact
+        return found.map { Match(model: value, baseline: $0) }
     }
 }
 
 /// The scores of two models that belong together.
 struct PairedScores {
-    struct Match {
-        var score: ReportContent.Score
-        var baseline: ReportContent.Score
-    }
-
     /// Of one source sample: the system's value and the baseline's, for each pair.
     struct Cluster {
         var sample = ""
@@ -126,18 +211,17 @@ struct PairedScores {
         }
     }
 
-    private(set) var matches: [Match] = []
+    private(set) var matches: [Match<ReportContent.Score>] = []
     /// By sample. Random draws depend on the order, so it is that of the names in the scores' own runs.
     private(set) var clusters: [Cluster] = []
 
-    /// Videos of one sample belong together where their seeds agree. A video without a seed, which came finished, is
-    /// held against every seed of the other side.
     init(_ scores: [ReportContent.Score], _ others: [ReportContent.Score], groups: [String: String] = [:]) {
         let baseline = Dictionary(grouping: others, by: Sample.init)
         var ownNames: [String] = []
         for score in scores.sorted(by: { $0.video < $1.video }) {
             let video = score.video
-            let found = Self.counterparts(ofSeed: video.seed, among: baseline[Sample(score)] ?? [])
+            let found = Match.all(of: score, among: baseline[Sample(score)] ?? [], seed: \.video.seed)
+                .sorted { $0.baseline.video < $1.baseline.video }
             guard !found.isEmpty else { continue }
             if video.sample != clusters.last?.sample {
                 clusters.append(
@@ -145,12 +229,12 @@ struct PairedScores {
                         sample: video.sample, category: video.category, pairs: [], group: groups[video.sample]
                     ))
                 ownNames.append(
-                    min(score.basis.ownSample ?? video.sample, found[0].basis.ownSample ?? video.sample))
+                    min(
+                        score.basis.ownSample ?? video.sample,
+                        found[0].baseline.basis.ownSample ?? video.sample))
             }
-            for other in found {
-                clusters[clusters.count - 1].pairs.append((score.value ?? 0, other.value ?? 0))
-                matches.append(Match(score: score, baseline: other))
-            }
+            clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.baseline.value ?? 0) }
+            matches += found
         }
         guard ownNames != ownNames.sorted() else { return }
         clusters = zip(ownNames, clusters).sorted { $0.0 < $1.0 }.map(\.1)
@@ -164,16 +248,6 @@ struct PairedScores {
             name = score.video.sample
             category = score.video.category
         }
-    }
-
-    private static func counterparts(ofSeed seed: UInt64?, among candidates: [ReportContent.Score])
-        -> [ReportContent.Score]
-    {
-        if candidates.count == 1, candidates[0].video.seed == seed { return candidates }
-        // A seed of its own goes before a video without one.
-        let own = candidates.filter { $0.video.seed == seed }
-        let found = own.isEmpty ? candidates.filter { seed == nil || $0.video.seed == nil } : own
-        return found.sorted { $0.video < $1.video }
     }
 
     var differences: [[Double]] { clusters.map(\.differences) }

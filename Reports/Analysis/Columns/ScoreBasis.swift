@@ -11,18 +11,27 @@ package struct ScoreBasis: Sendable, Hashable {
 
     package init(_ values: [BasisDifference.Kind: String] = [:]) { self.values = values }
 
-    /// The ways in which two scores were not computed alike, without those that the user intended.
-    func unintendedDifferences(from other: ScoreBasis) -> [BasisDifference.Kind] {
+    /// Whether two scores of one video were computed from the same frames and inputs, as far as both are known.
+    package func agrees(with other: ScoreBasis) -> Bool { differences(from: other).isEmpty }
+
+    private func differences(from other: ScoreBasis) -> [BasisDifference] {
         guard values != other.values else { return [] }
-        return BasisDifference.Kind.allCases.filter { kind in
-            guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return false }
-            switch kind {
-            case .frames, .crop: return run == nil || run != other.run
-            case .length: return !isLengthStated || !other.isLengthStated
+        return BasisDifference.Kind.allCases.compactMap { kind in
+            guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return nil }
+            return BasisDifference(kind: kind, value: own, baselineValue: theirs)
+        }
+    }
+
+    /// The ways in which two scores were not computed alike, without those that the user intended.
+    func unintendedDifferences(from other: ScoreBasis) -> [BasisDifference] {
+        differences(from: other).filter { difference in
+            switch difference.kind {
+            case .frames, .crop: run == nil || run != other.run
+            case .length: !isLengthStated || !other.isLengthStated
             // Another crop explains another size, and is either intended or named itself.
-            case .size: return values[.crop] == other.values[.crop]
-            case .rate: return Self.areDifferent(rates: own, theirs)
-            default: return true
+            case .size: values[.crop] == other.values[.crop]
+            case .rate: Self.areDifferent(rates: difference.value, difference.baselineValue)
+            default: true
             }
         }
     }
@@ -65,22 +74,30 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     /// Whether the two columns are different quantities. They are then tested only on request, and never share a table.
     var changesQuantity: Bool { [.version, .weights].contains(kind) || kind == .reference && videos == nil }
 
+    /// Values against different references have no blocks in common, so they cannot be tested even on request.
+    func preventsTest(despite allowed: Allowances) -> Bool {
+        changesQuantity && (kind == .reference || !allowed.contains(kind))
+    }
+
     var reversed: BasisDifference {
         BasisDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
     }
 
+    /// `5 against 16 frames`; nil if the values are hashes of files.
+    var valuesText: String? {
+        switch kind {
+        case .images, .reference: nil
+        case .weights: "\(value.prefix(12))… against \(baselineValue.prefix(12))…"
+        case .length: "\(value) against \(baselineValue) frames"
+        case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
+        case .rate: "\(value) against \(baselineValue) fps"
+        case .version, .frames, .crop, .size: "\(value) against \(baselineValue)"
+        }
+    }
+
     /// `video length (5 against 16 frames, in 8 videos)`
     package var text: String {
-        let values: String? =
-            switch kind {
-            case .images, .reference: nil
-            case .weights: "\(value.prefix(12))… against \(baselineValue.prefix(12))…"
-            case .length: "\(value) against \(baselineValue) frames"
-            case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
-            case .rate: "\(value) against \(baselineValue) fps"
-            case .version, .frames, .crop, .size: "\(value) against \(baselineValue)"
-            }
-        let details = [values, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
+        let details = [valuesText, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
         return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
     }
 }

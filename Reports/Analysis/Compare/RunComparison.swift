@@ -115,15 +115,16 @@ package final class RunComparison: Sendable {
         self.margins = margins
         self.allowed = allowed
         var (works, apart): ([PairedWork], [Apart]) = ([], [])
-        for (system, unlike) in candidates {
-            if let reason = Self.obstacle(system, one, unlike, other, allowed) {
-                apart.append(Apart(system: system.title, baseline: unlike.title, reason: reason))
+        let changes = ProtocolChange.all(one.suite.protocolSettings, other.suite.protocolSettings)
+        for (system, partner) in candidates {
+            if let obstacle = ColumnPair.obstacles(system, partner, changes: changes, allowed: allowed).first
+            {
+                let reason = "\(obstacle.value) here, \(obstacle.baselineValue) there"
+                apart.append(Apart(system: system.title, baseline: partner.title, reason: reason))
             } else {
                 works.append(
                     PairedWork(
-                        run: run, system: system, baselineRun: baseline, baseline: unlike,
-                        margins: margins)
-                )
+                        run: run, system: system, baselineRun: baseline, baseline: partner, margins: margins))
             }
         }
         guard !works.isEmpty else {
@@ -144,7 +145,7 @@ package final class RunComparison: Sendable {
                 sequence: $0.columns.sequence)
         }
         gaps = Self.gaps(one, other, columns, allowed)
-        notices = Self.notices(one, other)
+        notices = Self.notices(one, other, changes)
         let missing = Set(gaps.map(\.metric))
         let findings = Self.corrected(
             paired.filter { !missing.contains($0.columns.model.metric.id) }.flatMap {
@@ -203,42 +204,12 @@ extension RunComparison {
         return [(systems[0], others[0])]
     }
 
-    /// Why two rows must not be compared; nil where they may.
-    private static func obstacle(
-        _ system: System, _ one: ReportContent, _ baseline: System, _ other: ReportContent,
-        _ allowed: Allowances
-    ) -> String? {
-        if let mismatch = Mismatch.all(system, baseline).first {
-            return "\(mismatch.text(of: system)) here, \(mismatch.text(of: baseline)) there"
-        }
-        let common = Set(system.protocolNames).intersection(baseline.protocolNames)
-        guard common == [System.nativeProtocol], system.weights != nil, baseline.weights != nil else {
-            return nil
-        }
-        let forms: [ReportContent.Setting.Form?] =
-            allowed.contains(BasisDifference.Kind.size) ? [.frames] : [.frames, .size]
-        return differences(one, other).first { name, here, there in
-            forms.contains(ReportContent.Setting.Form(rawValue: name)) && here != nil
-                && there != nil
-        }.map { "\($0) \($1 ?? "") here, \($2 ?? "") there" }
-    }
-
-    /// Settings of the suite in which two runs differ, with both values.
-    private static func differences(
-        _ one: ReportContent, _ other: ReportContent
-    ) -> [(name: String, here: String?, there: String?)] {
-        let (settings, others) = (one.suite.protocolSettings, other.suite.protocolSettings)
-        return (settings + others).map(\.name).uniqued().map { name in
-            (
-                name, settings.first { $0.name == name }?.value, others.first { $0.name == name }?.value
-            )
-        }.filter { $0.1 != $0.2 }
-    }
-
-    private static func notices(_ one: ReportContent, _ other: ReportContent) -> [String] {
+    private static func notices(_ one: ReportContent, _ other: ReportContent, _ changes: [ProtocolChange])
+        -> [String]
+    {
         let codes = [one.provenance.codeVersion, other.provenance.codeVersion]
-        return differences(one, other).map {
-            "Protocol, \($0): \($1 ?? "none") in one experiment, \($2 ?? "none") in the other."
+        return changes.map {
+            "Protocol, \($0.name): \($0.value ?? "none") in one experiment, \($0.baselineValue ?? "none") in the other."
         } + (codes[0] == codes[1] ? [] : ["The experiments were made by \(codes[0]) and \(codes[1])."])
     }
 
@@ -254,12 +225,8 @@ extension RunComparison {
                 return Gap(metric: id, reason: unavailable.reason)
             }
             let differences = columns.filter { $0.metric.id == id }.flatMap(\.differences)
-            // Values against different references have no blocks in common, so that they cannot be tested even on request.
-            return differences.first {
-                $0.changesQuantity && ($0.kind == .reference || !allowed.contains($0.kind))
-            }.map {
-                Gap(metric: id, reason: reason($0))
-            }
+            let difference = differences.first { $0.preventsTest(despite: allowed) }
+            return difference.map { Gap(metric: id, reason: reason($0)) }
         }
     }
 

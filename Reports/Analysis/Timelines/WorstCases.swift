@@ -70,7 +70,7 @@ struct WorstCases: Sendable {
                 isPair ? content.baseline(preferring: systems.first { $0.id != system.id }?.id) : general
             guard let baseline = (full ?? other).flatMap({ byID[$0] }),
                 baseline.id != system.id,
-                Mismatch.all(system, baseline).isEmpty, baselines[baseline.id] != system.id || isPair
+                ColumnPair.canCompare(system, baseline), baselines[baseline.id] != system.id || isPair
             else { continue }
             // The full model is no case against its own variants.
             if sequence(first: baseline.id, next: { withComponent[$0] }).contains(system.id) { continue }

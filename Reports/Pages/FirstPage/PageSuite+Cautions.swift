@@ -132,7 +132,7 @@ extension PageSuite {
 
         return [
             fact(.format) { lead in
-                content.formatDifference(lead.winner, lead.loser).map {
+                ColumnPair.formatText(lead.winner, lead.loser, in: content).map {
                     "The videos differ (\($0)), which may explain this."
                 }
             },

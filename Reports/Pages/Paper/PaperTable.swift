@@ -327,10 +327,10 @@ struct PaperRow {
         /// What is particular about a row that is not ranked with others.
         var standing: String {
             let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
-            let facts = ([Mismatch.weights.text(of: system)] + settings).joined(separator: ", ")
+            let facts = ([system.weightsText] + settings).joined(separator: ", ")
             // Of a system that is alone in its run, other runs differ in these.
             if run.ranked.isEmpty, system.isReal != true, !settings.isEmpty { return facts }
-            guard let ranking = run.ranking else { return Mismatch.reason(system, unlike: nil) }
+            guard let ranking = run.ranking else { return RankedSystems.reason(toExclude: system, from: nil) }
             return ranking.systems.apart.first { $0.system == system.id }?.reason ?? facts
         }
     }

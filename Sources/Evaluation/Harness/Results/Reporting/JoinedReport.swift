@@ -46,8 +46,8 @@ package struct JoinedReport {
             )
         }
         let names = ReportContent.names(of: rows) { one, other in
-            reports[systems[one].run].scoresAlike(
-                systems[one].place, reports[systems[other].run], systems[other].place)
+            reports[systems[one].run].hasSameBases(
+                systems[one].place, as: systems[other].place, of: reports[systems[other].run])
         }
         for ((run, place), name) in zip(systems, names)
         where reports[run].plan.systems[place].id != name {

@@ -77,14 +77,13 @@ extension StoredRun {
     }
 
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
-    func scoresAlike(_ system: Int, _ other: StoredRun, _ otherSystem: Int) -> Bool {
+    func hasSameBases(_ system: Int, as otherSystem: Int, of other: StoredRun) -> Bool {
         let theirs = Dictionary(grouping: other.units.filter { $0.system == otherSystem }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
         return units.filter { $0.system == system }.allSatisfy { unit in
             guard let twin = theirs[unit.sample]?.first(where: { $0.seed == unit.seed }) else { return true }
             return common.filter { hasValue($0, unit) && other.hasValue($0, twin) }.allSatisfy { metric in
-                let values = other.basis(of: metric, twin).values
-                return basis(of: metric, unit).values.allSatisfy { values[$0.key] ?? $0.value == $0.value }
+                basis(of: metric, unit).agrees(with: other.basis(of: metric, twin))
             }
         }
     }

@@ -134,7 +134,7 @@ extension StoredRun {
                     + "\(plan.suite.settings.text), so their numbers are not comparable with published ones."
             )
         }
-        if let unlike { found.append(unlike) }
+        if let fileFormatsNote { found.append(fileFormatsNote) }
         if let mixture = engines.mixture { found.append(mixture) }
         if let source = plan.promptSource {
             found.append("The manifest has no prompts; its “\(source)” column is used instead.")
@@ -142,8 +142,9 @@ extension StoredRun {
         return found
     }
 
-    /// Rows whose videos have another size, length or pace than those of other rows.
-    private var unlike: String? {
+    /// Lists the size, length and frame rate of each model's files, if they differ. It describes the files before cropping,
+    /// and includes intended differences. No test depends on it: `ColumnPair` decides whether the scores can be compared.
+    private var fileFormatsNote: String? {
         let rows = plan.systems.indices.filter { plan.systems[$0].kind != .reference }.compactMap { row in
             let forms = Set(
                 units.filter { $0.system == row }.compactMap { $0.file.map { SuiteProtocol($0) } })
