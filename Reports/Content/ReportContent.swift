@@ -328,7 +328,7 @@ extension ReportContent {
 
 extension System {
     /// Whether ConsistI2V ran with another sampler than its paper's.
-    package var hasFastSampler: Bool { toggles != nil && generator?.settings["sampler"] != nil }
+    package var hasFastSampler: Bool { paperRow != nil && generator?.settings["sampler"] != nil }
 }
 
 extension [System] {
@@ -350,7 +350,7 @@ extension [System] {
     package var inOrderOfTables: [System] {
         var ordered = inOrderOfLevels(\.self)
         if let index = ordered.firstIndex(where: {
-            $0.isBaseline == true && $0.model == nil && $0.toggles == nil
+            $0.isBaseline == true && $0.model == nil && $0.paperRow == nil
         }) {
             ordered.insert(ordered.remove(at: index), at: 0)
         }
@@ -364,12 +364,12 @@ extension [System] {
     /// The names that tables show. Variants of an ablation are called by what they lack, `w/o FrameInit` beside `ConsistI2V`,
     /// and a control is labelled.
     package var withShortTitles: [System] {
-        let full = filter { $0.toggles == Ablation() }
+        let full = filter { $0.paperRow == Ablation() }
         return map { system in
             var short = system
             if system.isControl == true, !system.title.hasSuffix(" (control)") { short.title += " (control)" }
-            if full.count == 1, let toggles = system.toggles, let label = toggles.label,
-                system.title == toggles.title(of: full[0].title)
+            if full.count == 1, let row = system.paperRow, let label = row.label,
+                system.title == row.title(of: full[0].title)
             {
                 short.title = label
             }

@@ -20,7 +20,7 @@ package struct Factor: Sendable, Hashable {
 
 /// What the systems of a report differ in. Tables, charts and the planned comparisons follow from it.
 ///
-/// It reads what runs have recorded: the model and the settings of each system, its toggles and its grid point.
+/// It reads what runs have recorded: the model and the settings of each system.
 package struct Design: Sendable {
     package struct Variant: Sendable {
         /// Id of the system.
@@ -128,6 +128,12 @@ struct Factorial: Sendable {
 
 /// Collects the model and the levels of each system.
 private struct LevelReading {
+    private struct Entry {
+        /// Position in `variants`.
+        var variant: Int
+        var setting: VariantSetting
+    }
+
     private(set) var variants: [Design.Variant] = []
     private var kinds: [String: Factor.Kind] = [:]
     /// Of the factors, as they were met.
@@ -135,9 +141,16 @@ private struct LevelReading {
 
     init(_ systems: [System]) {
         variants = systems.map { Design.Variant(id: $0.id, model: $0.modelName, levels: [:]) }
-        for (index, system) in systems.enumerated() { readSettings(of: system, at: index) }
-        for group in variants.indices.grouped(by: { variants[$0].model }) {
-            readToggles(of: group.map { (index: $0, system: systems[$0]) })
+        let entries = systems.indices.flatMap { index in
+            systems[index].factorSettings.map { Entry(variant: index, setting: $0) }
+        }
+        for entry in entries where entry.setting.level != nil { add(entry) }
+        // A setting without a level is a factor of the models in which it varies.
+        for ofModel in entries.filter({ $0.setting.level == nil }).grouped(by: { variants[$0.variant].model })
+        {
+            for alike in ofModel.grouped(by: \.setting.name) where Set(alike.map(\.setting.value)).count > 1 {
+                for entry in alike { add(entry) }
+            }
         }
         // Runs that are joined may have the same variant twice. The second is a model of its own.
         var seen: Set<[String: String]> = []
@@ -147,41 +160,13 @@ private struct LevelReading {
         }
     }
 
-    private mutating func set(_ name: String, _ kind: Factor.Kind, to level: String, at index: Int) {
+    private mutating func add(_ entry: Entry) {
+        let setting = entry.setting
+        // A custom model may have an option that is called like the factor of models.
+        let name = setting.name == Factor.modelName ? "model option" : setting.name
+        let kind = setting.kind.flatMap { Factor.Kind(rawValue: $0.rawValue) } ?? .setting
         if kinds.updateValue(kind, forKey: name) == nil { names.append(name) }
-        variants[index].levels[name] = level
-    }
-
-    private mutating func readSettings(of system: System, at index: Int) {
-        if let steps = system.gridPoint?.steps, let stop = system.gridPoint?.stopFrequency {
-            set(VariantSetting.noiseStep, .setting, to: "\(steps)", at: index)
-            set(VariantSetting.stopFrequency, .setting, to: NumberFormat.short(stop), at: index)
-        }
-        for setting in system.settings ?? [] {
-            let isToggle = setting.kind == nil && Ablation.Component(rawValue: setting.name) != nil
-            guard let level = setting.level, !isToggle else { continue }
-            // A custom model may have an option that is called like the factor of models.
-            let name = setting.name == Factor.modelName ? "model option" : setting.name
-            switch setting.kind {
-            case .component: set(name, .component, to: level, at: index)
-            case .checkpoint: set(name, .checkpoint, to: level, at: index)
-            case .setting, nil: set(name, .setting, to: level, at: index)
-            }
-        }
-    }
-
-    /// A toggle is a factor of a model if some of its variants have it and others do not.
-    private mutating func readToggles(of members: [(index: Int, system: System)]) {
-        let toggles = members.map { _, system in
-            system.toggles ?? system.gridPoint.map { Ablation(frameInit: $0.steps != nil) }
-        }
-        for component in Ablation.Component.allCases {
-            let states = toggles.map { $0?[component] }
-            guard states.contains(true), states.contains(false) else { continue }
-            for case (let member, let isOn?) in zip(members, states) {
-                set(component.rawValue, .component, to: Ablation.level(isOn: isOn), at: member.index)
-            }
-        }
+        variants[entry.variant].levels[name] = setting.level ?? setting.value
     }
 
     private func levels(of name: String) -> [String] { variants.compactMap { $0.levels[name] }.uniqued() }
@@ -210,30 +195,6 @@ private struct LevelReading {
             name: Factor.modelName, kind: .model, levels: models.map { Factor.Level(name: $0) })
         return (models.count > 1 && !names.isEmpty ? [model] : []) + settings + components
     }
-}
-
-extension System {
-    /// What its variants have in common.
-    var modelName: String { model ?? (gridPoint == nil ? title : "FrameInit grid") }
-
-    var isCheckpoint: Bool { settings?.contains { $0.kind == .checkpoint } == true }
-
-    /// The components of finished videos. Generated ones have toggles instead.
-    var componentSettings: [VariantSetting] { settings?.filter { $0.kind == .component } ?? [] }
-
-    var hasComponents: Bool { toggles != nil || !componentSettings.isEmpty }
-
-    /// Whether it has components, and all are on.
-    var isFullModel: Bool {
-        guard toggles == nil else { return toggles == Ablation() }
-        return hasComponents && !componentSettings.contains { ComponentLevel.isOff($0.level) }
-    }
-}
-
-extension [System] {
-    var variesToggles: Bool { Set(compactMap(\.toggles)).count > 1 }
-
-    var variesComponents: Bool { variesToggles || contains { !$0.componentSettings.isEmpty } }
 }
 
 extension Design.Variant {

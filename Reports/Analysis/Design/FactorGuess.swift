@@ -16,7 +16,7 @@ package struct FactorGuess {
 
     package init(_ systems: [System]) {
         self.systems = systems
-        readModelsOfToggles()
+        readModelsOfPaperRows()
         readAssignments()
         readCheckpoints()
         readRemovals()
@@ -51,10 +51,10 @@ package struct FactorGuess {
         notes.append("guessed from \(names): \(reading)")
     }
 
-    /// Earlier versions, and programs that build their own reports, state the toggles of a variant but not its model.
-    private mutating func readModelsOfToggles() {
-        let full = systems.first { $0.toggles == Ablation() }?.modelName ?? ""
-        for index in systems.indices where systems[index].model == nil && systems[index].toggles != nil {
+    /// Earlier versions, and programs that build their own reports, state a variant's row of the paper but not its model.
+    private mutating func readModelsOfPaperRows() {
+        let full = systems.first { $0.paperRow == Ablation() }?.modelName ?? ""
+        for index in systems.indices where systems[index].model == nil && systems[index].paperRow != nil {
             let title = systems[index].title
             guard title.contains("w/o") else { continue }
             let name = title.replacing(
@@ -143,7 +143,7 @@ extension FactorGuess {
 
     /// `wo_X` beside `full` is the same model without the component X.
     private mutating func readRemovals() {
-        let finished = models { $0.isFinished && $0.componentSettings.isEmpty }
+        let finished = models { $0.isFinished && !$0.hasComponents }
         let names = finished.map(\.name)
         let shortened = names.withoutCommonEnding
         // In `with_saf` and `wo_saf`, the common end is the component.
@@ -182,7 +182,7 @@ extension FactorGuess {
             prefix + "full", prefix + "full model", prefix + "with" + everything, prefix + "w" + everything,
         ]
         names += prefix.isEmpty ? ["ours full", "ours"] : [prefix, "full"]
-        let ungrouped = models.filter { systems[$0.members[0]].componentSettings.isEmpty }
+        let ungrouped = models.filter { !systems[$0.members[0]].hasComponents }
         for name in names {
             let found = ungrouped.filter { Spelling($0.name) == Spelling(name) }
             if found.count == 1 { return found[0] }
@@ -206,8 +206,9 @@ extension FactorGuess {
         for index in candidates {
             let system = systems[index]
             let title = system.title.lowercased()
-            let isAblated = system.hasComponents && !system.isFullModel
-            guard title.contains("baseline") || title == "base", !isAblated else { continue }
+            guard title.contains("baseline") || title == "base", system.removedComponents.isEmpty else {
+                continue
+            }
             systems[index].isGuessedBaseline = true
             note(
                 "this is the baseline; --baseline names another",
@@ -257,7 +258,7 @@ extension VariantSetting {
 extension System {
     /// Whether its videos came finished. In a report, only the settings tell, because no system has a generator there.
     var isFinished: Bool {
-        guard let settings else { return kind == .imported && toggles == nil && gridPoint == nil }
+        guard let settings else { return kind == .imported && !hasComponents && !isGridPoint }
         return !settings.isEmpty && settings.allSatisfy { $0.origin?.isDescriptive == true }
     }
 }

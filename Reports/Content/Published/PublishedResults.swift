@@ -147,6 +147,8 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     /// Ids of all our suites behind its numbers.
     public var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
 
+    var isAblation: Bool { rows.contains { $0.toggles != nil } }
+
     /// The name of the row over all categories.
     public static let allCategories = "All"
 

@@ -63,9 +63,8 @@ struct TradeOff {
         }
         func name(_ entry: Entry) -> String {
             let levels = factors.indices.compactMap { level(entry, $0)?.replacing(" = ", with: " ") }
-            let absent = entry.system.componentSettings.filter { ComponentLevel.isOff($0.level) }
-            let parts =
-                levels + [entry.system.toggles?.label].compactMap(\.self) + absent.map { "w/o \($0.name)" }
+            let removals = entry.system.removedComponents.map { "w/o \($0)" }.joined(separator: ", ")
+            let parts = levels + (removals.isEmpty ? [] : [entry.system.paperRow?.label ?? removals])
             return levels.isEmpty ? entry.system.title : parts.joined(separator: ", ")
         }
         let colours = entries.map { level($0, 0) ?? $0.system.title }.uniqued()

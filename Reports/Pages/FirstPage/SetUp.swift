@@ -125,9 +125,7 @@ struct SetUp {
     }
 
     private var notes: String {
-        let lacksConditioning = suites.flatMap(\.content.systems).compactMap(\.toggles).contains {
-            !$0.temporalConditioning || !$0.spatialConditioning
-        }
+        let lacksConditioning = suites.flatMap(\.content.systems).contains(where: \.lacksConditioning)
         let all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
         let rest = all.count > Self.mostNotes ? ["The details have \(all.count - Self.mostNotes) more"] : []
         let ablation =

@@ -17,7 +17,7 @@ package struct PaperDocument: Sendable {
 
     package var document: Document {
         let tables = tables
-        let hasAblation = runs.contains { Set($0.content.systems.compactMap(\.toggles)).count > 1 }
+        let hasAblation = runs.contains(where: \.content.systems.variesPaperRows)
         let notes = hasAblation ? runs.compactMap(\.content.suite.ablationNote).uniqued() : []
         let blocks: [Block] =
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
@@ -31,7 +31,7 @@ package struct PaperDocument: Sendable {
         let tables = published.map {
             PaperTable($0, of: results, runs: runs, naming: .section("table-\(number)"))
         }
-        let isAblation = published.contains { $0.rows.contains { $0.toggles != nil } }
+        let isAblation = published.contains(where: \.isAblation)
         let notes =
             runs.flatMap(\.content.notes) + (isAblation ? runs.compactMap(\.content.suite.ablationNote) : [])
         return Document(

@@ -34,7 +34,6 @@ struct PaperTable {
         let isGuest = home.isEmpty && table.suite != nil && table.metric == nil
         self.isGuest = isGuest
         showsPublished = withPublished || !home.isEmpty && !table.suites.isEmpty
-        let isAblation = table.rows.contains { $0.toggles != nil }
         let metrics = table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)
         let hasCosts = !isGuest && table.columns.contains { $0.cost != nil }
         rows = PaperRow.rows(isGuest ? runs : home).filter { row in
@@ -43,7 +42,7 @@ struct PaperTable {
                     || hasCosts && member.cost != nil
             }
                 // Finished videos have no parts that were switched off.
-                && (!isAblation || row.members.contains { $0.system.toggles != nil })
+                && (!table.isAblation || row.members.contains { $0.system.paperRow != nil })
         }
     }
 
@@ -56,9 +55,7 @@ struct PaperTable {
         return "\(subject) on \(data)"
     }
 
-    private var subject: String {
-        table.rows.contains { $0.toggles != nil } ? "Ablation" : "Video quality and consistency"
-    }
+    private var subject: String { table.isAblation ? "Ablation" : "Video quality and consistency" }
 
     private var fileNames: Table.Names {
         let name = "\(table.source == "consisti2v" ? "paper" : table.source)-table-\(table.number)"

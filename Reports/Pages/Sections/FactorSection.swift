@@ -13,7 +13,7 @@ struct FactorNames {
     var symbols: [String: String] = [:]
 
     init(_ systems: [System], _ design: Design) {
-        if systems.count(where: { $0.gridPoint != nil }) > 1 {
+        if systems.count(where: \.isGridPoint) > 1 {
             heading = "FrameInit grid"
             table = Table.Names(latex: "frameinit-grid", csv: "motion-against-consistency")
             caption = "Motion against consistency."
@@ -21,13 +21,13 @@ struct FactorNames {
                 "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and time. "
             noun = "setting"
             symbols = [VariantSetting.noiseStep: "τ", VariantSetting.stopFrequency: "D₀"]
-        } else if systems.variesToggles {
+        } else if systems.variesPaperRows {
             heading = "Ablation"
             table = Table.Names(
                 "ablation", latex: "ablation", csv: "parts-of-the-generator-disabled-one-by-one")
             caption = "Ablation of ConsistI2V's components."
             explanation = "T.Cond and S.Cond: first-frame conditioning in the temporal and spatial layers. "
-        } else if systems.variesComponents {
+        } else if !systems.variedComponents.isEmpty {
             heading = "Ablation"
             table = Table.Names("ablation")
             caption = "Ablation of the model's components."
@@ -49,8 +49,7 @@ package struct LevelColumn {
     /// By the id of the system; missing where the factor does not apply.
     package var texts: [String: String]
 
-    /// The varied settings and components. If any of ConsistI2V's toggles varies, all three are shown.
-    /// The names of checkpoints say their steps.
+    /// The varied settings and components. The names of checkpoints say their steps.
     package static func all(_ systems: [System], _ design: Design) -> [LevelColumn] {
         let names = FactorNames(systems, design)
         let settings = design.variedSettings.filter { $0.kind == .setting }.map { factor in
@@ -58,17 +57,14 @@ package struct LevelColumn {
                 title: names.title(of: factor), isComponent: false,
                 texts: design.variants.reduce(into: [:]) { $0[$1.id] = $1.levels[factor.name] })
         }
-        let toggles = systems.variesToggles ? Ablation.Component.allCases.map(\.rawValue) : []
-        let components = toggles + systems.flatMap(\.componentSettings).map(\.name)
-        return settings + components.uniqued().map { column(ofComponent: $0, systems) }
+        return settings + systems.variedComponents.map { column(ofComponent: $0, systems) }
     }
 
     private static func column(ofComponent name: String, _ systems: [System]) -> LevelColumn {
         var texts: [String: String] = [:]
         for system in systems {
-            let toggle = Ablation.Component(rawValue: name).flatMap { system.toggles?[$0] }
-            let level = system.componentSettings.first { $0.name == name }?.level
-            texts[system.id] = (toggle ?? level.flatMap(ComponentLevel.isOn)).map { $0 ? "✓" : "✗" }
+            guard let component = system.components.first(where: { $0.name == name }) else { continue }
+            texts[system.id] = ComponentLevel.isOff(component.value) ? "✗" : "✓"
         }
         return LevelColumn(title: name, isComponent: true, texts: texts)
     }
@@ -81,7 +77,7 @@ package struct LevelColumn {
 extension ReportSections {
     /// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
     var factors: [Block] {
-        let table = costTable(content.systems.filter { $0.toggles != nil })
+        let table = costTable(content.systems.filter { $0.paperRow != nil })
         let costs = (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
         guard comparesVariants else {
             // Models that have the same components differ in something else; their cost is still worth a table.
@@ -96,11 +92,6 @@ extension ReportSections {
         return [.heading(2, names.heading), .table(variantTable(names))]
             + charts.factors.flatMap(figure)
             + tables.compactMap(\.self).map(Block.table) + comparisonWithPaper + costs
-    }
-
-    /// Whether systems differ in the components of their generator.
-    func isAblation(_ systems: [System]) -> Bool {
-        systems.allSatisfy(\.hasComponents) && systems.variesComponents
     }
 
     /// nil unless a setting or the training step varies.
@@ -125,7 +116,7 @@ extension ReportSections {
 
     private func variantTable(_ names: FactorNames) -> Table {
         let systems = content.systems.filter {
-            $0.toggles != nil || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
+            $0.hasComponents || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
         }
         let levels = LevelColumn.all(content.systems, design)
         let tradeOffs = charts.tradeOffs
@@ -138,9 +129,7 @@ extension ReportSections {
             [Table.Cell(system.title)] + levels.map { $0.cell(system) } + metrics.map { cell($0, system) }
                 + fronts.map { Table.Cell($0.contains(system.id) ? "✓" : "") }
         }
-        let lacksConditioning = systems.compactMap(\.toggles).contains {
-            !$0.temporalConditioning || !$0.spatialConditioning
-        }
+        let lacksConditioning = systems.contains(where: \.lacksConditioning)
         let notes =
             [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
             + rankingNote(systems).map(\.plain)
@@ -154,7 +143,7 @@ extension ReportSections {
             note: note.isEmpty ? [] : [.text(note)])
         table.keyColumns = 1 + levels.count
         table.turnsToFit = true
-        if names.table.name == "ablation", systems.variesToggles {
+        if names.table.name == "ablation", systems.variesPaperRows {
             table.csvAdditions = earlierColumns(of: table, systems, metrics)
         }
         return withMarks(table.explained(nil), systems, metrics)
@@ -186,10 +175,10 @@ extension ReportSections {
     private func earlierColumns(of table: Table, _ systems: [System], _ metrics: [MetricInfo])
         -> Table.CSVAdditions
     {
-        func names(_ title: String, _ toggles: Ablation?) -> [String] {
+        func names(_ title: String, _ row: Ablation?) -> [String] {
             [title]
                 + Ablation.Component.allCases.map { component in
-                    toggles.map { $0[component] ? "✓" : "✗" } ?? NumberFormat.missing
+                    row.map { $0[component] ? "✓" : "✗" } ?? NumberFormat.missing
                 }
         }
         let published = content.published?.table(PublishedResults.TableID.ablation)
@@ -219,7 +208,7 @@ extension ReportSections {
                 "System", "F.I.", "T.Cond.", "S.Cond.", "Seconds per video ↓", "Peak memory, GiB ↓",
                 "U-Net TFLOP ↓",
                 "U-Net TFLOP, paper's count ↓",
-            ], cells: systems.map { names($0.title, $0.toggles) + cost(of: $0).map(\.plain) }, rows: rows)
+            ], cells: systems.map { names($0.title, $0.paperRow) + cost(of: $0).map(\.plain) }, rows: rows)
     }
 
     /// The definitions of some suites have the same sentence.
@@ -369,7 +358,7 @@ extension ReportSections {
         guard systems.contains(where: { system in content.costs.contains { $0.system == system.id } }) else {
             return nil
         }
-        let isAblation = isAblation(systems)
+        let isAblation = systems.isAblation
         return Table(
             isAblation ? Table.Names("costs") : Table.Names("costs", latex: "cost", csv: "cost"),
             "Cost of generation.",

@@ -37,7 +37,7 @@ struct PublishedStep {
     static func all(of table: PublishedTable, _ report: Report) -> [PublishedStep] {
         let content = report.content
         func system(like row: PublishedTable.Row) -> System? {
-            content.systems.first { $0.toggles != nil && $0.toggles == row.toggles }
+            content.systems.first { $0.paperRow != nil && $0.paperRow == row.toggles }
         }
         return zip(table.rows, table.rows.dropFirst()).flatMap { above, below -> [PublishedStep] in
             guard let before = system(like: above), let after = system(like: below) else { return [] }

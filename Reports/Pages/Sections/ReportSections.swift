@@ -43,7 +43,7 @@ final class ReportSections {
                 report.aggregates.group(system: $0.id, metric: metric.id) != nil
             }
         }
-        comparesVariants = report.content.systems.variesComponents || !report.design.variedSettings.isEmpty
+        comparesVariants = !content.systems.variedComponents.isEmpty || !report.design.variedSettings.isEmpty
         titles = Dictionary(report.content.systems.map { ($0.id, $0.title) }) { first, _ in first }
         systemsByID = Dictionary(report.content.systems.map { ($0.id, $0) }) { first, _ in first }
         let scored = Dictionary(

@@ -18,15 +18,15 @@ extension ReportSections {
         let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
         guard !isNamed, let first = systems.first else { return content.title }
         let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
-        if !varied.isEmpty, first.gridPoint == nil {
+        if !varied.isEmpty, !first.isGridPoint {
             let models = design.variants.map(\.model).uniqued()
-            let swept = (varied + (isAblation(systems) ? ["ablation"] : [])).joined(separator: " × ")
+            let swept = (varied + (systems.isAblation ? ["ablation"] : [])).joined(separator: " × ")
             guard models != [System.unnamed] else { return "\(content.title): \(swept)" }
             return
                 "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
         }
-        if isAblation(systems) {
-            let subject = first.toggles == nil ? Phrase.list(design.factors.components) : first.title
+        if systems.isAblation {
+            let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
             return "\(content.title): ablation of \(subject)"
         }
         return content.title + ": "

@@ -210,7 +210,7 @@ extension StoredRun {
         var isOnPapersSuite: Bool {
             PublishedResults.bundled.table(ablation)?.suites.contains(plan.suite.id) == true
         }
-        if plan.systems.count(where: { $0.toggles != nil }) > 1, all || isOnPapersSuite {
+        if plan.systems.count(where: { $0.paperRow != nil }) > 1, all || isOnPapersSuite {
             tables.append(ablation)
         }
         if plan.suite.id == PublishedResults.TableID.vbenchSuite {

@@ -1,0 +1,66 @@
+// ConsistI2V's variants are stored with `toggles` or a `gridPoint`. In this module, only this file reads the two fields.
+// It converts them to settings without storing those in the system, because `report.json` would then list them.
+extension System {
+    /// The settings that may be factors. Those without a level are factors only if they vary within a model.
+    var factorSettings: [VariantSetting] {
+        var grid: [VariantSetting] = []
+        if let steps = gridPoint?.steps, let stop = gridPoint?.stopFrequency.map(NumberFormat.short) {
+            grid.append(VariantSetting(VariantSetting.noiseStep, "\(steps)", level: "\(steps)"))
+            grid.append(VariantSetting(VariantSetting.stopFrequency, stop, level: stop))
+        }
+        // The generator's options repeat the toggles.
+        let recorded = (settings ?? []).filter { setting in
+            setting.level != nil && (setting.kind != nil || Ablation.Component(rawValue: setting.name) == nil)
+        }
+        let switches = toggles ?? gridPoint.map { Ablation(frameInit: $0.steps != nil) }
+        return grid + recorded + (switches?.settings ?? [])
+    }
+
+    /// What an ablation can switch on and off. A grid is not shown as an ablation, so its points have none.
+    var components: [VariantSetting] {
+        (toggles?.settings ?? []) + (settings ?? []).filter { $0.kind == .component }
+    }
+
+    /// The row of the ConsistI2V paper's ablation, for published results and released names; nil for other models.
+    package var paperRow: Ablation? { toggles }
+
+    var isGridPoint: Bool { gridPoint != nil }
+
+    /// What its variants have in common.
+    var modelName: String { model ?? (isGridPoint ? "FrameInit grid" : title) }
+
+    var isCheckpoint: Bool { settings?.contains { $0.kind == .checkpoint } == true }
+
+    var hasComponents: Bool { !components.isEmpty }
+
+    var removedComponents: [String] { components.filter { ComponentLevel.isOff($0.value) }.map(\.name) }
+
+    var isFullModel: Bool { hasComponents && removedComponents.isEmpty }
+
+    /// Whether ConsistI2V ran without conditioning that its weights were trained with.
+    var lacksConditioning: Bool {
+        paperRow?.temporalConditioning == false || paperRow?.spatialConditioning == false
+    }
+}
+
+extension [System] {
+    var variesPaperRows: Bool { Set(compactMap(\.paperRow)).count > 1 }
+
+    /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.
+    var variedComponents: [String] {
+        let ofPaper = variesPaperRows ? Ablation.Component.allCases.map(\.rawValue) : []
+        return (ofPaper + flatMap(\.components).filter { $0.level != nil }.map(\.name)).uniqued()
+    }
+
+    var isAblation: Bool { allSatisfy(\.hasComponents) && !variedComponents.isEmpty }
+}
+
+extension Ablation {
+    fileprivate var settings: [VariantSetting] {
+        Component.allCases.map { component in
+            var setting = VariantSetting(component.rawValue, Self.level(isOn: self[component]))
+            setting.kind = .component
+            return setting
+        }
+    }
+}
