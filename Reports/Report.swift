@@ -121,7 +121,7 @@ public struct Report: Sendable {
     }
 
     /// The whole text of the report after its first page, independent of the output format.
-    public var document: Document { ReportSections(titled).document.marked(content.provenance.suiteStatus) }
+    public var document: Document { DetailsPage(context: ReportContext(self)).document }
 
     /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
     package func document(metrics ids: [String]) -> Document { showing(metrics: ids).document }
@@ -133,13 +133,13 @@ public struct Report: Sendable {
     }
 
     /// The label of the weights and the table of means, for a run that goes on.
-    package var overview: [Block] { ReportSections(titled).overview }
+    package var overview: [Block] { SummarySection(context: ReportContext(self)).overview }
 
     /// Says which models were not scored alike.
     package var unlikeScores: [String] { UnlikeScores.sentences(unlike, among: content.metrics) }
 
     /// The charts that the document refers to.
-    public var charts: [Chart] { ReportSections(titled).charts.all }
+    public var charts: [Chart] { ReportContext(self).charts.all }
 
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
     /// scripts read is written by `VBenchFiles`, which knows where the videos are.

@@ -111,3 +111,11 @@ public enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
         }
     }
 }
+
+extension Block {
+    /// Where a heading is found from within the page: as GitHub names it.
+    static func anchor(_ heading: String) -> String {
+        let kept = heading.lowercased().filter { $0.isLetter || $0.isNumber || "-_ ".contains($0) }
+        return "#" + kept.replacing(" ", with: "-")
+    }
+}

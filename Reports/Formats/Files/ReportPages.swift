@@ -6,17 +6,17 @@ package final class ReportPages {
     /// The animated picture of the first page, as a path below the report's folder.
     package var animationPath: String?
 
-    let sections: ReportSections
-    package private(set) lazy var firstPage = FirstPage(sections)
-    private lazy var details = sections.document.marked(report.content.provenance.suiteStatus)
+    let context: ReportContext
+    package private(set) lazy var firstPage = FirstPage(context)
+    private lazy var details = DetailsPage(context: context).document
     private lazy var chart = firstPage.chart
 
     package init(_ report: Report) {
         self.report = report
-        sections = ReportSections(report.titled)
+        context = ReportContext(report)
     }
 
-    private var charts: [Chart] { sections.charts.all + [chart].compactMap(\.self) }
+    private var charts: [Chart] { context.charts.all + [chart].compactMap(\.self) }
 
     var animation: FirstPage.Animation? {
         guard let animationPath, let videos = firstPage.sideBySide else { return nil }

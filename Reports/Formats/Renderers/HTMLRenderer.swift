@@ -115,16 +115,15 @@ package struct HTMLRenderer: DocumentRenderer {
     /// The videos follow the summary table and its chart; in other documents, the first table. They can fill thousands of
     /// screens, so the worst cases and the drift of long videos come before them.
     private static func galleryPlace(in blocks: [Block]) -> Int {
-        let leading = [ReportSections.worstCasesTitle, ReportSections.driftTitle].map { Block.heading(2, $0) }
+        let leading = [WorstCaseSection.title, DriftSection.title].map { Block.heading(2, $0) }
         if let last = blocks.lastIndex(where: leading.contains) {
             return blocks[(last + 1)...].firstIndex { sectionTitle($0) != nil } ?? blocks.count
         }
-        let start = blocks.firstIndex(of: .heading(2, ReportSections.summaryTitle)) ?? 0
+        let start = blocks.firstIndex(of: .heading(2, SummarySection.title)) ?? 0
         guard var end = blocks[start...].firstIndex(where: { if case .table = $0 { true } else { false } })
         else { return blocks.count }
         end += 1
-        if end < blocks.count, case .table(let table) = blocks[end], table.names == ReportSections.eventsTable
-        {
+        if end < blocks.count, case .table(let table) = blocks[end], table.names == EventSection.tableNames {
             end += 1
         }
         if end < blocks.count, case .figure = blocks[end] { end += 1 }
@@ -153,12 +152,12 @@ package struct HTMLRenderer: DocumentRenderer {
     }
 
     private static func id(_ title: String) -> String {
-        HTMLText.escaped(String(ReportSections.anchor(title).dropFirst()))
+        HTMLText.escaped(String(Block.anchor(title).dropFirst()))
     }
 
     /// Pictures of samples open on demand where the videos themselves are shown.
     private static func foldingPictures(_ blocks: [Block]) -> [Block] {
-        guard let start = blocks.firstIndex(of: .heading(2, ReportSections.samplesTitle)) else {
+        guard let start = blocks.firstIndex(of: .heading(2, SampleSection.title)) else {
             return blocks
         }
         let end = blocks[(start + 1)...].firstIndex {

@@ -115,7 +115,7 @@ struct ChartSet {
         let chart = ExtrapolationChart(
             title: "\(metric.title) and the number of videos",
             subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : "") + label,
-            axisTitle: ReportSections.titleWithUnit(metric), series: series, decimals: metric.decimals)
+            axisTitle: metric.titleWithUnit, series: series, decimals: metric.decimals)
         return Chart(
             path: names.path("extrapolation-" + metric.id), svg: chart.svg, description: chart.description,
             caption: "\(metric.title) of smaller sets"
@@ -141,7 +141,7 @@ struct ChartSet {
             + "videos. The numbers are in the table above."
         let chart = BarChart(
             title: metric.title + " by category", subtitle: "means over videos, bars from zero" + label,
-            axisTitle: ReportSections.titleWithUnit(metric), description: description,
+            axisTitle: metric.titleWithUnit, description: description,
             series: systems.map(\.title), groups: groups)
         return Chart(
             path: names.path("categories-" + metric.id), svg: chart.svg, description: description,

@@ -130,7 +130,7 @@ struct CostTradeOff {
             title: "\(metric.title) against cost",
             subtitle: "line: the best value at each cost" + label,
             horizontalTitle: "\(unit.withCapital) per video",
-            verticalTitle: ReportSections.titleWithUnit(metric),
+            verticalTitle: metric.titleWithUnit,
             description: description, points: points, front: front, colours: roles, shapes: [])
         chart.named = points.indices.filter {
             points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)

@@ -33,7 +33,7 @@ struct DriftChart {
 
         init(_ metric: MetricInfo, _ drifts: [Drift]) {
             let isMotion = metric.id == FrameSeries.motionMetric
-            axisTitle = isMotion ? "Motion (pixel change per frame)" : ReportSections.titleWithUnit(metric)
+            axisTitle = isMotion ? "Motion (pixel change per frame)" : metric.titleWithUnit
             lines = drifts.map { drift in
                 Line(
                     variant: drift.variant,

@@ -92,7 +92,7 @@ struct FactorCurve {
         let points = lines.flatMap(\.points)
         let ends = points.compactMap(\.interval).flatMap { [$0.lowerBound, $0.upperBound] }
         let vertical = plot.drawVerticalAxis(
-            ReportSections.titleWithUnit(metric), covering: points.map(\.value) + ends)
+            metric.titleWithUnit, covering: points.map(\.value) + ends)
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
         func x(_ point: Point) -> Double {
@@ -174,7 +174,7 @@ struct FactorHeatMap {
         let height = rows.levels.count > 16 ? 16.0 : 34.0
         var canvas = SVGCanvas(
             height: Self.top + height * Double(rows.levels.count) + 20,
-            title: title + ReportSections.unit(metric),
+            title: title + metric.unitSuffix,
             subtitle: subtitle, description: description)
         canvas.text(names.title(of: rows), x: Self.left - 10, y: Self.top - 8, anchor: .end, style: "strong")
         canvas.text(names.title(of: columns), x: Self.left, y: Self.top - 28, style: "strong")

@@ -83,8 +83,8 @@ struct TradeOff {
             + Phrase.quoted(front.map { entries[$0].system.title }) + "."
         let chart = ScatterChart(
             title: title, subtitle: "Means over videos; line: best combinations of both" + label,
-            horizontalTitle: motion.title + ReportSections.unit(motion) + " → more motion",
-            verticalTitle: ReportSections.titleWithUnit(consistency), description: description,
+            horizontalTitle: motion.title + motion.unitSuffix + " → more motion",
+            verticalTitle: consistency.titleWithUnit, description: description,
             points: entries.map { entry in
                 .init(
                     name: name(entry), colour: places[0][level(entry, 0) ?? entry.system.title] ?? 0,

@@ -101,7 +101,7 @@ extension RegressionGate {
             let metric = check.metric
             let found = check.assessment
             return [
-                Table.Cell(ReportSections.titleWithUnit(metric)),
+                Table.Cell(metric.titleWithUnit),
                 Table.Cell(
                     NumberFormat.cell(found?.mean, of: metric), weights: [model?.weights, metric.weights]),
                 Table.Cell(

@@ -76,12 +76,12 @@ extension RunComparison {
                 ? nil
                 : table(
                     csv: metric.fileName + "-by-category",
-                    ReportSections.titleWithUnit(metric) + " by category.", "Category",
+                    metric.titleWithUnit + " by category.", "Category",
                     found.map { ($0.category ?? "", $0, metric) })
         }
         let all = metrics.compactMap { metric in
             own.first { $0.metric == metric.id && $0.category == nil }
-                .map { (ReportSections.titleWithUnit(metric), $0, metric) }
+                .map { (metric.titleWithUnit, $0, metric) }
         }
         return [
             .heading(
@@ -153,7 +153,7 @@ extension RunComparison {
             return [.text("\(names): \(rows.reason).")]
         }
         return [.heading(2, "Not compared")] + unpairedModels.map { .paragraph([.text($0)]) }
-            + (rows.isEmpty ? [] : [.list(rows), .paragraph([.text(ReportSections.rankingRule)])])
+            + (rows.isEmpty ? [] : [.list(rows), .paragraph([.text(ReportContext.rankingRule)])])
             + (gaps.isEmpty ? [] : [.list(gaps.map { [.code($0.metric), .text(": \($0.reason).")] })])
     }
 

@@ -40,7 +40,7 @@ struct CategoryResults {
 
     init(_ suite: PageSuite) {
         self.suite = suite
-        let metrics = suite.metrics.filter(suite.sections.videoMetrics.contains)
+        let metrics = suite.metrics.filter(suite.context.videoMetrics.contains)
         columns = metrics.flatMap { metric in suite.changes(in: metric).compactMap { column(metric, $0) } }
         if columns.isEmpty {
             columns = metrics.flatMap { metric in suite.variants.compactMap { column(metric, of: $0) } }
@@ -49,9 +49,9 @@ struct CategoryResults {
         let tests = columns.map(pValues)
         let count = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
         // The page has chosen its metrics among all. A single model has no other tests.
-        let shown = Double(metrics.count) / Double(max(1, suite.sections.videoMetrics.count))
+        let shown = Double(metrics.count) / Double(max(1, suite.context.videoMetrics.count))
         let share =
-            suite.sections.report.ranking?.evidence.shares[.categories] ?? 1
+            suite.context.report.ranking?.evidence.shares[.categories] ?? 1
             / Double(suite.content.suiteCount)
         for index in columns.indices {
             columns[index].pValues = tests[index].mapValues { $0 * count / (share * shown) }
@@ -67,7 +67,7 @@ struct CategoryResults {
     private var isSplitInTwo: Bool { suite.content.suite.categories.count == 2 }
 
     private func column(_ metric: MetricInfo, _ change: PageSuite.Change) -> Column? {
-        let aggregates = suite.sections.aggregates
+        let aggregates = suite.context.aggregates
         guard suite.test(change, metric) != nil else { return nil }
         let paired = PairedScores(
             aggregates.compared(change.variant, metric.id), aggregates.compared(change.baseline, metric.id))
@@ -79,7 +79,7 @@ struct CategoryResults {
     }
 
     private func column(_ metric: MetricInfo, of system: String) -> Column? {
-        let samples = suite.sections.aggregates.compared(system, metric.id).grouped(by: \.video.sample).map {
+        let samples = suite.context.aggregates.compared(system, metric.id).grouped(by: \.video.sample).map {
             Column.Sample(
                 name: $0[0].video.sample, category: $0[0].video.category,
                 value: Summary($0.compactMap(\.value))?.mean ?? 0)

@@ -107,7 +107,7 @@ extension EffectFindings {
         guard suite.labels.isAblation, !others.isEmpty,
             let size = suite.test(effect, leading).map(leading.size)
         else { return nil }
-        let contested = suite.sections.scoredMetrics.filter { metric in
+        let contested = suite.context.scoredMetrics.filter { metric in
             others.compactMap { suite.test($0, metric) }.contains {
                 $0.verdict.isDifference || $0.isTested && metric.size(of: $0) > size
             }
@@ -157,7 +157,7 @@ extension EffectFindings {
     }
 
     private func standing(in metric: MetricInfo, along factor: Factor) -> Standing? {
-        let order = suite.sections.bestFirst(in: metric).filter { suite.level(of: $0, in: factor) != nil }
+        let order = suite.context.bestFirst(in: metric).filter { suite.level(of: $0, in: factor) != nil }
         if let winner = order.first {
             // Another model competes with its best variant.
             let rivals = order.filter(Set(suite.rivals(of: winner, along: factor)).contains).uniqued {
@@ -167,7 +167,7 @@ extension EffectFindings {
             let shown = wins.filter { suite.hasVariant($0.loser) }
 
             // That training got worse again matters more than that its start was bad.
-            let overLast = wins.first { $0.loser == suite.sections.lastCheckpoint }
+            let overLast = wins.first { $0.loser == suite.context.lastCheckpoint }
             let overNext = wins.count == rivals.count && factor.kind == .model ? shown.first : nil
             let overBaseline = wins.first { $0.loser == suite.content.statedBaseline }
             if let quoted = overBaseline ?? overLast ?? overNext ?? shown.last ?? wins.last {
@@ -190,7 +190,7 @@ extension EffectFindings {
         var title =
             "\(winner) is significantly \(lead.test.verdict.words) than \(suite.name(of: lead.loser, along: factor))"
         if standing.isBest { title = "\(winner) is significantly best" }
-        if standing.isBest, lead.loser == suite.sections.lastCheckpoint {
+        if standing.isBest, lead.loser == suite.context.lastCheckpoint {
             title = "\(winner), not the last checkpoint, is significantly best"
         }
 
@@ -217,7 +217,7 @@ extension EffectFindings {
         let close = standing.rivals.filter { !beaten.contains($0) }.map { suite.name(of: $0, along: factor) }
         if !close.isEmpty {
             result.remark =
-                "The lead of \(winner) over \(Phrase.list(close, atMost: 1, of: suite.sections.rowNoun)) is small or may be chance."
+                "The lead of \(winner) over \(Phrase.list(close, atMost: 1, of: suite.context.rowNoun)) is small or may be chance."
         }
         return result
     }
@@ -225,7 +225,7 @@ extension EffectFindings {
     /// In each metric, the largest lead of a rival over a winner.
     private func losses(of winner: String, along factor: Factor) -> [Lead] {
         let contrasts = suite.rivals(of: winner, along: factor).map { VariantContrast($0, against: winner) }
-        let losses = suite.sections.scoredMetrics.filter { $0.direction != .neither }.compactMap { metric in
+        let losses = suite.context.scoredMetrics.filter { $0.direction != .neither }.compactMap { metric in
             contrasts.compactMap { suite.lead(of: $0, in: metric) }.max { $0.size < $1.size }
         }
         return losses.sorted { $0.size > $1.size }

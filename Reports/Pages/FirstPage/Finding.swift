@@ -198,7 +198,7 @@ extension PageSuite {
     }
 
     private var saving: [Finding] {
-        guard let tradeOff = sections.costTradeOff, let cheapest = tradeOff.cheapest,
+        guard let tradeOff = context.costTradeOff, let cheapest = tradeOff.cheapest,
             tradeOff.isClearlyCheaper(cheapest)
         else { return [] }
         let costs = [cheapest, tradeOff.baseline].map { NumberFormat.significant($0.cost) }
@@ -223,7 +223,7 @@ extension PageSuite {
         guard !winners.isEmpty else {
             return [
                 Finding(
-                    kind: .equivalent, title: "Raters clearly prefer no \(sections.noun)",
+                    kind: .equivalent, title: "Raters clearly prefer no \(context.noun)",
                     text: "in a blind study.")
             ]
         }

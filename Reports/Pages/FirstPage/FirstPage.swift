@@ -42,10 +42,10 @@ package struct FirstPage {
 
     private static let wordsBeforeTable = 120
 
-    package init(_ report: Report) { self.init(ReportSections(report.titled)) }
+    package init(_ report: Report) { self.init(ReportContext(report)) }
 
-    init(_ sections: ReportSections) {
-        self.init(title: sections.title, [MainTable.Source(sections: sections)], design: sections.design)
+    init(_ context: ReportContext) {
+        self.init(title: context.title, [MainTable.Source(context: context)], design: context.design)
     }
 
     /// - Parameters:
@@ -157,7 +157,7 @@ package struct FirstPage {
     private func leadingColumn(of suite: Int) -> CategoryResults.Column? {
         let metrics = ranked.filter { $0.suite == table.suites[suite].name }.compactMap(\.metric)
         return categories[suite].leadingColumn(
-            preferring: metrics.first(where: table.suites[suite].sections.videoMetrics.contains))
+            preferring: metrics.first(where: table.suites[suite].context.videoMetrics.contains))
     }
 
     /// nil on the page of a single suite.
@@ -201,7 +201,7 @@ package struct FirstPage {
     /// The total scores of VBench's leaderboards, for the variants of the main table.
     private var totals: [Block] {
         let sentences = table.suites.flatMap { suite -> [[Span]] in
-            let report = suite.sections.report
+            let report = suite.context.report
             var totals = report.shownTotals.map {
                 Total(name: "VBench-I2V", system: $0.system, value: $0.total?.value)
             }
@@ -241,7 +241,7 @@ package struct FirstPage {
 
     /// Of the featured suite, or else of the one with the most metrics of single videos.
     private func categoryBlocks(_ links: Links) -> [Block] {
-        let counts = table.suites.map(\.sections.videoMetrics.count)
+        let counts = table.suites.map(\.context.videoMetrics.count)
         for index in [featured] + counts.indices.sorted(by: { counts[$0] > counts[$1] }) {
             guard let leading = leadingColumn(of: index) else { continue }
             let blocks = categories[index].blocks(
@@ -258,7 +258,7 @@ package struct FirstPage {
             separator: " to ")
         let size =
             suites.count == 1
-            ? suites[0].sections.countPhraseInFull : "\(suites.count) test sets of N = \(samples) samples"
+            ? suites[0].context.countPhraseInFull : "\(suites.count) test sets of N = \(samples) samples"
         let used = suites.flatMap(\.content.usedWeights)
         let kinds = Provenance.warnings.filter(used.contains)
         guard !kinds.isEmpty else { return [.text(size + ".")] }

@@ -6,7 +6,7 @@ package struct MainTable {
     struct Source {
         /// nil on the page of a single suite.
         var name: String?
-        var sections: ReportSections
+        var context: ReportContext
     }
 
     /// One metric of one suite.
@@ -52,33 +52,33 @@ package struct MainTable {
         self.layout = layout
         suites = sources.enumerated().map { index, source in
             PageSuite(
-                source.name, source.sections, metrics: measures.filter { $0.source == index }.map(\.metric),
+                source.name, source.context, metrics: measures.filter { $0.source == index }.map(\.metric),
                 columns: systems, labels: labels)
         }
-        allSystems = Set(sources.flatMap { $0.sections.content.systems.map(\.id) }).count
+        allSystems = Set(sources.flatMap { $0.context.content.systems.map(\.id) }).count
         hasOneVariant = systems.count(where: \.competes) == 1
         untestedMeasures = Set(
             measures.filter { measure in Set(systems.compactMap { mark(measure, $0) }) == [.untested] })
     }
 
     /// With every metric and variant, however wide it gets.
-    package init(whole report: Report) { self.init(whole: ReportSections(report.titled)) }
+    package init(whole report: Report) { self.init(whole: ReportContext(report)) }
 
-    init(whole sections: ReportSections) {
-        let systems = sections.content.systems
+    init(whole context: ReportContext) {
+        let systems = context.content.systems
         self.init(
-            [Source(sections: sections)], sections.content.metrics.map { Measure(source: 0, metric: $0) },
+            [Source(context: context)], context.content.metrics.map { Measure(source: 0, metric: $0) },
             systems,
-            VariantLabels(systems, sections.design), .named)
+            VariantLabels(systems, context.design), .named)
     }
 
     /// - Parameter design: of the systems of all suites.
     init(_ sources: [Source], design: Design) {
-        let all = sources.flatMap(\.sections.content.systems).uniqued(by: \.id)
-        let comparesModels = sources.contains { Set($0.sections.design.variants.map(\.model)).count > 1 }
+        let all = sources.flatMap(\.context.content.systems).uniqued(by: \.id)
+        let comparesModels = sources.contains { Set($0.context.design.variants.map(\.model)).count > 1 }
         let labels = VariantLabels(all, design, comparesModels: comparesModels)
         let candidates = sources.enumerated().map { index, source in
-            source.sections.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
+            source.context.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
         }
         let byPriority = Self.byPriority(candidates, sources)
         func table(measures count: Int, _ layout: Layout) -> MainTable {
@@ -100,7 +100,7 @@ package struct MainTable {
     /// The suites take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
     /// consistency comes from standing still.
     private static func byPriority(_ candidates: [[Measure]], _ sources: [Source]) -> [Measure] {
-        let differing = sources.map(\.sections.differingMetrics)
+        let differing = sources.map(\.context.differingMetrics)
         func inOrder(_ measures: [Measure]) -> [Measure] {
             let parts = Dictionary(grouping: measures) {
                 differing[$0.source].contains($0.metric.id) || $0.metric.id == Weakness.still.measure
@@ -119,8 +119,8 @@ package struct MainTable {
         var others: [String] = []
         for (index, source) in sources.enumerated() {
             let metrics = measures.filter { $0.source == index }.map(\.metric)
-            essential += source.sections.essentialSystems(for: metrics)
-            others += source.sections.variantsByRank(in: metrics)
+            essential += source.context.essentialSystems(for: metrics)
+            others += source.context.variantsByRank(in: metrics)
         }
         let count = min(mostSystems, max(selectedSystems, Set(essential).count))
         let ids = Set((essential + others).uniqued().prefix(count))
@@ -184,26 +184,26 @@ extension MainTable {
     package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
 
     package func group(_ measure: Measure, _ system: System) -> Aggregate? {
-        suites[measure.source].sections.group(system, measure.metric)
+        suites[measure.source].context.group(system, measure.metric)
     }
 
-    package func report(of measure: Measure) -> Report { suites[measure.source].sections.report }
+    package func report(of measure: Measure) -> Report { suites[measure.source].context.report }
 
     /// The mean, in bold if it is the best, and its mark.
     package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
         let suite = suites[measure.source]
         // Nothing is missing where a suite does not run a variant.
-        guard let own = suite.sections.systemsByID[system.id] else { return Table.Cell("") }
-        var cell = suite.sections.cell(measure.metric, own)
+        guard let own = suite.context.systemsByID[system.id] else { return Table.Cell("") }
+        var cell = suite.context.cell(measure.metric, own)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
         cell.remarks.saturation = nil
         cell.remarks.isUntested = false
         if hasOneVariant {
-            cell.remarks.margin = suite.sections.margin(measure.metric, own)
+            cell.remarks.margin = suite.context.margin(measure.metric, own)
         }
         // The page begins with this N.
-        if systems.count == 1, suites.count == 1, cell.remarks.count == suite.sections.videoCounts[own.id] {
+        if systems.count == 1, suites.count == 1, cell.remarks.count == suite.context.videoCounts[own.id] {
             cell.remarks.count = nil
         }
         if !isUntested(measure) { cell.remarks.other = mark(measure, system)?.suffix ?? "" }
@@ -306,11 +306,11 @@ extension MainTable {
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
     package var omitted: String? {
-        let metrics = suites.reduce(0) { $0 + $1.sections.scoredMetrics.count } - measures.count
+        let metrics = suites.reduce(0) { $0 + $1.context.scoredMetrics.count } - measures.count
         let variants = allSystems - systems.count
         let parts = [
             metrics > 0 ? CountText.text(metrics, "more metric") : nil,
-            variants > 0 ? CountText.text(variants, "more \(suites[0].sections.rowNoun)") : nil,
+            variants > 0 ? CountText.text(variants, "more \(suites[0].context.rowNoun)") : nil,
         ].compactMap(\.self)
         guard !parts.isEmpty else { return nil }
         return Phrase.list(parts) + (max(0, metrics) + variants == 1 ? " is" : " are")
@@ -328,7 +328,7 @@ extension MainTable {
     func boldLegend(of table: Table) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
         return [
-            suites[0].sections.report.bold == .ties
+            suites[0].context.report.bold == .ties
                 ? "Bold: best, or not significantly worse." : "Bold: best value."
         ]
     }
@@ -377,7 +377,7 @@ extension MainTable {
 
     private var unranked: [String] {
         let apart = suites.flatMap { suite in
-            let all = suite.variants.count > 1 ? suite.sections.report.ranking?.systems.apart ?? [] : []
+            let all = suite.variants.count > 1 ? suite.context.report.ranking?.systems.apart ?? [] : []
             return all.filter { suite.hasVariant($0.system) }.map {
                 "\(labels[$0.system]) (\($0.reason))"
             }
@@ -409,8 +409,8 @@ extension PageSuite {
             test($0, metric)?.notTested
         }
         return shortfalls.max { $0.needed ?? 0 < $1.needed ?? 0 }?.text
-            ?? (sections.leaders[metric.id]?.undecided == .differentVideos
-                ? "the \(sections.noun)s have different videos"
-                : "these \(sections.noun)s cannot be compared")
+            ?? (context.leaders[metric.id]?.undecided == .differentVideos
+                ? "the \(context.noun)s have different videos"
+                : "these \(context.noun)s cannot be compared")
     }
 }

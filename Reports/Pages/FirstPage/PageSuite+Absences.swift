@@ -19,7 +19,7 @@ extension PageSuite {
         guard let first = identical.first else { return nil }
 
         let ids = first.baselines + identical.filter { $0.baselines == first.baselines }.flatMap(\.variants)
-        let subject = Phrase.list(ids.map { labels[$0] }, atMost: 3, of: sections.rowNoun)
+        let subject = Phrase.list(ids.map { labels[$0] }, atMost: 3, of: context.rowNoun)
         var finding = Finding(
             kind: .identical, title: "\(subject) have identical videos,", text: "so nothing was compared.")
         if factor.kind != .model {
@@ -108,7 +108,7 @@ extension PageSuite {
     private func largestGap(along factors: [Factor]) -> String? {
         var text: String?
         var largest = 1.0
-        let quotable = metrics.filter { !sections.report.isNoise($0) }
+        let quotable = metrics.filter { !context.report.isNoise($0) }
         for factor in factors {
             for pair in pairs(along: factor) where shows(pair) {
                 for metric in quotable {

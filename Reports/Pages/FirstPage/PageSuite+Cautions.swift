@@ -3,7 +3,7 @@ import Statistics
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.
 extension PageSuite {
     func circumstances(beside effects: [Finding]) -> [Finding] {
-        [unfinished, sections.stoppingFinding, unlike(beside: effects), failures, shortage, events]
+        [unfinished, stoppingFinding, unlike(beside: effects), failures, shortage, events]
             .compactMap(\.self)
     }
 
@@ -30,10 +30,38 @@ extension PageSuite {
             kind: .unfinished, title: "Unfinished:", text: "\(fraction(count)) are not scored yet.")
     }
 
+    /// How far a run with a stopping rule has gone.
+    private var stoppingFinding: Finding? {
+        guard let rule = content.stopping, let stopping = EarlyStopping(context.report) else { return nil }
+        guard !rule.pairs.isEmpty else {
+            return Finding(
+                kind: .stopping, title: "Includes an experiment that stopped early.",
+                text: "Its verdicts come from confidence sequences, and published results are left out.")
+        }
+        let metrics = Phrase.list(
+            content.metrics.filter { rule.metrics.contains($0.id) }.map(Phrase.name), atMost: 2, of: "metric")
+        let state = stopping.undecided > 0 ? "Some comparisons are undecided" : "Every comparison is decided"
+        // Unlike the marks, the rule has the default margin.
+        let margin = content.margins == nil ? " The rule's margin is \(Margins().words(for: []))." : ""
+        let text =
+            "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos." + margin
+        guard !content.scores.contains(where: { $0.cause == .plain(.pending) }) else {
+            return Finding(kind: .unfinished, title: "Unfinished.", text: text)
+        }
+        let isEarly = stopping.usedVideos < stopping.totalVideos
+        return Finding(
+            kind: .stopping,
+            title: stopping.undecided > 0 ? "Not decided." : isEarly ? "Stopped early." : "Decided.",
+            text: text,
+            remark: isEarly || stopping.undecided > 0
+                ? "Without --until-decided, the command reuses them and tests the whole set once, which is more sensitive."
+                : "")
+    }
+
     private func unlike(beside effects: [Finding]) -> Finding? {
         let namesFormat = effects.max { $0.size < $1.size }?.claims.contains { $0.kind == .format } == true
         let said: [BasisDifference.Kind] = namesFormat ? [.size, .rate] : []
-        let all = sections.report.unlike.filter { !$0.differences.map(\.kind).allSatisfy(said.contains) }
+        let all = context.report.unlike.filter { !$0.differences.map(\.kind).allSatisfy(said.contains) }
         guard !all.isEmpty else { return nil }
         let kinds = all.flatMap(\.differences).map(\.kind.rawValue).uniqued()
         return Finding(
@@ -68,11 +96,11 @@ extension PageSuite {
     /// Models that lack many samples for another reason than failures.
     private var shortage: Finding? {
         let failed = Set(failedVideos.map(\.system))
-        let short = (sections.report.ranking?.systems.apart ?? []).filter {
+        let short = (context.report.ranking?.systems.apart ?? []).filter {
             $0.isShort && !failed.contains($0.system)
         }
         guard !short.isEmpty, pendingVideos == 0 else { return nil }
-        let listed = Phrase.list(short.map { labels[$0.system] }, atMost: 2, of: sections.noun)
+        let listed = Phrase.list(short.map { labels[$0.system] }, atMost: 2, of: context.noun)
         return Finding(
             kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") many samples",
             text: "and cannot be ranked with the others.")
@@ -81,7 +109,7 @@ extension PageSuite {
     /// Of the models with events, the most affected first.
     var eventCounts: [EventSummary.Count] {
         let models = Set(design.variants.map(\.id))
-        return (sections.report.events?.counts ?? []).filter {
+        return (context.report.events?.counts ?? []).filter {
             models.contains($0.variant) && $0.affected ?? 0 > 0
         }
         .sorted { ($0.affected ?? 0) * $1.inspected > ($1.affected ?? 0) * $0.inspected }
@@ -89,7 +117,7 @@ extension PageSuite {
 
     private var events: Finding? {
         guard let most = eventCounts.first, let affected = most.affected else { return nil }
-        let kinds = (sections.report.events?.found ?? []).filter { $0.video.system == most.variant }
+        let kinds = (context.report.events?.found ?? []).filter { $0.video.system == most.variant }
             .grouped(by: \.kind).sorted { $0.count > $1.count }.map(\.[0].kind.title)
         let isAlone = design.variants.count == 1
         // Among many models, one has a few events by chance.
@@ -101,7 +129,7 @@ extension PageSuite {
                 + "\(affected == 1 ? "looks" : "look") faulty:",
             text: "\(Phrase.list(kinds, atMost: 4, of: "kind")).",
             remark: eventCounts.count > 1
-                ? "Other \(sections.noun)s have such videos, too."
+                ? "Other \(context.noun)s have such videos, too."
                 : "The means include \(affected == 1 ? "it" : "them").")
     }
 }
@@ -110,7 +138,7 @@ extension PageSuite {
 
 extension PageSuite {
     private var dynamicDegree: MetricInfo? {
-        sections.scoredMetrics.first { $0.name == Weakness.still.measure }
+        context.scoredMetrics.first { $0.name == Weakness.still.measure }
     }
 
     /// The facts to print beside some leads, one of each kind.
@@ -176,7 +204,7 @@ extension PageSuite {
     private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {
         guard let control = content.systems.first(where: { $0.isControl == true }),
             let own = mean(control.id, metric),
-            metric.direction != .neither, !sections.report.isNoise(metric)
+            metric.direction != .neither, !context.report.isNoise(metric)
         else { return false }
         let means = variants.compactMap { mean($0, metric) }
         return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }
@@ -194,8 +222,8 @@ extension PageSuite {
     private func unchecked(_ leads: [Lead]) -> Finding? {
         let unmeasured = Weakness.all.filter { weakness in
             leads.contains { weakness.improves($0.metric) }
-                && !sections.scoredMetrics.contains {
-                    weakness.isRuledOut(by: $0) && !sections.report.isNoise($0)
+                && !context.scoredMetrics.contains {
+                    weakness.isRuledOut(by: $0) && !context.report.isNoise($0)
                 }
         }
         guard !unmeasured.isEmpty else { return nil }
@@ -213,7 +241,7 @@ extension PageSuite {
         let won = metrics.filter { isBeatenByControl(variants, in: $0) }
         guard !won.isEmpty else { return nil }
         return Finding(
-            kind: .stillness, title: "A still image scores better than every \(sections.noun)",
+            kind: .stillness, title: "A still image scores better than every \(context.noun)",
             text: "in \(names(won)), so a better value there need not mean better videos.",
             claims: [Claim(kind: .control, metrics: won.map(\.id), variants: variants)])
     }
@@ -221,7 +249,7 @@ extension PageSuite {
     private var slowerThanReal: Finding? {
         guard let metric = dynamicDegree, metrics.contains(metric),
             metrics.contains(where: Weakness.still.improves),
-            let real = systems.first(where: { $0.isReal == true }), let group = sections.group(real, metric),
+            let real = systems.first(where: { $0.isReal == true }), let group = context.group(real, metric),
             let most = design.variants.map(\.id).max(by: { mean($0, metric) ?? 0 < mean($1, metric) ?? 0 }),
             variants.contains(most), let motion = mean(most, metric),
             motion < min(group.summary.mean / 2, group.interval?.lower ?? 0)
@@ -230,7 +258,7 @@ extension PageSuite {
         return Finding(
             kind: .stillness,
             title:
-                "\(isAlone ? "\(labels[most]) moves" : "All \(sections.noun)s move") less than the real clips",
+                "\(isAlone ? "\(labels[most]) moves" : "All \(context.noun)s move") less than the real clips",
             text:
                 "(dynamic degree \(isAlone ? "" : "up to ")\(value(most, metric)) against \(value(real.id, metric))), "
                 + "which flatters consistency.",

@@ -50,7 +50,7 @@ extension PageSuite {
 
     /// In all metrics of the run: those of the page first, each by size.
     func leads(of contrast: VariantContrast) -> [Lead] {
-        let all = sections.scoredMetrics.compactMap { lead(of: contrast, in: $0) }.sorted {
+        let all = context.scoredMetrics.compactMap { lead(of: contrast, in: $0) }.sorted {
             $0.size > $1.size
         }
         return (all.filter { metrics.contains($0.metric) } + all).uniqued(by: \.metric.id)

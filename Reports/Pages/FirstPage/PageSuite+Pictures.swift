@@ -12,12 +12,12 @@ extension PageSuite {
     /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
         let featured = (findings.compactMap(\.metric) + metrics).uniqued().filter {
-            !sections.report.isNoise($0)
+            !context.report.isNoise($0)
         }
         let weights = ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
         let label = (name.map { " · " + $0 } ?? "") + weights
         let ordered = design.variedSettings.filter(\.isOrdered)
-        if let tradeOff = sections.costTradeOff,
+        if let tradeOff = context.costTradeOff,
             findings.first?.kind == .saving || ordered.isEmpty && !labels.isAblation,
             let metric = featured.first(where: tradeOff.metrics.contains)
         {
@@ -25,11 +25,11 @@ extension PageSuite {
         }
         if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first,
             let metric = findings.first(where: { $0.factor == factor })?.metric ?? featured.first,
-            let curve = FactorCurve(metric, over: factor, sections.report, label: label)
+            let curve = FactorCurve(metric, over: factor, context.report, label: label)
         {
             return Chart(path: Self.chartPath, svg: curve.svg, description: curve.description, caption: "")
         }
-        if variants.count == 1, let drift = sections.charts.drifts.first {
+        if variants.count == 1, let drift = context.charts.drifts.first {
             return Chart(path: Self.chartPath, svg: drift.svg, description: "Drift over time", caption: "")
         }
         guard let chart = effectsChart(label) ?? meansChart(featured, label) else { return nil }
@@ -49,12 +49,12 @@ extension PageSuite {
             title: isRemoval
                 ? "Effect of removing each component" : "Difference from \(labels[changes[0].baseline])",
             subtitle:
-                "\(sections.report.confidence) intervals; coloured if better or worse; each row has its own scale"
+                "\(context.report.confidence) intervals; coloured if better or worse; each row has its own scale"
                 + label,
-            rows: rows.map(ReportSections.title), panels: changes.map(title),
+            rows: rows.map(\.titleWithArrow), panels: changes.map(title),
             points: rows.map { metric in
                 changes.map { change in
-                    sections.testWithInterval(change.contrast, metric).map {
+                    context.testWithInterval(change.contrast, metric).map {
                         IntervalChart.Point(
                             metric: metric, value: $0.difference, interval: $0.isTested ? $0.interval : nil,
                             text: NumberFormat.signed($0.difference, of: metric), verdict: $0.verdict)
@@ -67,11 +67,11 @@ extension PageSuite {
         let panels = metrics.filter(featured.prefix(Self.mostPanels).contains)
         guard !panels.isEmpty else { return nil }
         return IntervalChart(
-            title: "Means", subtitle: "with \(sections.report.confidence) confidence intervals" + label,
-            rows: systems.map { labels[$0.id] }, panels: panels.map(ReportSections.title),
+            title: "Means", subtitle: "with \(context.report.confidence) confidence intervals" + label,
+            rows: systems.map { labels[$0.id] }, panels: panels.map(\.titleWithArrow),
             points: systems.map { system in
                 panels.map { metric in
-                    sections.group(system, metric).map {
+                    context.group(system, metric).map {
                         IntervalChart.Point(
                             metric: metric, value: $0.summary.mean, interval: $0.interval,
                             text: value(system.id, metric))
@@ -118,7 +118,7 @@ extension PageSuite {
         let compared: [String?] = [content.baseline(), leading?.change?.baseline, leading?.system]
         var wanted: [String] = compared.compactMap(\.self)
         wanted += available.filter { $0.isReal == true }.map(\.id)
-        if let last = sections.lastCheckpoint { wanted.append(last) }
+        if let last = context.lastCheckpoint { wanted.append(last) }
         if let leading { wanted += changes(in: leading.metric).map(\.variant) }
         wanted += available.map(\.id)
         let columns = available.map(\.id).filter(
@@ -151,7 +151,7 @@ extension PageSuite {
         }
         return SideBySide(
             columns: columns.map { labels[$0] }, rows: rows, remark: remark,
-            caption: caption ?? "\(CountText.text(rows.count, "sample")) of every \(sections.noun).")
+            caption: caption ?? "\(CountText.text(rows.count, "sample")) of every \(context.noun).")
     }
 
     /// Videos with events, then others from the worst to the best.

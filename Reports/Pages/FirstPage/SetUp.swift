@@ -69,7 +69,7 @@ struct SetUp {
             let reason =
                 suite.content.failureGroups.first.map { " (\(Phrase.start(of: $0.reason, words: 45)))" } ?? ""
             let failed = suite.failedVideos.count
-            let stopping = EarlyStopping(suite.sections.report)
+            let stopping = EarlyStopping(suite.context.report)
             return [
                 failed > 0 ? "\(suite.fraction(failed)) failed\(place(suite))\(reason)" : nil,
                 suite.pendingVideos > 0
@@ -78,7 +78,7 @@ struct SetUp {
             ].compactMap(\.self)
         }
         let absent = suites.flatMap { suite in
-            suite.content.metrics.filter { !suite.sections.scoredMetrics.contains($0) }
+            suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
         }
         let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
         let forms = suites.flatMap(\.content.videoForms).uniqued()
@@ -91,7 +91,7 @@ struct SetUp {
         let entries = suites.flatMap { suite -> [String] in
             let counts = suite.eventCounts
             let videos =
-                suite.sections.report.eventNotices.first { $0.system == counts.first?.variant }?.videos ?? ""
+                suite.context.report.eventNotices.first { $0.system == counts.first?.variant }?.videos ?? ""
             let texts = counts.prefix(Self.mostNotes).map { count in
                 let owner = suite.design.variants.count > 1 ? " of \(suite.labels[count.variant])" : ""
                 return
@@ -101,7 +101,7 @@ struct SetUp {
             return texts
                 + (counts.count > Self.mostNotes
                     ? [
-                        "\(CountText.text(counts.count - Self.mostNotes, "more \(suite.sections.noun)")) in the details"
+                        "\(CountText.text(counts.count - Self.mostNotes, "more \(suite.context.noun)")) in the details"
                     ] : [])
         }
         return listed(entries)
@@ -110,7 +110,7 @@ struct SetUp {
     private var costs: String {
         listed(
             suites.compactMap { suite in
-                suite.sections.costTradeOff.map { $0.summary { suite.labels[$0.id] } + place(suite) }
+                suite.context.costTradeOff.map { $0.summary { suite.labels[$0.id] } + place(suite) }
             })
     }
 

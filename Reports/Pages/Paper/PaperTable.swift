@@ -194,7 +194,7 @@ extension PaperTable {
         let start =
             apart.count == measured.count
             ? "Your models are not ranked: " : "Not ranked with your other models: "
-        return [.text(start + listed + ". " + ReportSections.rankingRule)]
+        return [.text(start + listed + ". " + ReportContext.rankingRule)]
     }
 
     private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
@@ -214,7 +214,7 @@ extension PaperTable {
 
     private func published(_ row: PublishedTable.Row) -> [Table.Cell] {
         let source = row.source.flatMap { id in results.sources.first { $0.id == id }?.reference }
-        let title = ReportSections.published(row.name) + (source.map { " (\($0))" } ?? "")
+        let title = PublishedSection.published(row.name) + (source.map { " (\($0))" } ?? "")
         return [Table.Cell(title)] + table.columns.map { published($0, row) }
     }
 
@@ -248,7 +248,7 @@ extension PaperTable {
             fileNames, title: [.strong(title + ".")],
             explanation: explanation(found, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
-                + Table.numbers(table.columns.map { ReportSections.published($0.title) }),
+                + Table.numbers(table.columns.map { PublishedSection.published($0.title) }),
             rows: zip(names, found).map { name, found in
                 let row = table.rows.first { $0.category == name }
                 return [Table.Cell(name ?? PublishedTable.allCategories)]

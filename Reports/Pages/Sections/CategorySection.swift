@@ -1,8 +1,12 @@
-extension ReportSections {
-    /// Category × metric for each model, then category × model and a chart for each metric.
-    var categories: [Block] {
+/// Category × metric for each model, then category × model and a chart for each metric.
+struct CategorySection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         guard !videoMetrics.isEmpty, content.suite.categories.count > 1 else { return [] }
-        let systems = content.systems.filter { system in videoMetrics.contains { group(system, $0) != nil } }
+        let systems = content.systems.filter { system in
+            videoMetrics.contains { context.group(system, $0) != nil }
+        }
         let bySystem = systems.map { system -> Block in
             var table = categoryTable(of: system)
             if system == systems.last { table.note = distributionMetricsNote }
@@ -19,10 +23,10 @@ extension ReportSections {
         var table = Table(
             Table.Names("categories"), title: [.strong(system.title), " by category."],
             explanation: [" N: samples. “All” is the mean over all videos."],
-            columns: Table.texts("Category") + Table.numbers("N") + videoMetrics.map(Self.heading),
+            columns: Table.texts("Category") + Table.numbers("N") + videoMetrics.map(\.tableColumn),
             rows: categoryRows { category in
                 videoMetrics.map { metric in
-                    var cell = cell(metric, system, category: category)
+                    var cell = context.cell(metric, system, category: category)
                     // These marks compare models, and this table has only one.
                     cell.emphasis = .none
                     cell.remarks.saturation = nil
@@ -36,11 +40,16 @@ extension ReportSections {
     private func categoryTable(of metric: MetricInfo) -> Table {
         var table = Table(
             .init("categories-\(metric.id)", latex: metric.title, csv: metric.fileName),
-            title: [Self.name(metric), " by category."],
-            explanation: [.text(" “All” is the mean over videos. \(countPhrase).")],
+            title: [
+                metric.noteLink.map { .link(metric.titleWithUnit, to: $0) } ?? .strong(metric.titleWithUnit),
+                " by category.",
+            ],
+            explanation: [.text(" “All” is the mean over videos. \(context.countPhrase).")],
             columns: Table.texts("Category") + Table.numbers(["Samples"] + content.systems.map(\.title)),
-            rows: categoryRows { category in content.systems.map { cell(metric, $0, category: category) } },
-            note: rankingNote())
+            rows: categoryRows { category in
+                content.systems.map { context.cell(metric, $0, category: category) }
+            },
+            note: context.rankingNote())
         table.keyColumns = 2
         return table.explained(report.bold)
     }

@@ -1,41 +1,19 @@
 import Statistics
 
-extension ReportSections {
+/// Whether systems differ: one column for each pair, one row for each metric.
+struct ComparisonSection: ReportSection {
+    let context: ReportContext
+
     /// Most pairs of systems that get a column each, planned or not; `report.json` has all.
     private static let printedPlannedPairs = 48
     private static let printedPairs = 10
 
-    /// Chooses the test that a cell shows, given the one of ``Comparisons``.
-    typealias Judge = (Assessment, VariantContrast, MetricInfo) -> Assessment
-
-    /// A table with the verdicts of the first page. Programs read its CSV file, which keeps those of ``Comparisons``.
-    func tested(_ make: (Judge) -> Table?) -> Table? {
-        var table = make(withPageVerdict)
-        table?.csvRows = make { own, _, _ in own }?.rows
-        return table
+    var blocks: [Block] {
+        context.tested(differenceTable).map { [.heading(2, "Differences between \(noun)s"), .table($0)] }
+            ?? []
     }
 
-    /// The page's test of a pair, with the uncorrected interval that charts and tables show.
-    func testWithInterval(_ pair: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        let own = comparisons.assessment(of: pair.variants[0], against: pair.baselines[0], in: metric.id)
-        return own.map { withPageVerdict($0, pair, metric) } ?? report.test(pair, metric)
-    }
-
-    private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
-        -> Assessment
-    {
-        guard var test = report.test(contrast, metric) else { return own }
-        test.interval = test.interval ?? own.interval
-        test.differences = own.differences
-        return test
-    }
-
-    /// Whether systems differ: one column for each pair, one row for each metric.
-    var differences: [Block] {
-        tested(differenceTable).map { [.heading(2, "Differences between \(noun)s"), .table($0)] } ?? []
-    }
-
-    private func differenceTable(_ judge: Judge) -> Table? {
+    private func differenceTable(_ judge: ReportContext.Judge) -> Table? {
         let pairs = shownPairs
         func assessments(_ metric: MetricInfo) -> [Assessment?] {
             pairs.map { pair in
@@ -69,9 +47,9 @@ extension ReportSections {
             Table.texts("Metric")
                 + Table.numbers(pairs.map { "\(letter($0.system)) − \(letter($0.baseline))" }),
             metrics.map { metric in
-                [Table.Cell(Self.titleWithUnit(metric))]
+                [Table.Cell(metric.titleWithUnit)]
                     + zip(pairs, assessments(metric)).map { cell($1, of: metric, $0) }
-            }, note: rankingNote(compared, explainsScope: true)
+            }, note: context.rankingNote(compared, explainsScope: true)
         ).explained(nil)
         // Earlier versions had every pair in the CSV file, or all against the first row if there were many.
         let all = comparisons.pairs
@@ -116,29 +94,8 @@ extension ReportSections {
     {
         guard let assessment else { return Table.Cell(NumberFormat.missing) }
         let chance = assessment.adjustedPValue.flatMap { assessment.isTested ? NumberFormat.chance($0) : nil }
-        return differenceCell(
+        return context.differenceCell(
             assessment, of: metric, between: [pair.system, pair.baseline],
             remark: " \(assessment.words)" + (chance.map { ", \($0)" } ?? ""))
-    }
-
-    /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
-    func differenceCell(
-        _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
-    )
-        -> Table.Cell
-    {
-        let signed = NumberFormat.signed(assessment.difference, of: metric)
-        var cell = Table.Cell(
-            [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
-            weights: weights(of: systems, metric))
-        if assessment.isTested, let interval = assessment.interval {
-            cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)
-        }
-        return cell
-    }
-
-    /// The weights behind the values of some systems in a metric.
-    func weights(of systems: [String], _ metric: MetricInfo) -> [Provenance?] {
-        content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights]
     }
 }

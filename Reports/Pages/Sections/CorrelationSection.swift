@@ -1,8 +1,10 @@
 import Statistics
 
-extension ReportSections {
-    /// Whether metrics say the same about videos: a matrix of all pairs.
-    var correlations: [Block] {
+/// Whether metrics say the same about videos: a matrix of all pairs.
+struct CorrelationSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let found = report.correlations
         guard !found.isEmpty else { return [] }
         let metrics = content.metrics.filter { metric in
@@ -46,12 +48,16 @@ extension ReportSections {
                 ).explained(nil)),
         ]
     }
+}
 
-    /// Whether values differ because samples differ or because seeds do.
-    var seedScatter: [Block] {
+/// Whether values differ because samples differ or because seeds do.
+struct VarianceSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let rows = report.seedScatter.compactMap { scatter -> [Table.Cell]? in
             guard let metric = content.metrics.first(where: { $0.id == scatter.metric }),
-                let system = content.systems.first(where: { $0.id == scatter.system })
+                let system = context.systemsByID[scatter.system]
             else { return nil }
             func deviation(_ value: Double) -> Table.Cell {
                 Table.Cell(
@@ -60,7 +66,7 @@ extension ReportSections {
             }
             let split = scatter.split
             return [
-                Table.Cell(Self.titleWithUnit(metric)), Table.Cell(system.title), "\(split.samples)",
+                Table.Cell(metric.titleWithUnit), Table.Cell(system.title), "\(split.samples)",
                 "\(scatter.seeds)", deviation(split.betweenSamples.squareRoot()),
                 deviation(split.withinSamples.squareRoot()),
                 Table.Cell(NumberFormat.fixed(split.sampleShare, decimals: 0, scale: 100)),
@@ -78,7 +84,7 @@ extension ReportSections {
                     "Standard deviations between samples and between seeds (one-way random-effects analysis of "
                         + "variance), the percentage of the variance between samples, and how much the mean would change "
                         + "with other seeds.",
-                    Table.texts("Metric") + [systemColumn]
+                    Table.texts("Metric") + [context.systemColumn]
                         + Table.numbers(
                             "Samples", "Seeds", "Between samples", "Between seeds", "Samples' share, %",
                             "Mean, by seeds"), rows

@@ -1,20 +1,20 @@
 import Statistics
 
-extension ReportSections {
-    var curveFigures: [Block] {
+struct CurveSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         charts.curves.isEmpty ? [] : [.heading(2, "Frame by frame")] + charts.curves.flatMap(figure)
     }
+}
 
-    func figure(_ chart: Chart?) -> [Block] {
-        guard let chart else { return [] }
-        let caption: [Span] = chart.caption.isEmpty ? [] : [.text(chart.caption)]
-        return [.figure(path: chart.path, alternative: chart.description, caption: caption)]
-    }
+/// Contact sheets, and which of their rows were made with which weights.
+struct SampleSection: ReportSection {
+    let context: ReportContext
 
-    static let samplesTitle = "Samples"
+    static let title = "Samples"
 
-    /// Contact sheets, and which of their rows were made with which weights.
-    var samples: [Block] {
+    var blocks: [Block] {
         guard !content.pictures.isEmpty else { return [] }
         let weights = Provenance.warnings.compactMap { weights -> String? in
             let titles = content.systems.filter { $0.weights == weights }.map(\.title)
@@ -22,15 +22,19 @@ extension ReportSections {
             return titles.isEmpty || titles.count == content.systems.count(where: \.competes)
                 ? nil : "Made with \(weights.words): \(Phrase.quoted(titles))."
         }
-        return [.heading(2, Self.samplesTitle)]
+        return [.heading(2, Self.title)]
             + content.pictures.map { picture in
                 .figure(
                     path: picture.path, alternative: picture.title,
                     caption: [.strong(picture.title + "."), .text(" " + picture.caption)])
             } + (weights.isEmpty ? [] : [.paragraph([.text(weights.joined(separator: " "))])])
     }
+}
 
-    var distributions: [Block] {
+struct DistributionSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let metrics = content.metrics.filter { metric in content.setValues.contains { $0.metric == metric.id }
         }
         guard !metrics.isEmpty else { return [] }
@@ -60,16 +64,16 @@ extension ReportSections {
         }
         let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
             .compactMap { $0?.explanation }.uniqued()
-        let notes = (rankingNote().map(\.plain) + reasons).filter { !$0.isEmpty }
+        let notes = (context.rankingNote().map(\.plain) + reasons).filter { !$0.isEmpty }
         let table = Table(
             .init("distribution-metrics", latex: metric.title, csv: metric.fileName),
-            title: [.strong(Self.titleWithUnit(metric)), .text(" per \(noun).")],
+            title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
             explanation: [" N: videos, with feature vectors in brackets."],
-            columns: [systemColumn]
+            columns: [context.systemColumn]
                 + Table.numbers("Value", "Standard error", "Bias-corrected", "N → ∞", "N", "Reference N"),
             rows: found.map { system, value in
                 return [
-                    Table.Cell(system.title), cellWithInterval(metric, system),
+                    Table.Cell(system.title), context.cellWithInterval(metric, system),
                     Table.Cell(text(value.standardError)),
                     Table.Cell(text(value.biasCorrected)),
                     Table.Cell(text(value.limit)),
@@ -91,12 +95,16 @@ extension ReportSections {
             return .paragraph([.strong("Note."), .text(" \(subjects): \(alike[0].matter)")])
         }
     }
+}
+
+/// One row for each video, when there are few.
+struct VideoSection: ReportSection {
+    let context: ReportContext
 
     /// Most videos for which single scores are printed; beyond it `scores.csv` has them.
     private static let printedVideos = 48
 
-    /// One row for each video, when there are few.
-    var videos: [Block] {
+    var blocks: [Block] {
         let categories = content.suite.categories.map(\.name)
         let systems = content.systems.map(\.id)
         func place(_ key: ReportContent.VideoKey) -> (Int, String, Int, UInt64) {
@@ -119,20 +127,20 @@ extension ReportSections {
                     let score = content.scores.first { $0.video == key && $0.metric == metric.id }
                     guard let value = score?.value else { return Table.Cell(NumberFormat.missing) }
                     let text = NumberFormat.cell(value, of: metric, decimals: report.videoDecimals[metric.id])
-                    var cell = number(text, metric, system)
+                    var cell = context.number(text, metric, system)
                     let sample = content.source(of: system, metric)?.samples?[key.sample] ?? key.sample
-                    cell.address = address(
+                    cell.address = context.address(
                         "videos", system, metric, "/\(sample)" + (key.seed.map { "/\($0)" } ?? ""))
                     return cell
                 }
         }
         let keyColumns =
-            Table.texts("Sample", "Category") + (systems.count > 1 ? [systemColumn] : [])
+            Table.texts("Sample", "Category") + (systems.count > 1 ? [context.systemColumn] : [])
             + (hasSeeds ? Table.numbers("Seed") : [])
         var table = Table(
             .init("videos", latex: "video-by-video", csv: "scores-of-single-videos"),
             "Scores of single videos.",
-            "", keyColumns + scoredMetrics.map(Self.heading), rows)
+            "", keyColumns + scoredMetrics.map(\.tableColumn), rows)
         table.keyColumns = keyColumns.count
         return [.heading(2, "Video by video"), .table(table.explained(nil))]
     }

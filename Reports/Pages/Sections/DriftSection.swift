@@ -1,7 +1,9 @@
 import Statistics
 
-extension ReportSections {
-    static let driftTitle = "Drift over time"
+struct DriftSection: ReportSection {
+    let context: ReportContext
+
+    static let title = "Drift over time"
 
     /// Whether drift is a main result. For clips of a few seconds it is a detail.
     var hasLongVideos: Bool {
@@ -9,7 +11,7 @@ extension ReportSections {
         return 2 * timelines.count { $0.seconds >= 3.5 } > timelines.count
     }
 
-    var drift: [Block] {
+    var blocks: [Block] {
         let measures = (report.frameMeasures + [.motion]).filter { measure in
             let id = measure.metric.id
             return report.drifts.contains { $0.metric == id }
@@ -21,20 +23,20 @@ extension ReportSections {
             "Start and end are means over the first and the last 15 % of a video's frames. Change is end minus start, and "
                 + "contrast the mean of each video's absolute change (FramePack). A frozen video does not drift, so compare the "
                 + "motion, too: the mean change of 8-bit pixel values from frame to frame.",
-            [systemColumn] + Table.numbers("N", "Start", "End", "Change", "Contrast"), [])
+            [context.systemColumn] + Table.numbers("N", "Start", "End", "Change", "Contrast"), [])
         for measure in measures {
             table.groupStarts.append(table.rows.count)
             let empty = [Table.Cell](repeating: "", count: table.columns.count - 1)
-            table.rows.append([Table.Cell([.strong(Self.titleWithUnit(measure.metric))])] + empty)
+            table.rows.append([Table.Cell([.strong(measure.metric.titleWithUnit)])] + empty)
             table.rows += report.drifts.filter { $0.metric == measure.metric.id }.map {
                 row($0, measure.metric)
             }
         }
-        return [.heading(2, Self.driftTitle), .table(table.explained(nil))] + charts.drifts.flatMap(figure)
+        return [.heading(2, Self.title), .table(table.explained(nil))] + charts.drifts.flatMap(figure)
     }
 
     private func row(_ drift: Drift, _ metric: MetricInfo) -> [Table.Cell] {
-        let weights = [content.systems.first { $0.id == drift.variant }?.weights, metric.weights]
+        let weights = [context.systemsByID[drift.variant]?.weights, metric.weights]
         func cell(_ text: String, _ estimate: Drift.Estimate? = nil) -> Table.Cell {
             var cell = Table.Cell(text, weights: weights)
             if let estimate, let interval = estimate.interval {

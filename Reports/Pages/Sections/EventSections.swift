@@ -1,16 +1,15 @@
-// Which video and which frame: events, and the worst cases.
-extension ReportSections {
-    static let worstCasesTitle = "Worst cases"
-    static let eventsTable = Table.Names("events")
+/// What was found in the pixels. It follows the summary table.
+struct EventSection: ReportSection {
+    let context: ReportContext
 
-    /// The first videos with events, by model.
-    var eventNotices: [Block] {
+    static let tableNames = Table.Names("events")
+
+    var blocks: [Block] {
         let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }
-        return items.isEmpty ? [] : [.list(items)]
+        return counts + (items.isEmpty ? [] : [.list(items)])
     }
 
-    /// Goes under the summary table.
-    var eventCounts: [Block] {
+    var counts: [Block] {
         guard let events = report.events else { return [] }
         guard events.counts.contains(where: { $0.inspected > 0 }) else {
             return [.paragraph([.text(events.gap ?? "")])]
@@ -26,16 +25,22 @@ extension ReportSections {
         }
         let titles = kinds.map(\.title.withCapital)
         let table = Table(
-            Self.eventsTable, title: [.strong("Events.")],
+            Self.tableNames, title: [.strong("Events.")],
             explanation: [
                 " Found in the pixels; they change no score. ", .code(EventSummary.fileName),
                 " lists them, with frames counted from 0.",
-            ], columns: [systemColumn] + Table.numbers(["Videos with events"] + titles), rows: rows,
+            ], columns: [context.systemColumn] + Table.numbers(["Videos with events"] + titles), rows: rows,
             note: events.gap.map { [.text($0)] } ?? [])
         return [.table(table)]
     }
+}
 
-    var worstCases: [Block] {
+struct WorstCaseSection: ReportSection {
+    let context: ReportContext
+
+    static let title = "Worst cases"
+
+    var blocks: [Block] {
         let cases = report.worstCases.cases
         guard !cases.isEmpty else { return [] }
         let hasLosses = cases.contains { $0.loss != nil }
@@ -54,22 +59,22 @@ extension ReportSections {
             hasLosses
                 ? "Each is listed with the metric in which it lost most, measured in that metric's standard deviations. "
                     + "Other videos with events follow." : "",
-            [systemColumn] + Table.texts("Video") + (hasLosses ? lossColumns : [])
+            [context.systemColumn] + Table.texts("Video") + (hasLosses ? lossColumns : [])
                 + Table.numbers("Worst frame")
                 + Table.texts("Events"), rows)
         table.keyColumns = 2
-        return [.heading(2, Self.worstCasesTitle), .table(table.explained(nil))]
+        return [.heading(2, Self.title), .table(table.explained(nil))]
             + cases.compactMap(figure(of:))
     }
 
     private func lossCells(_ worst: WorstCase) -> [Table.Cell] {
         guard let loss = worst.loss, var metric = content.metrics.first(where: { $0.id == loss.metric }),
-            let system = content.systems.first(where: { $0.id == worst.video.system })
+            let system = context.systemsByID[worst.video.system]
         else { return [Table.Cell](repeating: Table.Cell(NumberFormat.missing), count: 3) }
         metric.decimals = report.videoDecimals[metric.id] ?? metric.decimals
         let difference = NumberFormat.signed(loss.value - loss.baselineValue, of: metric)
         return [
-            Table.Cell(content.title(of: loss.baseline)), Table.Cell(Self.titleWithUnit(metric)),
+            Table.Cell(content.title(of: loss.baseline)), Table.Cell(metric.titleWithUnit),
             Table.Cell(difference, weights: [system.weights, metric.weights]),
         ]
     }

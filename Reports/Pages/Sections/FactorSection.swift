@@ -74,20 +74,22 @@ package struct LevelColumn {
     func cell(_ system: System) -> Table.Cell { Table.Cell(texts[system.id] ?? NumberFormat.missing) }
 }
 
-extension ReportSections {
-    /// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
-    var factors: [Block] {
-        let table = costTable(content.systems.filter { $0.paperRow != nil })
-        let costs = (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
-        guard comparesVariants else {
+/// The variants with their levels and values, the verdicts of the planned comparisons, the charts, and the costs.
+struct FactorSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
+        let costs = CostSection(context: context).blocks
+        guard context.comparesVariants else {
             // Models that have the same components differ in something else; their cost is still worth a table.
             return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
         }
         let names = FactorNames(content.systems, design)
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
-            bestTable(names), tested { contrastTable(steps.filter { $0.component == nil }, $0) },
-            tested { contrastTable(steps.filter { $0.component != nil }, $0) }, tested(effectTable),
+            bestTable(names), context.tested { contrastTable(steps.filter { $0.component == nil }, $0) },
+            context.tested { contrastTable(steps.filter { $0.component != nil }, $0) },
+            context.tested(effectTable),
         ]
         return [.heading(2, names.heading), .table(variantTable(names))]
             + charts.factors.flatMap(figure)
@@ -97,14 +99,14 @@ extension ReportSections {
     /// nil unless a setting or the training step varies.
     private func bestTable(_ names: FactorNames) -> Table? {
         let rows = scoredMetrics.compactMap { metric -> [Table.Cell]? in
-            let order = bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
+            let order = context.bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
             guard order.count > 1, !design.variedSettings.isEmpty else { return nil }
             let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }
             let isTested = tests.allSatisfy { $0?.isTested == true }
             let close = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
             let others = content.systems.filter { close.contains($0.id) }.map(\.title)
             let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
-            return [Self.title(metric), content.title(of: order[0]), isTested ? tied : "not tested"].map {
+            return [metric.titleWithArrow, content.title(of: order[0]), isTested ? tied : "not tested"].map {
                 Table.Cell($0)
             }
         }
@@ -126,19 +128,20 @@ extension ReportSections {
         let metrics = (motion + scoredMetrics).uniqued(by: \.id)
         let fronts = tradeOffs.map(\.systemsOnFront)
         let rows = systems.map { system in
-            [Table.Cell(system.title)] + levels.map { $0.cell(system) } + metrics.map { cell($0, system) }
+            [Table.Cell(system.title)] + levels.map { $0.cell(system) }
+                + metrics.map { context.cell($0, system) }
                 + fronts.map { Table.Cell($0.contains(system.id) ? "✓" : "") }
         }
         let lacksConditioning = systems.contains(where: \.lacksConditioning)
         let notes =
             [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
-            + rankingNote(systems).map(\.plain)
+            + context.rankingNote(systems).map(\.plain)
         let note = notes.compactMap(\.self).joined(separator: " ")
         let front = "Front: no other \(names.noun) has both more motion and more consistency. "
         var table = Table(
             names.table, names.caption,
-            "\(names.explanation)\(fronts.isEmpty ? "" : front)\(countPhraseInFull).",
-            Table.texts(names.noun.withCapital) + levels.map(\.column) + metrics.map(Self.heading)
+            "\(names.explanation)\(fronts.isEmpty ? "" : front)\(context.countPhraseInFull).",
+            Table.texts(names.noun.withCapital) + levels.map(\.column) + metrics.map(\.tableColumn)
                 + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows,
             note: note.isEmpty ? [] : [.text(note)])
         table.keyColumns = 1 + levels.count
@@ -151,7 +154,7 @@ extension ReportSections {
 
     /// Gives the cells of the variants' table the marks of the first page.
     private func withMarks(_ plain: Table, _ systems: [System], _ metrics: [MetricInfo]) -> Table {
-        let main = MainTable(whole: self)
+        let main = MainTable(whole: context)
         // The table's note names the others.
         let tested = main.measures.filter { !main.isUntested($0) }
         var table = plain
@@ -192,7 +195,7 @@ extension ReportSections {
                 }
                 return NumberFormat.fixed(value, decimals: column.decimals ?? 2) + unit
             }
-            let keys = names(Self.published(row.name), row.toggles)
+            let keys = names(PublishedSection.published(row.name), row.toggles)
             var cells =
                 [keys[0]] + [String](repeating: NumberFormat.missing, count: settings) + keys.dropFirst()
             cells += metrics.map { metric in text { $0.metric == metric.id } }
@@ -208,7 +211,10 @@ extension ReportSections {
                 "System", "F.I.", "T.Cond.", "S.Cond.", "Seconds per video ↓", "Peak memory, GiB ↓",
                 "U-Net TFLOP ↓",
                 "U-Net TFLOP, paper's count ↓",
-            ], cells: systems.map { names($0.title, $0.paperRow) + cost(of: $0).map(\.plain) }, rows: rows)
+            ],
+            cells: systems.map {
+                names($0.title, $0.paperRow) + CostSection(context: context).cost(of: $0).map(\.plain)
+            }, rows: rows)
     }
 
     /// The definitions of some suites have the same sentence.
@@ -217,7 +223,7 @@ extension ReportSections {
 
     /// Why columns have no marks.
     private var unrankedNotes: [String?] {
-        func reason(_ metric: MetricInfo) -> String { leaders[metric.id]?.undecided?.text ?? "" }
+        func reason(_ metric: MetricInfo) -> String { context.leaders[metric.id]?.undecided?.text ?? "" }
         return scoredMetrics.filter { !reason($0).isEmpty }.grouped(by: reason).map {
             "Not ranked: \(Phrase.names($0)) (\(reason($0[0])))."
         }
@@ -226,9 +232,9 @@ extension ReportSections {
 
 // MARK: - Contrasts and effects
 
-extension ReportSections {
+extension FactorSection {
     /// - Parameter steps: either all remove a component, or none does.
-    private func contrastTable(_ steps: [Design.Step], _ judge: Judge) -> Table? {
+    private func contrastTable(_ steps: [Design.Step], _ judge: ReportContext.Judge) -> Table? {
         let wanted = Set(steps)
         let shown = comparisons.contrasts.filter { contrast in
             wanted.contains(contrast.step) && scoredMetrics.contains { $0.id == contrast.metric }
@@ -238,10 +244,10 @@ extension ReportSections {
         let removesComponents = steps[0].component != nil
         var tests: [Assessment] = []
         let byStep = Dictionary(grouping: shown, by: \.step)
-        let weights = Dictionary(content.systems.map { ($0.id, $0.weights) }) { first, _ in first }
         let rows = steps.map { step in
+            let baseline = context.systemsByID[step.baseline]
             let change = removesComponents ? step.factor : "\(step.factor) \(step.from) → \(step.to)"
-            return [Table.Cell(change), Table.Cell(titles[step.baseline] ?? step.baseline)]
+            return [Table.Cell(change), Table.Cell(baseline?.title ?? step.baseline)]
                 + metrics.map { metric in
                     guard let own = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
                     else {
@@ -251,7 +257,7 @@ extension ReportSections {
                     tests.append(found)
                     return Table.Cell(
                         [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
-                        weights: [weights[step.baseline] ?? nil, metric.weights])
+                        weights: [baseline?.weights, metric.weights])
                 }
         }
         let legend = VerdictLegend(tests, of: content, metrics: metrics)
@@ -266,12 +272,12 @@ extension ReportSections {
                 + (removesComponents
                     ? "without it, minus the value with it."
                     : "after the change, minus the value before it."),
-            Table.texts(removesComponents ? "Removed" : "Changed", "From") + metrics.map(Self.heading), rows,
+            Table.texts(removesComponents ? "Removed" : "Changed", "From") + metrics.map(\.tableColumn), rows,
             note: [.text((legend.sentences + gaps).joined(separator: " "))]
         ).explained(nil)
     }
 
-    private func effectTable(_ judge: Judge) -> Table? {
+    private func effectTable(_ judge: ReportContext.Judge) -> Table? {
         let metrics = scoredMetrics.filter { metric in comparisons.effects.contains { $0.metric == metric.id }
         }
         guard !metrics.isEmpty else { return nil }
@@ -296,7 +302,7 @@ extension ReportSections {
             Table.Names("effects"), "Main effects and interactions of the 2×2×2 design.",
             "A main effect is the mean of the four variants with the component, minus the mean of the four without it. "
                 + "An interaction is half the change in one component's effect when the other is switched on.",
-            Table.texts("Effect") + metrics.map(Self.heading), rows,
+            Table.texts("Effect") + metrics.map(\.tableColumn), rows,
             note: [.text(legend.sentences.joined(separator: " "))]
         ).explained(nil)
     }
@@ -312,13 +318,12 @@ extension ReportSections {
             case .worse where !isInteraction: "harms"
             default: effect.difference > 0 ? "positive" : "negative"
             }
-        return differenceCell(effect, of: metric, between: Array(design.variants.values), remark: " " + words)
+        return context.differenceCell(
+            effect, of: metric, between: Array(design.variants.values), remark: " " + words)
     }
-}
 
-// MARK: - The paper
+    // MARK: - The paper
 
-extension ReportSections {
     /// Which variants do what the paper's do. The paper's own rows are in the section of published results.
     private var comparisonWithPaper: [Block] {
         guard let table = content.published?.table(PublishedResults.TableID.ablation) else { return [] }
@@ -328,7 +333,9 @@ extension ReportSections {
     }
 
     private func agreement(with table: PublishedTable) -> [Block] {
-        let steps = PublishedStep.all(of: table, report).filter { leaders[$0.metric.id]?.isNoise != true }
+        let steps = PublishedStep.all(of: table, report).filter {
+            context.leaders[$0.metric.id]?.isNoise != true
+        }
         guard !steps.isEmpty else { return [] }
         let others = steps.filter { !$0.agrees }
         let metrics = steps.map(\.metric.title).uniqued()
@@ -343,11 +350,17 @@ extension ReportSections {
     }
 }
 
-// MARK: - Costs
+/// What generation costs, and which cheaper variants are no worse.
+struct CostSection: ReportSection {
+    let context: ReportContext
 
-extension ReportSections {
+    var blocks: [Block] {
+        let table = costTable(content.systems.filter { $0.paperRow != nil })
+        return (table.map { [Block.table($0)] } ?? []) + qualityAgainstCost
+    }
+
     private var qualityAgainstCost: [Block] {
-        guard let tradeOff = costTradeOff else { return [] }
+        guard let tradeOff = context.costTradeOff else { return [] }
         let text =
             " \(tradeOff.summary { "“\($0.title)”" }.withCapital). A variant is no worse if a loss beyond the margin is ruled out "
             + "in \(Phrase.names(tradeOff.metrics)), and it passes the regression gate."
@@ -372,7 +385,7 @@ extension ReportSections {
             systems.map { [Table.Cell($0.title)] + cost(of: $0) })
     }
 
-    private func cost(of system: System) -> [Table.Cell] {
+    fileprivate func cost(of system: System) -> [Table.Cell] {
         /// Four digits, which tell the paper's variants apart.
         func teraflops(_ operations: Double?) -> String {
             guard let operations, operations >= 1e12 else {

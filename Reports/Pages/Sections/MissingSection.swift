@@ -1,8 +1,10 @@
 import Foundation
 
-extension ReportSections {
-    /// Metrics and scores that are absent on purpose or for want of a file. Metrics that lack the same share a row.
-    var notComputed: [Block] {
+/// Metrics and scores that are absent on purpose or for want of a file. Metrics that lack the same share a row.
+struct MissingSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let unavailable = content.metrics.compactMap { metric in
             metric.unavailable.map { Gap(metric.title, ["all", "unavailable", $0.reason, $0.remedy]) }
         }
@@ -53,13 +55,17 @@ extension ReportSections {
             }
         return [reason?.matter ?? "", remedy]
     }
+}
+
+/// Videos that could not be made and scores that could not be computed, by metric and reason.
+struct FailureSection: ReportSection {
+    let context: ReportContext
 
     /// Longest list of failures that is printed; all of them are in `report.json`.
     private static let printedFailures = 50
     private static let namedVideos = 5
 
-    /// Videos that could not be made and scores that could not be computed, by metric and reason.
-    var failures: [Block] {
+    var blocks: [Block] {
         let rows = content.failureGroups.map { group -> [Table.Cell] in
             let ofSet = group.videos.isEmpty
             return [
@@ -82,7 +88,7 @@ extension ReportSections {
                         + "listed in "),
                 .code("report.json"), ".",
             ],
-            columns: Table.texts("Metric or stage") + [systemColumn] + Table.numbers("Videos")
+            columns: Table.texts("Metric or stage") + [context.systemColumn] + Table.numbers("Videos")
                 + Table.texts("Which", "What happened"),
             rows: Array(shown))
         return [.heading(2, "Failures"), .table(table)]

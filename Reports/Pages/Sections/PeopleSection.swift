@@ -134,7 +134,7 @@ package struct PeopleSection {
                     + "metric says nothing about their choice. Brackets: 95 % intervals (bootstrap over samples).",
             Table.texts("Metric") + Table.numbers(people.questions.map(\.text)) + Table.numbers("Videos"),
             rows.map { metric, own in
-                [Table.Cell(ReportSections.title(metric))]
+                [Table.Cell(metric.titleWithArrow)]
                     + own.map { found in
                         found.map {
                             Table.Cell(Self.share($0.value), suffix: Self.ends($0.interval, Self.share))
@@ -178,8 +178,4 @@ package struct PeopleSection {
                 ])
         ]
     }
-}
-
-extension ReportSections {
-    var people: [Block] { content.people.map { PeopleSection($0, in: content).blocks } ?? [] }
 }

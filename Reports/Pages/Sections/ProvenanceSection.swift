@@ -1,5 +1,7 @@
-extension ReportSections {
-    var provenance: [Block] {
+struct ProvenanceSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let provenance = content.provenance
         let settings = content.suite.protocolSettings.map { "\($0.name) \($0.value)" }.joined(separator: ", ")
         let seeds = provenance.seeds.map { "\($0)" }.joined(separator: ", ")
@@ -67,25 +69,16 @@ extension ReportSections {
                 ]
             })
     }
+}
 
-    /// What every column means; the columns' titles lead here.
-    var metricNotes: [Block] {
+/// What every column means; the columns' titles lead here.
+struct MetricSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let notes = content.metrics.filter { $0.card != nil }.flatMap(note)
         return notes.isEmpty ? [] : [.heading(2, "The metrics")] + notes
     }
-
-    /// Where a heading is found from within the page: as GitHub names it.
-    static func anchor(_ heading: String) -> String {
-        let kept = heading.lowercased().filter { $0.isLetter || $0.isNumber || "-_ ".contains($0) }
-        return "#" + kept.replacing(" ", with: "-")
-    }
-
-    static func link(_ metric: MetricInfo) -> String? {
-        metric.card.map { _ in anchor(noteTitle(metric)) }
-    }
-
-    /// Not the id alone: sections of metrics are headed by their names, and a name may be an id in other letters.
-    private static func noteTitle(_ metric: MetricInfo) -> String { "About \(metric.id)" }
 
     private func note(_ metric: MetricInfo) -> [Block] {
         let ends = metric.range.map { range in
@@ -95,9 +88,9 @@ extension ReportSections {
             metric.direction == .neither
             ? "neither direction is better" : "\(metric.direction.rawValue) is better"
         let unit = metric.unit == "1" ? "" : " in \(metric.unit)"
-        let scale = metric.scale == 1 ? "" : "; printed" + Self.unit(metric)
+        let scale = metric.scale == 1 ? "" : "; printed" + metric.unitSuffix
         return [
-            .heading(3, Self.noteTitle(metric)),
+            .heading(3, metric.noteTitle),
             .paragraph([
                 .strong(metric.title), .text(": \(ends ?? "a number")\(unit), \(direction)\(scale). "),
                 .text(
@@ -109,11 +102,11 @@ extension ReportSections {
     }
 }
 
-// MARK: - Runtime
+/// Where the time went: stages of making videos, then of scoring them.
+struct RuntimeSection: ReportSection {
+    let context: ReportContext
 
-extension ReportSections {
-    /// Where the time went: stages of making videos, then of scoring them.
-    var runtime: [Block] {
+    var blocks: [Block] {
         let costs = content.costs.filter { !$0.stages.isEmpty }
         let tables =
             (costs.isEmpty ? [] : [generationTime(costs)])

@@ -1,8 +1,10 @@
 import Statistics
 
-extension ReportSections {
-    /// Tables of papers with our values above theirs.
-    var publishedTables: [Block] {
+/// Tables of papers with our values above theirs.
+struct PublishedSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         guard let published = content.published, !published.tables.isEmpty else { return [] }
         let tables = published.tables.map { table in
             // Only on the paper's own suite is its ablation table among the numbered files.

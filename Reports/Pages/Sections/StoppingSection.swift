@@ -1,36 +1,10 @@
 import Statistics
 
-extension ReportSections {
-    /// How far a run with a stopping rule has gone.
-    var stoppingFinding: Finding? {
-        guard let rule = content.stopping, let stopping = EarlyStopping(report) else { return nil }
-        guard !rule.pairs.isEmpty else {
-            return Finding(
-                kind: .stopping, title: "Includes an experiment that stopped early.",
-                text: "Its verdicts come from confidence sequences, and published results are left out.")
-        }
-        let metrics = Phrase.list(
-            content.metrics.filter { rule.metrics.contains($0.id) }.map(Phrase.name), atMost: 2, of: "metric")
-        let state = stopping.undecided > 0 ? "Some comparisons are undecided" : "Every comparison is decided"
-        // Unlike the marks, the rule has the default margin.
-        let margin = content.margins == nil ? " The rule's margin is \(Margins().words(for: []))." : ""
-        let text =
-            "\(state) in \(metrics) after \(stopping.usedVideos) of \(stopping.totalVideos) videos." + margin
-        guard !content.scores.contains(where: { $0.cause == .plain(.pending) }) else {
-            return Finding(kind: .unfinished, title: "Unfinished.", text: text)
-        }
-        let isEarly = stopping.usedVideos < stopping.totalVideos
-        return Finding(
-            kind: .stopping,
-            title: stopping.undecided > 0 ? "Not decided." : isEarly ? "Stopped early." : "Decided.",
-            text: text,
-            remark: isEarly || stopping.undecided > 0
-                ? "Without --until-decided, the command reuses them and tests the whole set once, which is more sensitive."
-                : "")
-    }
+/// The comparisons that the run waited for, and its rule.
+struct StoppingSection: ReportSection {
+    let context: ReportContext
 
-    /// The comparisons that the run waited for, and its rule.
-    var stopping: [Block] {
+    var blocks: [Block] {
         guard let rule = content.stopping, let stopping = EarlyStopping(report), !stopping.decisions.isEmpty
         else { return [] }
         let shown = stopping.decisions.filter { decision in
@@ -68,8 +42,8 @@ extension ReportSections {
         let systems = [decision.pair.variant, decision.pair.baseline]
         let assessment = decision.assessment
         return systems.map { Table.Cell(content.title(of: $0)) } + [
-            Table.Cell(Self.titleWithUnit(metric)),
-            differenceCell(assessment, of: metric, between: systems, remark: ""),
+            Table.Cell(metric.titleWithUnit),
+            context.differenceCell(assessment, of: metric, between: systems, remark: ""),
             Table.Cell([assessment.span]),
             Table.Cell("\(assessment.samples ?? 0)"),
         ]

@@ -1,40 +1,27 @@
 import Statistics
 
-extension ReportSections {
-    static let summaryTitle = "Summary"
+struct SummarySection: ReportSection {
+    let context: ReportContext
 
-    var opening: [Block] { [.heading(1, title)] + warning + Self.folded(allFindings) }
+    static let title = "Summary"
 
-    /// In all metrics and variants, the most important first.
-    private var allFindings: [Block] {
-        let findings = Finding.ranked(PageSuite(whole: self).findings).map(\.spans)
-        let items = findings + report.unlikeScores.map { [Span.text($0)] }
-        return items.isEmpty ? [] : [.heading(2, "All findings"), .list(items)]
+    var blocks: [Block] {
+        let heading = Block.heading(2, Self.title)
+        let events = EventSection(context: context)
+        guard let means else {
+            return [heading, .paragraph(["No metric has a value; see the reasons below."])] + events.counts
+        }
+        return [heading, .table(means)] + events.blocks + figure(charts.overview) + explanation
     }
 
-    /// The report's own title, or the suite's with the names of the systems.
-    var title: String {
-        let systems = content.systems.filter(\.competes)
-        let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
-        guard !isNamed, let first = systems.first else { return content.title }
-        let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
-        if !varied.isEmpty, !first.isGridPoint {
-            let models = design.variants.map(\.model).uniqued()
-            let swept = (varied + (systems.isAblation ? ["ablation"] : [])).joined(separator: " × ")
-            guard models != [System.unnamed] else { return "\(content.title): \(swept)" }
-            return
-                "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
-        }
-        if systems.isAblation {
-            let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
-            return "\(content.title): ablation of \(subject)"
-        }
-        return content.title + ": "
-            + (systems.count > 4
-                ? "\(systems.count) \(rowNoun)s" : systems.map(\.title).joined(separator: ", "))
+    /// The label of the weights and the table of means, for a run that goes on.
+    var overview: [Block] {
+        guard var table = means else { return [.paragraph(["None yet."])] }
+        table.weightsNote = ""
+        return weightsNotice + [.table(table)]
     }
 
-    private var warning: [Block] {
+    var weightsNotice: [Block] {
         let label = content.weightsLabel
         guard !label.isEmpty else { return [] }
         let hasDemoGenerator = content.systems.contains { $0.weights == .demo }
@@ -45,14 +32,85 @@ extension ReportSections {
         return [.notice(label + [.text(limit)])]
     }
 
-    /// What a table needs to say about its data and weights when it is printed on its own.
-    var source: [Span] {
-        let label = content.weightsLabel
-        return [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
-            + (label.isEmpty ? [] : [" "] + label)
+    /// The table that answers first: a row for each metric, by family, and a column for each system.
+    private var means: Table? {
+        let metrics = scoredMetrics
+        guard !metrics.isEmpty else { return nil }
+        let unranked = report.ranking?.unranked ?? [:]
+        let isPartial = metrics.contains { report.aggregates.common[$0.id]?.isPartial == true }
+        let sets = content.setValues.isEmpty ? "" : "-set-metrics-have-one-value-per-system"
+        var table = bySystem(
+            .init(latex: "summary", csv: "means-over-videos" + sets), metrics,
+            count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
+        ) { metric, system in
+            var cell = context.cellWithInterval(metric, system)
+            // The column N tells it.
+            if context.comparesCommonSamples(system, metric) { cell.remarks.count = nil }
+            return cell
+        }
+        table.title = [
+            .strong(
+                "Means over videos"
+                    + (content.setValues.isEmpty ? "." : "; distribution metrics have one value per \(noun).")
+            )
+        ]
+        let scaled = metrics.filter { $0.scale != 1 }.grouped(by: \.scale).map { alike in
+            let names =
+                alike.count == metrics.count ? "all values" : alike.map(\.title).joined(separator: ", ")
+            return "Multiplied by \(NumberFormat.short(alike[0].scale)): \(names)."
+        }
+        table.explanation = [
+            .text(
+                " \(context.countPhrase)."
+                    + (isPartial ? " Means are over the samples that all ranked \(noun)s have." : ""))
+        ]
+        let notes =
+            scaled + context.rankingNote(explainsScope: true).map(\.plain)
+            + [shortNote(metrics), report.ranking?.shortage ?? ""] + report.reasonsForMissingIntervals
+        let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
+        table.note = note.isEmpty ? [] : [.text(note)]
+        return table.explained(report.bold)
     }
 
-    var subject: [Block] {
+    /// Samples behind a row of the summary.
+    private func comparedSamples(_ metric: MetricInfo) -> Int {
+        if let common = report.aggregates.common[metric.id], !common.names.isEmpty {
+            return common.names.count
+        }
+        return content.systems.compactMap { context.group($0, metric)?.summary.count }.max() ?? 0
+    }
+
+    /// Systems that have too few samples for a rank in some metrics alone.
+    private func shortNote(_ metrics: [MetricInfo]) -> String {
+        let found = metrics.flatMap { metric in
+            content.systems.compactMap { system in
+                report.aggregates.common[metric.id]?.short[system.id].map {
+                    "“\(system.title)” in “\(metric.title)” (\($0.text))"
+                }
+            }
+        }
+        return found.isEmpty ? "" : "Not ranked: \(found.joined(separator: "; "))."
+    }
+
+    private var explanation: [Block] {
+        let cells = scoredMetrics.flatMap { metric in
+            content.systems.compactMap { context.address("summary", $0, metric) }
+        }
+        guard let cell = cells.first else { return [] }
+        return [
+            .paragraph([
+                "To trace a number to its videos, weights and code, run ",
+                .code("i2vbench explain \(ShellText.quoted(cell))"), ".",
+            ])
+        ]
+    }
+}
+
+/// What was evaluated, and what affects the numbers.
+struct SubjectSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let missing = content.metrics.count - scoredMetrics.count
         let absent = missing == 0 ? "" : " (\(missing) more could not be computed)"
         let failed = content.allFailures.count + content.setGaps.count(where: \.isFailure)
@@ -72,7 +130,7 @@ extension ReportSections {
                 .strong(content.suite.title), .text(" ("), .code(content.suite.id),
                 .text(
                     " \(content.suite.version)), \(CountText.text(scoredMetrics.count, "metric"))\(absent). "
-                        + "\(countPhraseInFull). \(failures) Scores of single videos are in "),
+                        + "\(context.countPhraseInFull). \(failures) Scores of single videos are in "),
                 .code("scores.csv"), ", all data of this report in ", .code("report.json"),
                 ", and each table as a Markdown file in ", .code("tables/"), ".",
             ])
@@ -84,91 +142,6 @@ extension ReportSections {
                     .paragraph([.strong("These affect the numbers:")]),
                     .list(content.notes.map { [.text($0 + ".")] }),
                 ])
-    }
-
-    var summary: [Block] {
-        let blocks = means.map {
-            [.table($0)] + eventCounts + eventNotices + figure(charts.overview) + explanation
-        }
-        return [.heading(2, Self.summaryTitle)]
-            + (blocks ?? [.paragraph(["No metric has a value; see the reasons below."])] + eventCounts)
-    }
-
-    var overview: [Block] {
-        guard var table = means else { return [.paragraph(["None yet."])] }
-        table.weightsNote = ""
-        return warning + [.table(table)]
-    }
-
-    /// The table that answers first: a row for each metric, by family, and a column for each system.
-    private var means: Table? {
-        let metrics = scoredMetrics
-        guard !metrics.isEmpty else { return nil }
-        let unranked = report.ranking?.unranked ?? [:]
-        let isPartial = metrics.contains { aggregates.common[$0.id]?.isPartial == true }
-        let sets = content.setValues.isEmpty ? "" : "-set-metrics-have-one-value-per-system"
-        var table = bySystem(
-            .init(latex: "summary", csv: "means-over-videos" + sets), metrics,
-            count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
-        ) { metric, system in
-            var cell = cellWithInterval(metric, system)
-            // The column N tells it.
-            if comparesCommonSamples(system, metric) { cell.remarks.count = nil }
-            return cell
-        }
-        table.title = [
-            .strong(
-                "Means over videos"
-                    + (content.setValues.isEmpty ? "." : "; distribution metrics have one value per \(noun).")
-            )
-        ]
-        let scaled = metrics.filter { $0.scale != 1 }.grouped(by: \.scale).map { alike in
-            let names =
-                alike.count == metrics.count ? "all values" : alike.map(\.title).joined(separator: ", ")
-            return "Multiplied by \(NumberFormat.short(alike[0].scale)): \(names)."
-        }
-        table.explanation = [
-            .text(
-                " \(countPhrase)."
-                    + (isPartial ? " Means are over the samples that all ranked \(noun)s have." : ""))
-        ]
-        let notes =
-            scaled + rankingNote(explainsScope: true).map(\.plain)
-            + [shortNote(metrics), report.ranking?.shortage ?? ""] + report.reasonsForMissingIntervals
-        let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
-        table.note = note.isEmpty ? [] : [.text(note)]
-        return table.explained(report.bold)
-    }
-
-    /// Samples behind a row of the summary.
-    private func comparedSamples(_ metric: MetricInfo) -> Int {
-        if let common = aggregates.common[metric.id], !common.names.isEmpty { return common.names.count }
-        return content.systems.compactMap { group($0, metric)?.summary.count }.max() ?? 0
-    }
-
-    /// Systems that have too few samples for a rank in some metrics alone.
-    private func shortNote(_ metrics: [MetricInfo]) -> String {
-        let found = metrics.flatMap { metric in
-            content.systems.compactMap { system in
-                aggregates.common[metric.id]?.short[system.id].map {
-                    "“\(system.title)” in “\(metric.title)” (\($0.text))"
-                }
-            }
-        }
-        return found.isEmpty ? "" : "Not ranked: \(found.joined(separator: "; "))."
-    }
-
-    private var explanation: [Block] {
-        let cells = scoredMetrics.flatMap { metric in
-            content.systems.compactMap { address("summary", $0, metric) }
-        }
-        guard let cell = cells.first else { return [] }
-        return [
-            .paragraph([
-                "To trace a number to its videos, weights and code, run ",
-                .code("i2vbench explain \(ShellText.quoted(cell))"), ".",
-            ])
-        ]
     }
 }
 
@@ -183,11 +156,13 @@ extension Report {
     }
 }
 
-extension ReportSections {
-    var intervals: [Block] {
+struct IntervalSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         let metrics = videoMetrics
         let hasIntervals = metrics.contains { metric in
-            content.systems.contains { group($0, metric)?.interval != nil }
+            content.systems.contains { context.group($0, metric)?.interval != nil }
         }
         guard hasIntervals else { return [] }
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
@@ -195,8 +170,8 @@ extension ReportSections {
         let names = Table.Names(
             "intervals", latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
         var table = bySystem(names, metrics) { metric, system in
-            guard let group = group(system, metric) else { return Table.Cell(NumberFormat.missing) }
-            var cell = number(NumberFormat.cell(group.summary.mean, of: metric), metric, system)
+            guard let group = context.group(system, metric) else { return Table.Cell(NumberFormat.missing) }
+            var cell = context.number(NumberFormat.cell(group.summary.mean, of: metric), metric, system)
             cell.remarks.margin = group.interval.map {
                 Table.Margin($0, around: group.summary.mean, of: metric)
             }
@@ -208,7 +183,7 @@ extension ReportSections {
         ]
         table.explanation = [
             .text(
-                " \(countPhrase). Bootstrap-t over samples, \(bootstrap.resamples) resamples, seed "
+                " \(context.countPhrase). Bootstrap-t over samples, \(bootstrap.resamples) resamples, seed "
                     + "\(bootstrap.seed)\(hasRates ? "; Wilson's intervals for rates" : "").")
         ]
         return [.heading(2, "Confidence intervals"), .table(table.explained(nil))]
@@ -219,14 +194,14 @@ extension ReportSections {
     /// - Parameter before: what precedes it where there are no intervals. Papers know its file by the name of that last section.
     func termWeightedMeans(continuing before: [Block]) -> [Block] {
         let metrics = videoMetrics.filter { metric in
-            content.systems.contains { group($0, metric)?.termWeightedMean != nil }
+            content.systems.contains { context.group($0, metric)?.termWeightedMean != nil }
         }
         guard !metrics.isEmpty else { return [] }
         var section = "confidence-intervals"
         for case .heading(_, let title) in Document(before).unfolded { section = title }
         let names = Table.Names("means-over-frames", latex: section, csv: "means-over-frames")
         var table = bySystem(names, metrics) { metric, system in
-            let mean = group(system, metric)?.termWeightedMean
+            let mean = context.group(system, metric)?.termWeightedMean
             return mean.map {
                 Table.Cell(NumberFormat.cell($0, of: metric), weights: [system.weights, metric.weights])
             }
@@ -240,13 +215,15 @@ extension ReportSections {
         ]
         return [.table(table.explained(nil))]
     }
+}
 
+extension ReportSection {
     /// A table with a row for each metric, under the title of its family, and a column for each system.
     ///
     /// - Parameters:
     ///   - count: N of a metric, where rows differ in it.
     ///   - unranked: metrics that stand last, with the reason.
-    private func bySystem(
+    fileprivate func bySystem(
         _ names: Table.Names, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
         unranked: [String: String] = [:], cell: (MetricInfo, System) -> Table.Cell
     ) -> Table {
@@ -266,8 +243,8 @@ extension ReportSections {
                 table.rows.append([Table.Cell([.strong(title)])] + empty)
             }
             for metric in members {
-                let title = Self.title(metric) + (metric.unit == "1" ? "" : " (\(metric.unit))")
-                let name: Span = Self.link(metric).map { .reference(title, to: $0) } ?? .text(title)
+                let title = metric.titleWithArrow + (metric.unit == "1" ? "" : " (\(metric.unit))")
+                let name: Span = metric.noteLink.map { .reference(title, to: $0) } ?? .text(title)
                 let reason = unranked[metric.id].map { " (\($0))" } ?? ""
                 table.rows.append(
                     [Table.Cell([name], suffix: reason)] + content.systems.map { cell(metric, $0) }

@@ -1,7 +1,9 @@
 import Statistics
 
-extension ReportSections {
-    var totals: [Block] {
+struct TotalsSection: ReportSection {
+    let context: ReportContext
+
+    var blocks: [Block] {
         VBenchDimension.Mode.allCases.flatMap { leaderboardScores($0) + leaderboardCoverage($0) } + i2vTotals
     }
 
@@ -26,7 +28,7 @@ extension ReportSections {
                 + (report.vbenchCoverage(mode).allSatisfy(\.isComplete) ? [] : [VBenchCoverage.warning])
                 + content.vbenchCaveats(mode, report.aggregates))
                 .joined(separator: " "),
-            [systemColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
+            [context.systemColumn] + Table.numbers(VBenchScores.Part.allCases.map { "\($0.title) ↑" }),
             found.map { scores in
                 [Table.Cell(content.title(of: scores.system))]
                     + VBenchScores.Part.allCases.map {
@@ -72,7 +74,7 @@ extension ReportSections {
                 + (isOwn
                     ? ""
                     : " The samples are not VBench-I2V's: do not compare the totals with its leaderboard."),
-            [systemColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
+            [context.systemColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),
             found.map { totals in
                 [Table.Cell(content.title(of: totals.system))]
                     + VBenchTotals.Part.allCases.map { part in

@@ -17,9 +17,9 @@ package struct SweepDocument {
         var suite: String
         var pages: ReportPages
 
-        var sections: ReportSections { pages.sections }
+        var context: ReportContext { pages.context }
         var folder: String { SweepDocument.folder(ofSuite: suite) }
-        var status: SuiteStatus { sections.content.provenance.suiteStatus ?? .current }
+        var status: SuiteStatus { context.content.provenance.suiteStatus ?? .current }
         /// With its status, unless it is current.
         var name: String { status == .current ? suite : "\(suite) (\(status.label))" }
     }
@@ -59,7 +59,7 @@ package struct SweepDocument {
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
         if hasOneSuite { return parts[0].pages.firstPage }
-        let sources = parts.map { MainTable.Source(name: $0.name, sections: $0.sections) }
+        let sources = parts.map { MainTable.Source(name: $0.name, context: $0.context) }
         return FirstPage(
             title: title, sources, design: design, names: parts.map(\.suite), missing: missing,
             command: command)
@@ -120,19 +120,19 @@ package struct SweepDocument {
     ///
     /// - Parameter link: the address of a suite's report, by the suite's name.
     package func details(link: (String) -> String) -> Document {
-        let labels = parts.map(\.sections.content.weightsLabel).filter { !$0.isEmpty }
+        let labels = parts.map(\.context.content.weightsLabel).filter { !$0.isEmpty }
         let notices = labels.uniqued { $0.map(\.plain) }.map(Block.notice)
         let results = table.map { [Block.table($0)] } ?? [.paragraph(["No metric has a value yet."])]
-        let settings = SettingsSummary(parts.flatMap { $0.sections.content.systems }, design).paragraph
+        let settings = SettingsSummary(parts.flatMap { $0.context.content.systems }, design).paragraph
         let entries = parts.map { part -> [Span] in
-            let sections = part.sections
+            let context = part.context
             let failed =
-                sections.content.allFailures.count + sections.content.setGaps.count(where: \.isFailure)
+                context.content.allFailures.count + context.content.setGaps.count(where: \.isFailure)
             let facts = [
-                sections.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
+                context.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
                 part.status.caution,
             ]
-            guard let conclusion = Finding.ranked(PageSuite(whole: sections).findings).first?.spans else {
+            guard let conclusion = Finding.ranked(PageSuite(whole: context).findings).first?.spans else {
                 return [
                     .link(part.name, to: link(part.suite)),
                     .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),
@@ -155,10 +155,10 @@ package struct SweepDocument {
 
     /// The mean of every variant in every suite and metric; nil without any.
     package var table: Table? {
-        let columns = parts.flatMap { part in part.sections.scoredMetrics.map { (part: part, metric: $0) } }
+        let columns = parts.flatMap { part in part.context.scoredMetrics.map { (part: part, metric: $0) } }
         guard !columns.isEmpty else { return nil }
         let levels = LevelColumn.all(systems, design)
-        let noun = parts.contains(where: \.sections.comparesVariants) ? "variant" : "model"
+        let noun = parts.contains(where: \.context.comparesVariants) ? "variant" : "model"
         let titles = Dictionary(systems.map { ($0.id, $0.title) }) { first, _ in first }
         func names(_ system: System) -> [Table.Cell] {
             [Table.Cell(titles[system.id] ?? system.title)] + levels.map { $0.cell(system) }
@@ -170,29 +170,29 @@ package struct SweepDocument {
         if columns.count <= Self.mostColumns {
             let ordered = columns.grouped(by: \.metric.id).flatMap(\.self)
             table.columns += Table.numbers(
-                ordered.map { "\(ReportSections.titleWithUnit($0.metric)), \($0.part.name)" })
+                ordered.map { "\($0.metric.titleWithUnit), \($0.part.name)" })
             table.rows = systems.map { system in
-                names(system) + ordered.map { $0.part.sections.cell($0.metric, system) }
+                names(system) + ordered.map { $0.part.context.cell($0.metric, system) }
             }
         } else {
             let metrics = columns.map(\.metric).uniqued(by: \.id)
             table.columns =
                 [.suites] + table.columns
-                + Table.numbers(metrics.map(ReportSections.titleWithUnit))
+                + Table.numbers(metrics.map(\.titleWithUnit))
             for part in parts {
                 table.groupStarts.append(table.rows.count)
                 // Each suite rounds a metric as its own report does.
                 let own = metrics.map { metric in
-                    part.sections.scoredMetrics.first { $0.id == metric.id } ?? metric
+                    part.context.scoredMetrics.first { $0.id == metric.id } ?? metric
                 }
-                table.rows += part.sections.content.systems.map { system in
-                    [Table.Cell(part.name)] + names(system) + own.map { part.sections.cell($0, system) }
+                table.rows += part.context.content.systems.map { system in
+                    [Table.Cell(part.name)] + names(system) + own.map { part.context.cell($0, system) }
                 }
             }
         }
         if systems.contains(where: { $0.isControl == true }) {
             table.note = ["The control repeats the input image and is not ranked."]
         }
-        return table.explained(parts[0].sections.report.bold)
+        return table.explained(parts[0].context.report.bold)
     }
 }

@@ -1,8 +1,8 @@
-import Foundation
 import Statistics
 
-/// Builds the blocks of a report from its facts; one extension for each section.
-final class ReportSections {
+/// A report with the names, counts and cells that all its pages share. It does not change after it is created.
+final class ReportContext {
+    /// With the names and the rounding that tables show.
     let report: Report
     let content: ReportContent
     /// Drawn on first use; the terminal needs none.
@@ -13,7 +13,6 @@ final class ReportSections {
     /// Whether the report is about an ablation or a sweep of settings.
     let comparesVariants: Bool
     /// By the ids of the systems.
-    let titles: [String: String]
     let systemsByID: [String: System]
     /// By system: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
@@ -34,18 +33,16 @@ final class ReportSections {
     var design: Design { report.design }
     var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
-    /// - Parameter report: with the names that tables show.
     init(_ report: Report) {
+        let report = report.titled
         self.report = report
         content = report.content
+        let systems = report.content.systems
         scoredMetrics = report.content.metrics.filter { metric in
-            report.content.systems.contains {
-                report.aggregates.group(system: $0.id, metric: metric.id) != nil
-            }
+            systems.contains { report.aggregates.group(system: $0.id, metric: metric.id) != nil }
         }
-        comparesVariants = !content.systems.variedComponents.isEmpty || !report.design.variedSettings.isEmpty
-        titles = Dictionary(report.content.systems.map { ($0.id, $0.title) }) { first, _ in first }
-        systemsByID = Dictionary(report.content.systems.map { ($0.id, $0) }) { first, _ in first }
+        comparesVariants = !systems.variedComponents.isEmpty || !report.design.variedSettings.isEmpty
+        systemsByID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
         let scored = Dictionary(
             grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
         for system in content.systems {
@@ -59,38 +56,26 @@ final class ReportSections {
         }
     }
 
-    /// Everything about the run: all findings, the main tables, then folded sections.
-    var document: Document {
-        let factors = factors
-        let intervals = intervals
-        let settings = SettingsSummary(content.systems, design)
-        let opening = opening + stopping
-        let overview = summary + totals + subject + settings.paragraph + worstCases + people + samples
-        let results = (hasLongVideos ? drift : []) + publishedTables
-        let problems = notComputed + failures + Self.folded(differences)
-        let means =
-            intervals
-            + termWeightedMeans(continuing: intervals.isEmpty ? overview + factors + results + problems : [])
-        let details = [
-            means, distributions, categories, hasLongVideos ? [] : drift, curveFigures, seedScatter,
-            correlations, videos, runtime,
-            metricNotes, settings.section,
-            provenance,
-        ].flatMap(Self.folded)
-        var document = Document(
-            opening + (comparesVariants ? factors + overview : overview + factors) + results + problems
-                + details)
-        document.source = source
-        document.csvOrder =
-            Self.csvNames(overview + factors + results) + withheldCSVNames
-            + Self.csvNames(problems + details)
-        document.removeWeightsNotes()
-        return document
-    }
-
-    /// Scripts refer to CSV files by their numbers, so these do not follow changes in the order of the sections.
-    private static func csvNames(_ blocks: [Block]) -> [String] {
-        Document(blocks).tables.compactMap(\.names.csv)
+    /// The report's own title, or the suite's with the names of the systems.
+    var title: String {
+        let systems = content.systems.filter(\.competes)
+        let isNamed = content.title != content.suite.title || systems.map(\.id) == [System.unnamed]
+        guard !isNamed, let first = systems.first else { return content.title }
+        let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
+        if !varied.isEmpty, !first.isGridPoint {
+            let models = design.variants.map(\.model).uniqued()
+            let swept = (varied + (systems.isAblation ? ["ablation"] : [])).joined(separator: " × ")
+            guard models != [System.unnamed] else { return "\(content.title): \(swept)" }
+            return
+                "\(content.title): \(swept) of \(models.count > 2 ? "\(models.count) models" : Phrase.list(models))"
+        }
+        if systems.isAblation {
+            let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
+            return "\(content.title): ablation of \(subject)"
+        }
+        return content.title + ": "
+            + (systems.count > 4
+                ? "\(systems.count) \(rowNoun)s" : systems.map(\.title).joined(separator: ", "))
     }
 
     /// What the report calls the things that it compares.
@@ -101,11 +86,6 @@ final class ReportSections {
 
     /// The column with their names.
     var systemColumn: Table.Column { .systems(comparesVariants ? "Variant" : "Model") }
-
-    static func folded(_ blocks: [Block]) -> [Block] {
-        guard case .heading(_, let title)? = blocks.first else { return blocks }
-        return [.details(title, Array(blocks.dropFirst()))]
-    }
 
     var videoMetrics: [MetricInfo] {
         scoredMetrics.filter { metric in !content.setValues.contains { $0.metric == metric.id } }
@@ -118,7 +98,7 @@ final class ReportSections {
 
 // MARK: - Counts
 
-extension ReportSections {
+extension ReportContext {
     /// Whether means of a system leave out samples that others lack; nil for any metric.
     func comparesCommonSamples(_ system: System, _ metric: MetricInfo? = nil) -> Bool {
         aggregates.common.contains { (metric == nil || metric?.id == $0) && $1.limits(system.id) }
@@ -163,9 +143,68 @@ extension ReportSections {
     }
 }
 
+// MARK: - What a page selects
+
+extension ReportContext {
+    /// With more metrics than these, the page shows the main ones.
+    private static let fewMetrics = 12
+
+    /// nil unless the variants are checkpoints of a training run.
+    var lastCheckpoint: String? {
+        design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
+    }
+
+    /// Ids of the ranked systems, whether or not their order is significant. Means of runs that stop early are not ranked.
+    func bestFirst(in metric: MetricInfo) -> [String] {
+        content.isSequential(metric.id) ? [] : aggregates.bestFirst(in: metric).map(\.system)
+    }
+
+    /// Ids of the metrics in which some variant differs from the best, or else from the baseline.
+    var differingMetrics: Set<String> {
+        let differing = scoredMetrics.filter { metric in
+            guard let reference = bestFirst(in: metric).first ?? content.baseline() else { return false }
+            return design.variants.contains {
+                $0.id != reference
+                    && report.test(VariantContrast($0.id, against: reference), metric)?.verdict.isDifference
+                        == true
+            }
+        }
+        return Set(differing.map(\.id))
+    }
+
+    /// The metrics that the page shows if it has room.
+    var pageMetrics: [MetricInfo] {
+        guard scoredMetrics.count > Self.fewMetrics else { return scoredMetrics }
+        let ids = content.mainMetrics.isEmpty ? MetricInfo.usualIDs : content.mainMetrics
+        let named = ids.uniqued().compactMap { id in scoredMetrics.first { $0.id == id } }
+        let main = named.isEmpty ? Array(scoredMetrics.prefix(Self.fewMetrics)) : named
+        // The page must not suggest that nothing differs when only other metrics do.
+        let differing = differingMetrics
+        guard !main.contains(where: { differing.contains($0.id) }) else { return main }
+        return main + scoredMetrics.filter { differing.contains($0.id) }.prefix(2)
+    }
+
+    /// Ids of the systems that a page cannot do without: the baseline, the best in each metric, real videos and controls.
+    func essentialSystems(for metrics: [MetricInfo]) -> [String] {
+        ([content.baseline()] + metrics.map { bestFirst(in: $0).first } + [lastCheckpoint]).compactMap(\.self)
+            + content.systems.filter { !$0.competes }.map(\.id)
+    }
+
+    /// Ids of the variants, ordered by their mean rank over some metrics.
+    func variantsByRank(in metrics: [MetricInfo]) -> [String] {
+        let systems = content.systems.filter(\.competes)
+        var sums = [Double](repeating: 0, count: systems.count)
+        for metric in metrics where metric.direction != .neither {
+            let values = systems.map { group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity }
+            sums = zip(sums, Correlation.ranks(values)).map(+)
+        }
+        return systems.indices.sorted { sums[$0] > sums[$1] }.map { systems[$0].id }
+    }
+}
+
 // MARK: - Cells
 
-extension ReportSections {
+extension ReportContext {
     /// The mean of a model, with the marks of its rank.
     func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
         guard let group = group(system, metric, category) else { return Table.Cell(NumberFormat.missing) }
@@ -202,8 +241,6 @@ extension ReportSections {
         return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
     }
 
-    func decimals(_ metric: MetricInfo) -> Int { metric.decimals }
-
     /// Any number of a system in a metric: it leads to what its mean is made of.
     func number(
         _ text: String, _ metric: MetricInfo, _ system: System, category: String? = nil
@@ -232,33 +269,6 @@ extension ReportSections {
         }
         return "\(source.run):\(table):\(source.title)/\(metric.id)\(place)"
     }
-}
-
-// MARK: - Words
-
-extension ReportSections {
-    /// A metric's title in running text; it leads to the metric's card.
-    static func name(_ metric: MetricInfo) -> Span {
-        let text = titleWithUnit(metric)
-        return link(metric).map { .link(text, to: $0) } ?? .strong(text)
-    }
-
-    /// The column of a metric; its title leads to the metric's card.
-    static func heading(_ metric: MetricInfo) -> Table.Column {
-        Table.Column(titleWithUnit(metric), .trailing, link: link(metric))
-    }
-
-    /// `CLIPSIM ↑`
-    static func title(_ metric: MetricInfo) -> String { metric.title + metric.direction.arrow }
-
-    /// `CLIPSIM ↑ (×100)`, with the unit of a value that has one.
-    static func titleWithUnit(_ metric: MetricInfo) -> String { title(metric) + unit(metric) }
-
-    static func unit(_ metric: MetricInfo) -> String {
-        let scale = metric.scale == 1 ? "" : "×\(NumberFormat.short(metric.scale))"
-        let both = [metric.unit == "1" ? "" : metric.unit, scale].filter { !$0.isEmpty }
-        return both.isEmpty ? "" : " (\(both.joined(separator: " ")))"
-    }
 
     /// Why some of the rows are not ranked with the others; nothing where all are, or where there is but one.
     ///
@@ -284,7 +294,51 @@ extension ReportSections {
 
     static let rankingRule =
         "Only models with the same test set, protocol and kind of weights are ranked."
+}
 
+// MARK: - Differences
+
+extension ReportContext {
+    /// Chooses the test that a cell shows, given the one of ``Comparisons``.
+    typealias Judge = (Assessment, VariantContrast, MetricInfo) -> Assessment
+
+    /// A table with the verdicts of the first page. Programs read its CSV file, which keeps those of ``Comparisons``.
+    func tested(_ make: (Judge) -> Table?) -> Table? {
+        var table = make(withPageVerdict)
+        table?.csvRows = make { own, _, _ in own }?.rows
+        return table
+    }
+
+    /// The page's test of a pair, with the uncorrected interval that charts and tables show.
+    func testWithInterval(_ pair: VariantContrast, _ metric: MetricInfo) -> Assessment? {
+        let own = comparisons.assessment(of: pair.variants[0], against: pair.baselines[0], in: metric.id)
+        return own.map { withPageVerdict($0, pair, metric) } ?? report.test(pair, metric)
+    }
+
+    private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
+        -> Assessment
+    {
+        guard var test = report.test(contrast, metric) else { return own }
+        test.interval = test.interval ?? own.interval
+        test.differences = own.differences
+        return test
+    }
+
+    /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
+    func differenceCell(
+        _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
+    )
+        -> Table.Cell
+    {
+        let signed = NumberFormat.signed(assessment.difference, of: metric)
+        var cell = Table.Cell(
+            [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
+            weights: content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights])
+        if assessment.isTested, let interval = assessment.interval {
+            cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)
+        }
+        return cell
+    }
 }
 
 extension Table.Column {
@@ -301,15 +355,5 @@ extension Table.Column {
         var column = self
         column.csvTitle = title
         return column
-    }
-}
-
-extension Direction {
-    package var arrow: String {
-        switch self {
-        case .higher: " ↑"
-        case .lower: " ↓"
-        case .neither: ""
-        }
     }
 }

@@ -21,6 +21,26 @@ extension MetricInfo {
         return Phrase.abridged(known.map { $0.value + title.dropFirst($0.key.count) } ?? title)
     }
 
+    /// `CLIPSIM ↑`
+    var titleWithArrow: String { title + direction.arrow }
+
+    /// `CLIPSIM ↑ (×100)`, with the unit of a value that has one.
+    var titleWithUnit: String { titleWithArrow + unitSuffix }
+
+    var unitSuffix: String {
+        let factor = scale == 1 ? "" : "×\(NumberFormat.short(scale))"
+        let both = [unit == "1" ? "" : unit, factor].filter { !$0.isEmpty }
+        return both.isEmpty ? "" : " (\(both.joined(separator: " ")))"
+    }
+
+    /// The heading of its note in the details. The id alone could be the heading of another section, which has the title.
+    var noteTitle: String { "About \(id)" }
+
+    var noteLink: String? { card == nil ? nil : Block.anchor(noteTitle) }
+
+    /// Its column in a table, whose title links to the note.
+    var tableColumn: Table.Column { Table.Column(titleWithUnit, .trailing, link: noteLink) }
+
     /// 1 if higher values are better or neither is, otherwise −1.
     var sign: Double { direction == .lower ? -1 : 1 }
 
@@ -31,5 +51,15 @@ extension MetricInfo {
 
     func size(of assessment: Assessment) -> Double {
         size(of: assessment.difference, from: assessment.baselineMean)
+    }
+}
+
+extension Direction {
+    package var arrow: String {
+        switch self {
+        case .higher: " ↑"
+        case .lower: " ↓"
+        case .neither: ""
+        }
     }
 }

@@ -1,0 +1,103 @@
+/// A part of the details. Its blocks are empty if the report has nothing to show there.
+protocol ReportSection {
+    var context: ReportContext { get }
+    var blocks: [Block] { get }
+
+    init(context: ReportContext)
+}
+
+extension ReportSection {
+    var report: Report { context.report }
+    var content: ReportContent { context.content }
+    var design: Design { context.design }
+    var comparisons: Comparisons { context.comparisons }
+    var charts: ChartSet { context.charts }
+    var scoredMetrics: [MetricInfo] { context.scoredMetrics }
+    var videoMetrics: [MetricInfo] { context.videoMetrics }
+    var noun: String { context.noun }
+
+    func figure(_ chart: Chart?) -> [Block] {
+        guard let chart else { return [] }
+        let caption: [Span] = chart.caption.isEmpty ? [] : [.text(chart.caption)]
+        return [.figure(path: chart.path, alternative: chart.description, caption: caption)]
+    }
+}
+
+/// Everything about the run: all findings, the main tables, then folded sections.
+struct DetailsPage {
+    let context: ReportContext
+
+    var document: Document {
+        let content = context.content
+        let settings = SettingsSummary(content.systems, context.design)
+        let summary = SummarySection(context: context)
+        let people = content.people.map { PeopleSection($0, in: content).blocks } ?? []
+        let drift = DriftSection(context: context)
+        let isDriftMain = drift.hasLongVideos
+        let published = PublishedSection(context: context)
+
+        let opening =
+            [.heading(1, context.title)] + summary.weightsNotice + Self.folded(allFindings)
+            + blocks(StoppingSection.self)
+        let factors = blocks(FactorSection.self)
+        let overview =
+            blocks(SummarySection.self, TotalsSection.self, SubjectSection.self) + settings.paragraph
+            + blocks(WorstCaseSection.self) + people + blocks(SampleSection.self)
+        let results = (isDriftMain ? drift.blocks : []) + published.blocks
+        let problems = blocks(MissingSection.self, FailureSection.self) + folded(ComparisonSection.self)
+        var details = Self.folded(means(after: overview + factors + results + problems))
+        details += folded(DistributionSection.self, CategorySection.self)
+        if !isDriftMain { details += Self.folded(drift.blocks) }
+        details += folded(
+            CurveSection.self, VarianceSection.self, CorrelationSection.self, VideoSection.self,
+            RuntimeSection.self, MetricSection.self)
+        details += Self.folded(settings.section) + folded(ProvenanceSection.self)
+
+        let main = context.comparesVariants ? factors + overview : overview + factors
+        var document = Document(opening + main + results + problems + details)
+        document.source = source
+        document.csvOrder =
+            Self.csvNames(overview + factors + results) + published.withheldCSVNames
+            + Self.csvNames(problems + details)
+        document.removeWeightsNotes()
+        return document.marked(content.provenance.suiteStatus)
+    }
+
+    private func blocks(_ sections: any ReportSection.Type...) -> [Block] {
+        sections.flatMap { $0.init(context: context).blocks }
+    }
+
+    private func folded(_ sections: any ReportSection.Type...) -> [Block] {
+        sections.flatMap { Self.folded(blocks($0)) }
+    }
+
+    private static func folded(_ blocks: [Block]) -> [Block] {
+        guard case .heading(_, let title)? = blocks.first else { return blocks }
+        return [.details(title, Array(blocks.dropFirst()))]
+    }
+
+    /// Scripts refer to CSV files by their numbers, so these do not follow changes in the order of the sections.
+    private static func csvNames(_ blocks: [Block]) -> [String] {
+        Document(blocks).tables.compactMap(\.names.csv)
+    }
+
+    /// In all metrics and variants, the most important first.
+    private var allFindings: [Block] {
+        let findings = Finding.ranked(PageSuite(whole: context).findings).map(\.spans)
+        let items = findings + context.report.unlikeScores.map { [Span.text($0)] }
+        return items.isEmpty ? [] : [.heading(2, "All findings"), .list(items)]
+    }
+
+    private func means(after earlier: [Block]) -> [Block] {
+        let section = IntervalSection(context: context)
+        let intervals = section.blocks
+        return intervals + section.termWeightedMeans(continuing: intervals.isEmpty ? earlier : [])
+    }
+
+    /// What a table needs to say about its data and weights when it is printed on its own.
+    private var source: [Span] {
+        let label = context.content.weightsLabel
+        return [.text("Data: \(context.content.dataLabel). \(context.countPhraseInFull).")]
+            + (label.isEmpty ? [] : [" "] + label)
+    }
+}
