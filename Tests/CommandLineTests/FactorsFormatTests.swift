@@ -7,6 +7,8 @@ import Testing
 ///
 /// - `two`: two levels with `baseline: 4` and `margin: 5%`, then the three of `plan.yaml` with `baseline: 32` and `margin: 0.1%`.
 /// - `rewritten`: the same, and then the first two levels with `baseline: 8`, which overwrote the plan of the first run.
+/// - `shared`, `beside`: two levels, each run into its own folder, with the database of `shared`.
+/// - `named`, `ablated`: the folders `ours` and `my_baseline`; and `full`, `wo_cfg` and `wo_baseline_loss`.
 /// - `sharded`: the first of two shards of `plan.yaml`.
 @Suite("Stores in the format 16-factors", .slow) struct FactorsFormatTests {
     private let script: ScriptProject
@@ -40,6 +42,41 @@ import Testing
     @Test func aScriptThatWasEditedBeforeTheUpgradeCanKeepItsVideos() throws {
         try script.append("# a comment", to: "model.py")
         #expect(try script.sweep("--keep-videos", out: "two").calls == 0)
+    }
+
+    @Test func anExperimentKeepsItsSettingsOnceItIsMigrated() throws {
+        let claims = ["show", "two@2", "--json"]
+        let before = try project.run(claims).output
+        #expect(try script.sweep("--margin 7% --baseline noise=8", out: "two").calls == 0)
+        #expect(
+            try script.column("SELECT margins FROM experiment_suites ORDER BY experiment", in: "two") == [
+                "5%", "0.1%", "7%",
+            ])
+        #expect(
+            try script.column("SELECT run FROM experiment_suites ORDER BY experiment", in: "two") == [
+                1, 2, 2,
+            ])
+        let verdicts = try [before, project.run(claims).output].map { text in
+            let record = try JSONSerialization.jsonObject(with: Data(text.utf8))
+            let report = (record as? [[String: Any]])?.first ?? record as? [String: Any]
+            return try JSONSerialization.data(
+                withJSONObject: #require(report?["comparisons"]), options: .sortedKeys)
+        }
+        #expect(verdicts[0] == verdicts[1])
+    }
+
+    @Test func foldersThatSharedADatabaseAreToldApart() throws {
+        try script.run("prune shared --delete")
+        #expect(try script.run("run A --generator model.py --metrics flicker --out shared").calls == 0)
+        #expect(try script.column("SELECT folder FROM experiments", in: "shared") == [".", "../beside", "."])
+    }
+
+    @Test(arguments: [("named", "my_baseline"), ("ablated", "full")])
+    func theBaselineOfEarlierReportsIsRecorded(results: String, baseline: String) throws {
+        let table = try project.run(["report", results, "--table", "main"]).output
+        #expect(
+            table.contains(
+                "Against \(baseline == "full" ? "the full model" : baseline.replacing("_", with: "\\_"))"))
     }
 
     @Test func aShardOfThisVersionKeepsItsKeys() throws {

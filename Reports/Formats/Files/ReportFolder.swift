@@ -32,6 +32,7 @@ package final class ReportFolder {
     /// The first line of the record. Each further line is an entry, and later ones replace earlier ones.
     private struct Header: Codable {
         var subject: String?
+        var source: String?
         /// The exports that were removed with a superseded report.
         var removedExports: [Group] = []
     }
@@ -49,6 +50,7 @@ package final class ReportFolder {
     private var entries: [String: Entry] = [:]
     /// The paths that the update in progress has written or kept.
     private var renewed: Set<String> = []
+    private var newSource: String?
     private var note: ((String) -> Void)?
 
     /// Reads the record. Nothing is written.
@@ -72,6 +74,22 @@ package final class ReportFolder {
 
     /// Identifies the results that the report shows; nil if that is unknown.
     package var subject: String? { header.subject }
+
+    /// A hash of what the whole report was made from. An update that does not set it removes it.
+    package var source: String? {
+        get { header.source }
+        set { newSource = newValue }
+    }
+
+    /// Whether every recorded file is as it was written.
+    package var isIntact: Bool {
+        entries.values.allSatisfy { $0.sha256 != nil && hash(of: $0.path) == $0.sha256 }
+    }
+
+    /// Whether a file was written with this text.
+    package func has(_ text: String, as path: String) -> Bool {
+        entries[path]?.sha256 == SHA256.hex(of: text.utf8)
+    }
 
     package var hasReport: Bool { !entries.isEmpty }
 
@@ -221,6 +239,8 @@ extension ReportFolder {
             try remove(entry.path)
         }
         header.subject = subject
+        // Files such as the papers' tables are added to a report that is complete without them.
+        if !groups.isEmpty { header.source = newSource }
         guard entries.isEmpty else { return try save() }
         unlink(file(Self.recordName).path)
     }

@@ -17,6 +17,9 @@ package struct ExperimentRecord: Sendable {
     package var command: String
     /// A sweep's plan as YAML, with the changes of the command line.
     package var plan: String?
+    /// Its results folder, from that of the store: `.` unless `--store` has named another database. nil for another folder whose
+    /// name an earlier version has not recorded.
+    package var folder: String?
     /// In ISO 8601 format.
     package var started: String
     /// Seconds since 1970. It orders the experiments of a results folder and of its shards.
@@ -42,8 +45,11 @@ package struct ExperimentRequest: Sendable, Hashable {
         /// `MetricInfo.column` of the metrics that can be computed.
         var columns: [String]
         var generators: [String]
+        /// As JSON.
+        var plan: String
 
-        package init(key: String, planHash: String, columns: [String], generators: [String]) {
+        package init(key: String, planHash: String, columns: [String], generators: [String], plan: String) {
+            self.plan = plan
             self.key = key
             self.planHash = planHash
             self.columns = columns
@@ -64,6 +70,8 @@ package struct ExperimentRequest: Sendable, Hashable {
 
     package var name: String?
     package var plan: String?
+    /// As in `ExperimentRecord`.
+    package var folder = "."
     var command: String
     var suites: [Suite]
     var lastSuite: Int

@@ -13,7 +13,7 @@ enum Migrations {
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
-        ("16-factors", factors), ("17-sources", sources),
+        ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -36,6 +36,7 @@ enum Migrations {
                 version == 0
                 ? [Schema.tables, Schema.programTables] : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables + [Schema.views] { try database.execute(sql: change) }
+            if version < analysisVersion { try completeAnalysis(in: database) }
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
             try database.execute(sql: "PRAGMA user_version = \(currentVersion)")

@@ -4,9 +4,19 @@ extension Schema {
     /// Of a row of `run`: its suite's name in a sweep.
     static let suiteOfRun = "json_extract(plan, '$.reportFolder')"
 
+    /// Of a row of `run`: its plan as the last experiment with that run has it.
+    static let planOfRun = planOfRun(asOf: nil)
+
+    /// - Parameter experiment: the last experiment that counts; nil for all.
+    static func planOfRun(asOf experiment: Int64?) -> String {
+        let limit = experiment.map { " AND experiment <= \($0)" } ?? ""
+        return "coalesce((SELECT run_plan FROM recorded_suite WHERE recorded_suite.run = run.id\(limit) "
+            + "ORDER BY experiment DESC LIMIT 1), run.plan)"
+    }
+
     /// The one definition of `SuiteStatus`, for the program and for the views.
     static let suitesWithStatus = """
-        SELECT recorded_suite.*, CASE
+        SELECT experiment, position, name, generators, run, coverage, analysis, CASE
             WHEN run.id IS NULL THEN 'not run'
             WHEN coverage = 'outdated' THEN 'outdated'
             WHEN coverage = 'some' OR state IN ('running', 'interrupted') THEN 'unfinished'
@@ -19,10 +29,12 @@ extension Schema {
 
     static let experimentViews = """
         CREATE VIEW IF NOT EXISTS experiments AS
-        SELECT id AS experiment, name, id = \(lastExperiment) AS is_current, started, command, plan FROM recorded_experiment;
+        SELECT id AS experiment, name, id = \(lastExperiment) AS is_current, started, command, plan, folder
+        FROM recorded_experiment;
 
         CREATE VIEW IF NOT EXISTS experiment_suites AS
-        SELECT experiment, position, coalesce(entry.name, suite.name) AS suite, entry.run, status AS suite_status
+        SELECT experiment, position, coalesce(entry.name, suite.name) AS suite, entry.run, status AS suite_status,
+            json_extract(analysis, '$.baseline') AS baseline, json_extract(analysis, '$.margins') AS margins
         FROM (\(suitesWithStatus)) AS entry
         LEFT JOIN run ON run.id = entry.run
         LEFT JOIN suite ON suite.id = run.suite;
@@ -34,7 +46,7 @@ extension Schema {
         ), listed AS MATERIALIZED (
             SELECT run.id AS run, coalesce(\(suiteOfRun), suite.name) AS suite,
                 coalesce(json_extract(plan, '$.suite.dataName'), suite.title) AS title, state, started, finished,
-                json_extract(plan, '$.command') AS command
+                json_extract(\(planOfRun), '$.command') AS command
             FROM run JOIN suite ON suite.id = run.suite
         )
         SELECT run, suite, title, coalesce(status <> 'outdated', 0) AS is_current, state, started, finished, command,

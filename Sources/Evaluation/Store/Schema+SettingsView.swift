@@ -12,7 +12,7 @@ extension Schema {
                 SELECT run.id AS run, entry.key AS position, json_extract(entry.value, '$.settings') AS settings,
                     json_extract(entry.value, '$.generator.settings') AS identity,
                     json_extract(entry.value, '$.generator.id') = '\(GeneratorIdentity.customID)' AS is_custom
-                FROM run, json_each(run.plan, '$.variants') AS entry
+                FROM run, json_each(\(planOfRun), '$.variants') AS entry
                 WHERE json_extract(entry.value, '$.generator.id') NOT IN ('external', 'reference')
                     OR json_extract(entry.value, '$.settings') IS NOT NULL
             ), earlier AS (

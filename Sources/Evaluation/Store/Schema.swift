@@ -38,7 +38,7 @@ enum Schema {
         ) STRICT;
 
         -- One plan of one suite. Running it again continues the same row, but a finished run never changes: a plan has several where its metrics
-        -- had other weights. `session` numbers the times that work began; an ended run shows no costs of later ones.
+        -- had other weights, or a deleted video was generated again with other bytes. `session` numbers the times that work began; an ended run shows no costs of later ones.
         -- `requested` orders the runs by the last time that a command asked for each. `has_carried` is 0 where `carried_metric`
         -- was never filled: in runs of earlier formats.
         CREATE TABLE run (
@@ -59,7 +59,7 @@ enum Schema {
 
         CREATE INDEX run_by_plan ON run (plan_hash);
 
-        -- What a command was asked to evaluate; `ExperimentRecord` describes the columns. The folder stands for the last one.
+        -- What a command was asked to evaluate; `ExperimentRecord` describes the columns. A results folder stands for its last one.
         CREATE TABLE recorded_experiment (
             id INTEGER PRIMARY KEY,
             name TEXT,
@@ -67,11 +67,14 @@ enum Schema {
             plan TEXT,
             last_suite INTEGER NOT NULL,
             started TEXT NOT NULL,
-            requested REAL NOT NULL
+            requested REAL NOT NULL,
+            folder TEXT DEFAULT '.'
         ) STRICT;
 
         -- All suites of an experiment, selected or not. `plan_key` identifies the resolved plan, if that is known. `coverage` says
-        -- whether `run` has all variants of that plan, some of them, or another plan.
+        -- whether `run` has all variants of that plan, some of them, or another plan. `analysis` has the `AnalysisSettings` of the
+        -- whole plan, and `run_plan` is the run's plan with these settings and the experiment's command. `carried` keeps the rows
+        -- that the run had carried over, once a later experiment has replaced them.
         CREATE TABLE recorded_suite (
             experiment INTEGER NOT NULL REFERENCES recorded_experiment ON DELETE CASCADE,
             position INTEGER NOT NULL,
@@ -80,8 +83,13 @@ enum Schema {
             generators TEXT NOT NULL DEFAULT '[]' CHECK (json_valid(generators)),
             run INTEGER REFERENCES run ON DELETE SET NULL,
             coverage TEXT NOT NULL CHECK (coverage IN ('all', 'some', 'outdated')),
+            analysis TEXT CHECK (analysis IS NULL OR json_valid(analysis)),
+            run_plan TEXT CHECK (run_plan IS NULL OR json_valid(run_plan)),
+            carried TEXT CHECK (carried IS NULL OR json_valid(carried)),
             PRIMARY KEY (experiment, position)
         ) STRICT, WITHOUT ROWID;
+
+        CREATE INDEX recorded_suite_by_run ON recorded_suite (run, experiment);
 
         -- The samples that a run covers; `position` is the place in the suite.
         CREATE TABLE run_sample (

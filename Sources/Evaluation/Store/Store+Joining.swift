@@ -317,7 +317,8 @@ private struct AttachedRows {
             sql: """
                 INSERT INTO main.recorded_suite
                 SELECT :new, theirs.position, theirs.name, theirs.plan_key, theirs.generators, coalesce(own, earlier.run),
-                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END
+                    CASE WHEN own IS NULL THEN 'outdated' ELSE theirs.coverage END, theirs.analysis,
+                    CASE WHEN own IS NULL THEN earlier.run_plan ELSE theirs.run_plan END, NULL
                 FROM other.recorded_suite AS theirs
                 LEFT JOIN temp.same ON kind = 'run' AND number = theirs.run
                 LEFT JOIN main.recorded_suite AS earlier ON earlier.experiment = :new - 1 AND earlier.name = theirs.name
@@ -340,7 +341,7 @@ private struct AttachedRows {
                         WHERE own_metric.run = run.id AND their_metric.run = theirs.id
                             AND own_metric.status = 'available' AND their_metric.status = 'available'
                             AND (own_metric.version, own_metric.weights) <> (their_metric.version, their_metric.weights))
-                    ORDER BY run.id LIMIT 1
+                    ORDER BY run.id DESC LIMIT 1
                     """, arguments: [theirs])
             if own == nil {
                 try copy("run", where: "theirs.id = ?", [theirs])

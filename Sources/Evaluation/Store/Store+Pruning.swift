@@ -7,7 +7,7 @@ extension Store {
         /// Relative to the store's folder.
         package var path: String
         package var sha256: String
-        /// Whether the last experiment needs it, or a run has read it as a reference or as one of the user's videos.
+        /// Whether the last experiment of any results folder needs it, or a run has read it as a reference or as one of the user's videos.
         package var isUsed: Bool
     }
 
@@ -15,7 +15,8 @@ extension Store {
         try fetch(
             """
             WITH entry AS MATERIALIZED (
-                SELECT * FROM (\(Schema.suitesWithStatus)) WHERE experiment = \(Schema.lastExperiment)
+                SELECT * FROM (\(Schema.suitesWithStatus)) 
+                WHERE experiment IN (SELECT max(id) FROM recorded_experiment GROUP BY folder)
             ), used AS MATERIALIZED (
                 SELECT path FROM entry JOIN run_video USING (run) JOIN video ON video.id = run_video.video
                 UNION

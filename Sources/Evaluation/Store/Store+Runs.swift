@@ -3,21 +3,17 @@ internal import GRDB
 
 extension Store {
     /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a suite always gives
-    /// the same run, unless a finished one had other weights or settings for its metrics.
+    /// the same run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
     ///
-    /// Videos that another run has already generated are shared. A finished run keeps its videos, state and times.
+    /// Videos that another run has already generated are shared. A finished run keeps its plan, videos, state and times.
     /// - Returns: the id of the run.
     public func register(_ request: RunRequest) throws -> Int64 {
         try write { database in
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
-            let recorder = ExperimentRecorder(database: database, date: self.clock())
-            let known = try Self.run(of: request, in: database)
+            let recorder = ExperimentRecorder(self, database)
+            let known = try self.run(of: request, in: database)
             if let known, known.isFinished {
-                // A file that nothing changes in keeps its date, which tells that the report is up to date.
-                try database.execute(
-                    sql: "UPDATE run SET plan = :plan WHERE id = :run AND plan <> :plan",
-                    arguments: ["plan": request.plan, "run": known.id])
                 try recorder.record(known.id, of: request)
                 return known.id
             }
@@ -44,6 +40,11 @@ extension Store {
                     has_carried = 1, session = excluded.session, code_version = excluded.code_version, machine = excluded.machine
                 """)
             let run = known?.id ?? database.lastInsertedRowID
+            try database.run(
+                """
+                UPDATE recorded_suite SET run_plan = json_set(run_plan, '$.metrics', json_extract(:plan, '$.metrics'))
+                WHERE run = :run AND json_extract(run_plan, '$.metrics') <> json_extract(:plan, '$.metrics')
+                """, ["run": run, "plan": request.plan])
             for sample in request.samples { try Self.insert(sample, run: run, in: database) }
             for (position, metric) in request.metrics.enumerated() {
                 try database.insert(
@@ -136,41 +137,59 @@ extension Store {
             ])
     }
 
-    /// The run that a plan goes on with or has finished. A run that had weights which are missing now is left alone: it would lose
-    /// their rows.
-    private static func run(of request: RunRequest, in database: Database) throws -> (
-        id: Int64, isFinished: Bool
-    )? {
-        let columns = request.availableColumns
+    private struct KnownRun {
+        var id: Int64
+        var isFinished: Bool
+    }
+
+    /// The run that a plan goes on with or has finished; nil if going on would change results that were shown.
+    private func run(of request: RunRequest, in database: Database) throws -> KnownRun? {
         let lacking = request.metrics.filter { $0.unavailable != nil }.map(\.id)
-        return try Row.fetchOne(
+        let candidates = try Row.fetchAll(
             database,
             sql: """
-                SELECT id, state = 'finished' AS is_finished FROM run
+                WITH computed AS (
+                    SELECT run, metric, status, metric || ' ' || version || ' ' || weights AS name FROM run_metric)
+                SELECT id, state, EXISTS (
+                    SELECT 1 FROM recorded_suite WHERE recorded_suite.run = run.id AND experiment < \(Schema.lastExperiment)
+                ) AS is_earlier
+                FROM run
                 WHERE plan_hash = :plan AND \(Schema.suiteOfRun) IS json_extract(:text, '$.reportFolder')
+                -- A finished run gets no further metrics.
                 AND (state <> 'finished' OR NOT EXISTS (
-                    SELECT value FROM json_each(:columns) EXCEPT
-                    SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id))
+                    SELECT value FROM json_each(:columns) EXCEPT SELECT name FROM computed WHERE computed.run = run.id))
+                -- No run loses the rows of weights that are missing now, and none that has ended gets other weights.
                 AND NOT EXISTS (
-                    SELECT 1 FROM run_metric JOIN json_each(:lacking) ON value = metric
-                    WHERE run_metric.run = run.id AND status = 'available')
-                ORDER BY is_finished DESC, id DESC LIMIT 1
+                    SELECT 1 FROM computed WHERE computed.run = run.id AND status = 'available' AND (
+                        metric IN (SELECT value FROM json_each(:lacking))
+                        OR state = 'partial' AND name NOT IN (SELECT value FROM json_each(:columns))))
+                ORDER BY state = 'finished' DESC, id DESC
                 """,
             arguments: [
-                "plan": request.planHash, "text": request.plan, "columns": try CanonicalJSON.text(columns),
+                "plan": request.planHash, "text": request.plan,
+                "columns": try CanonicalJSON.text(request.availableColumns),
                 "lacking": try CanonicalJSON.text(lacking),
-            ]
-        ).map { ($0["id"], $0["is_finished"]) }
+            ])
+
+        for candidate in candidates {
+            let run = KnownRun(id: candidate["id"], isFinished: candidate["state"] == "finished")
+            // Going on would take the videos that exist today, and generate the deleted ones again.
+            let isEarlierResult = candidate["state"] == "partial" && candidate["is_earlier"]
+            if run.isFinished || isEarlierResult, try isSuperseded(run: run.id) { continue }
+            if isEarlierResult, try hasDeletedVideos(run: run.id) { continue }
+            return run
+        }
+        return nil
     }
 
     /// The run that registering a plan would continue or find finished.
     package func run(of request: RunRequest) throws -> Int64? {
-        try read { try Self.run(of: request, in: $0)?.id }
+        try read { try self.run(of: request, in: $0)?.id }
     }
 
     /// Whether a run of the plan, with the same weights, has everything.
     package func hasFinished(_ request: RunRequest) throws -> Bool {
-        try read { try Self.run(of: request, in: $0)?.isFinished } == true
+        try read { try self.run(of: request, in: $0)?.isFinished } == true
     }
 
     /// Replaces the description of a run's machine, unless the run is finished.
@@ -193,7 +212,7 @@ extension Store {
 extension Store {
     /// All runs, oldest first.
     public func runs() throws -> [RunRecord] {
-        try settled(fetch(Self.runQuery + " ORDER BY run.id", Self.run))
+        try settled(fetch(runQuery + " ORDER BY run.id", Self.run))
     }
 
     /// Runs whose process was killed are interrupted, though nobody could write so.
@@ -210,7 +229,7 @@ extension Store {
     /// Returns the run with this id.
     /// - Throws: `StoreError.noSuchRun` with the ids of the existing runs.
     public func run(_ id: Int64) throws -> RunRecord {
-        let found = try fetch(Self.runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
+        let found = try fetch(runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
         guard let found = settled(found).first else {
             throw StoreError.noSuchRun(path: path, run: String(id), known: try runs().map(\.id))
         }
@@ -276,11 +295,14 @@ extension Store {
 }
 
 extension Store {
-    private static let runQuery = """
-        SELECT run.*, suite.name AS suite_name, suite.version AS suite_version, suite.hash AS suite_hash,
+    private var runQuery: String {
+        """
+        SELECT run.id, plan_hash, \(Schema.planOfRun(asOf: shownExperiment)) AS plan, code_version, machine, state, started,
+            finished, suite.name AS suite_name, suite.version AS suite_version, suite.hash AS suite_hash,
             suite.title, suite.frames, suite.width, suite.height, suite.frames_per_second
         FROM run JOIN suite ON suite.id = run.suite
         """
+    }
 
     private static func run(_ row: Row) -> RunRecord {
         RunRecord(

@@ -164,6 +164,15 @@ extension Store {
         try scores(run: run, terms: terms, part: part, carried: false, withKeys: false)
     }
 
+    /// What `keptCarried` returns, in the shape of the tables `carried_metric` and `run_score`.
+    private static let keptMetrics =
+        "(SELECT :run AS run, key AS position, json_extract(value, '$.metric') AS metric FROM json_each(:kept))"
+    private static let keptScores = """
+        (SELECT :run AS run, CAST(entry.key AS INTEGER) AS video, json_extract(kept.value, '$.metric') AS metric,
+            score.id AS score, 1 AS is_carried
+        FROM json_each(:kept) AS kept, json_each(kept.value, '$.keys') AS entry JOIN score ON score_key = entry.value)
+        """
+
     /// - Parameter carried: whether to return the scores of its carried metrics instead.
     package func scores(run: Int64, terms: [String: String], part: String?, carried: Bool, withKeys: Bool)
         throws
@@ -172,9 +181,13 @@ extension Store {
         try read { database in
             // Thousands of rows share the texts of a few metrics.
             var metrics: [Int: ScoreRecord] = [:]
-            let table = carried ? "carried_metric" : "run_metric"
+            let kept = carried ? try keptCarried(run: run) : nil
+            let ownTable = carried ? "carried_metric" : "run_metric"
+            let table = kept == nil ? ownTable : Self.keptMetrics
+            var arguments: StatementArguments = ["run": run]
+            if let kept { arguments += ["kept": kept] }
             for row in try Row.fetchAll(
-                database, sql: "SELECT * FROM \(table) WHERE run = ?", arguments: [run])
+                database, sql: "SELECT * FROM \(table) WHERE run = :run", arguments: arguments)
             {
                 metrics[row["position"]] = ScoreRecord(
                     metric: row["metric"], version: row["version"] ?? 0, weights: row["weights"] ?? "",
@@ -193,7 +206,7 @@ extension Store {
                         CASE WHEN term.part IS NOT NULL THEN json_array_length(parts, '$.' || term.part) END,
                         CASE WHEN instr(parts, :part) THEN json_extract(parts, '$.' || :part) END, score.reason_parts,
                         CASE WHEN :keys THEN score_key END
-                    FROM run_score
+                    FROM \(kept == nil ? "run_score" : Self.keptScores) AS run_score
                     JOIN \(table) AS shown ON shown.run = run_score.run AND shown.metric = run_score.metric
                     JOIN score ON score.id = run_score.score
                     LEFT JOIN term ON term.metric = score.metric
@@ -201,8 +214,8 @@ extension Store {
                         AND is_carried = :carried
                     ORDER BY run_score.video, shown.position
                     """,
-                arguments: [
-                    "run": run, "terms": try CanonicalJSON.text(terms), "part": part, "carried": carried,
+                arguments: arguments + [
+                    "terms": try CanonicalJSON.text(terms), "part": part, "carried": carried,
                     "keys": withKeys,
                 ])
             while let row = try scores.next() {

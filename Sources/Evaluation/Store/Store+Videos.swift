@@ -137,7 +137,33 @@ extension Store {
             ])
     }
 
-    /// Whether a run other than `run` that has ended has the video.
+    /// Whether a generated video of a run has been generated again, with other bytes.
+    package func isSuperseded(run: Int64) throws -> Bool {
+        try read { database in
+            try database.number(
+                """
+                SELECT 1 FROM run_video JOIN video AS own ON own.id = run_video.video
+                JOIN generator ON generator.id = own.generator
+                JOIN video AS newer USING (sample, generator, seed, encoding)
+                WHERE run = ? AND generator.name <> 'external' AND NOT own.is_current AND newer.is_current
+                    AND newer.sha256 <> own.sha256
+                LIMIT 1
+                """, [run]) != nil
+        }
+    }
+
+    /// Whether the file of a generated video of a run is gone.
+    func hasDeletedVideos(run: Int64) throws -> Bool {
+        let paths: [String] = try fetch(
+            """
+            SELECT path FROM run_video JOIN video ON video.id = run_video.video JOIN generator ON generator.id = video.generator
+            WHERE run = ? AND generator.name <> 'external' AND path IS NOT NULL
+            """, arguments: [run]
+        ) { $0[0] }
+        return paths.contains { !FileManager.default.fileExists(atPath: absolute($0)) }
+    }
+
+    /// Whether a finished run has the video, or one other than `run` that has ended.
     static func isKept(_ video: Int64, besides run: Int64?, in database: Database) throws -> Bool {
         try database.number(endedRuns + " LIMIT 1", ["video": video, "run": run]) != nil
     }
@@ -186,6 +212,6 @@ extension Store {
 
     private static let endedRuns = """
         SELECT run.id FROM run JOIN run_video AS mine ON mine.run = run.id
-        WHERE mine.video = :video AND run.state IN ('finished', 'partial') AND run.id IS NOT :run
+        WHERE mine.video = :video AND (run.state = 'finished' OR run.state = 'partial' AND run.id IS NOT :run)
         """
 }

@@ -5,6 +5,7 @@ internal import GRDB
 internal import Hashing
 @_exported public import Records
 internal import Glibc
+internal import Synchronization
 
 /// Runs, videos, features and scores in one SQLite file.
 ///
@@ -27,6 +28,10 @@ public final class Store: Sendable {
     let claims: ClaimFile?
     let busySeconds: Double
     let clock: @Sendable () -> Date
+    /// The experiment whose settings, command and carried rows the runs are read with; nil for the last one of each run.
+    package let shownExperiment: Int64?
+    /// The last experiment that was started through this object.
+    let startedExperiment = Mutex<Int64?>(nil)
 
     /// Opens the store at `path`.
     ///
@@ -41,6 +46,7 @@ public final class Store: Sendable {
         clock: @escaping @Sendable () -> Date = { Date() }
     ) throws {
         (self.path, self.busySeconds, self.clock) = (path, busySeconds, clock)
+        shownExperiment = nil
         folder = URL(fileURLWithPath: path).standardizedFileURL.deletingLastPathComponent().path
         guard URL(fileURLWithPath: path).path.utf8.count <= Self.longestPath else {
             throw StoreError.longPath(path: path, limit: Self.longestPath)
@@ -65,6 +71,18 @@ public final class Store: Sendable {
             }
         }
         try record(deaths)
+    }
+
+    /// The same open file, read as one of its experiments has left it.
+    package init(_ store: Store, asOf experiment: Int64) {
+        path = store.path
+        folder = store.folder
+        formerFolders = store.formerFolders
+        database = store.database
+        claims = store.claims
+        busySeconds = store.busySeconds
+        clock = store.clock
+        shownExperiment = experiment
     }
 
     /// SQLite's limit, less the ending of the journal's name.

@@ -165,7 +165,8 @@ private struct Job {
         var arguments = try last.arguments(out: folder, home: home)
         // Importing a table takes no longer than checking it.
         guard arguments[0] != "import-scores" else { return }
-        arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath):\(last.run)"], at: 1)
+        let experiment = last.store.shownExperiment.map { "@\($0)" } ?? ""
+        arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath)\(experiment):\(last.run)"], at: 1)
         let status = try Self.launch(arguments, in: last.directory)
         if status != 0 { throw ExitCode(status) }
     }
@@ -190,7 +191,7 @@ private struct Job {
 
         let again = try RunReference(folder: folder).openAll(store: nil).leadingRun
         return try ReproductionCheck(
-            of: last.run, in: Store(path: last.storePath, access: .readOnly), against: again.id,
+            of: last.run, in: last.store, against: again.id,
             in: again.store,
             metrics: metrics, row: last.row)
     }

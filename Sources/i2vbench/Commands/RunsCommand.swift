@@ -32,10 +32,11 @@ struct RunsCommand: ExampleCommand {
             ["status"])
         var records: [JSONObject] = []
         var experiments: [String] = []
-        for path in try stores() {
+        for location in try stores().map({ try StoreLocation(of: $0) }) {
+            let path = location.file
             let store = try Store(path: path, access: .readOnly)
             let folder = path.hasSuffix("/store.sqlite") ? String(path.dropLast("/store.sqlite".count)) : path
-            var history = try ExperimentHistory(of: store)
+            var history = try ExperimentHistory(of: store, folder: location.reportFolder)
             if let last = history.steps.indices.last, let shards = try UnmergedShards(in: folder) {
                 printToStandardError("note: the shards in \(folder) are not merged yet")
                 try shards.outdate(&history.steps[last].results)
@@ -48,9 +49,7 @@ struct RunsCommand: ExampleCommand {
             }
             // The table says all about a single run.
             if history.steps.count > 1 || history.steps.first?.results.isSweep == true {
-                experiments += history.steps.map {
-                    Self.text(of: $0, in: folder, isLast: $0.number == history.steps.last?.number)
-                }
+                experiments += history.steps.map { Self.text(of: $0, in: folder) }
             }
         }
         let list = experiments.isEmpty ? "" : "\n\nexperiments\n" + experiments.joined(separator: "\n")
@@ -69,7 +68,7 @@ struct RunsCommand: ExampleCommand {
             let systems = Set(units.map(\.system)).count
             let plan = try run.decodedPlan()
 
-            let last = history.steps.last?.results
+            let last = history.steps.last(where: \.results.isLastExperiment)?.results
             let status = last?.runs.first { $0.id == run.id }?.status
             let isCurrent = status != nil && status != .outdated
             let position = plan.reportFolder.flatMap { last?.suites.map(\.name).firstIndex(of: $0) }
@@ -97,22 +96,23 @@ struct RunsCommand: ExampleCommand {
         }
     }
 
-    private static func text(of step: ExperimentHistory.Step, in folder: String, isLast: Bool) -> String {
+    private static func text(of step: ExperimentHistory.Step, in folder: String) -> String {
+        let isLast = step.results.isLastExperiment
         let suites = step.results.suites.map { suite in
             let status = isLast || suite.status != .current ? suite.status.label : nil
             let facts = [suite.run.map { "run \($0.id)" }, status].compactMap(\.self)
             return "\(suite.name) (\(facts.joined(separator: ", ")))"
         }
         let changes = step.allChanges
+        let place = step.results.experiment?.folder ?? "another folder"
         return "\(folder)@\(step.number)  \(suites.joined(separator: ", "))"
+            + (place == "." ? "" : " in \(place)")
             + (changes.isEmpty ? "" : "\n  \(changes.summary)")
     }
 
     private func stores() throws -> [String] {
         if let store { return [store] }
-        guard folders.isEmpty else {
-            return try folders.map { try StoreLocation(of: $0).file }
-        }
+        guard folders.isEmpty else { return folders }
         let found = Store.paths(in: "runs")
         guard !found.isEmpty else {
             throw RunnerError.option(

@@ -20,18 +20,21 @@ struct RunReference: ExpressibleByArgument, Hashable {
         guard !argument.isEmpty else { return nil }
         if let number = Int64(argument) {
             self.number = number
-        } else if let colon = argument.lastIndex(of: ":"),
-            let number = Int64(argument[argument.index(after: colon)...])
-        {
-            (path, self.number) = (String(argument[..<colon]), number)
-        } else if PathKind(at: argument) == nil, let sign = argument.lastIndex(of: "@"),
-            let experiment = Int64(argument[argument.index(after: sign)...])
-        {
-            path = String(argument[..<sign])
-            self.experiment = experiment
-        } else {
-            path = argument
+            return
         }
+        var path = argument
+        number = Self.takeNumber(after: ":", from: &path)
+        experiment = Self.takeNumber(after: "@", from: &path)
+        self.path = path
+    }
+
+    /// Removes a number from the end of a name, unless a file or folder has that whole name, such as `runs/12:30:05`.
+    private static func takeNumber(after separator: Character, from name: inout String) -> Int64? {
+        guard PathKind(at: name) == nil, let index = name.lastIndex(of: separator),
+            let number = Int64(name[name.index(after: index)...])
+        else { return nil }
+        name = String(name[..<index])
+        return number
     }
 
     /// For commands that take a single run. Of a sweep with several suites, it takes the last and says so.
@@ -57,13 +60,12 @@ struct RunReference: ExpressibleByArgument, Hashable {
         }
         let location = try StoreLocation(of: named, given: option)
         let isLast = number == nil && experiment == nil && location.reportedRun == nil
-        let shards =
-            try isLast && PathKind(at: named) != .file ? UnmergedShards(in: location.folder.path) : nil
+        let shards = try isLast ? UnmergedShards(in: location.folder.path) : nil
         guard let shards else {
             return try results(in: Store(path: location.file, access: .readOnly), at: location)
         }
 
-        if withShards {
+        if withShards, !location.isFile {
             printToStandardError("note: \(shards.note)")
             return try results(in: shards.open(), at: location)
         }
@@ -82,6 +84,11 @@ struct RunReference: ExpressibleByArgument, Hashable {
     }
 
     private func results(in store: Store, at location: StoreLocation) throws -> ExperimentResults {
+        // The database of a report may also have the experiments of that report's folder.
+        let own = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
+        let isResultsFolder = own?.suites.contains { $0.run == location.reportedRun } == true
+        let folder = isResultsFolder ? location.reportFolder : location.folder
+
         if let experiment {
             let all = try store.experiments()
             guard let found = all.first(where: { $0.id == experiment }) else {
@@ -89,8 +96,15 @@ struct RunReference: ExpressibleByArgument, Hashable {
                     "experiment", expected: "a number from 1 to \(all.count)", found: "\(experiment)",
                     advice: "`i2vbench runs` lists the experiments of a folder.")
             }
-            return try ExperimentResults(in: store, folder: location.folder, experiment: found)
+            var results = try ExperimentResults(in: store, folder: folder, experiment: found)
+            guard let number else { return results }
+            guard results.runs.contains(where: { $0.id == number }) else {
+                throw StoreError.noSuchRun(path: store.path, run: "\(number)", known: results.runs.map(\.id))
+            }
+            results.suites.removeAll { $0.run?.id != number }
+            return results
         }
+        if isResultsFolder, number == nil { return try ExperimentResults(in: store, folder: folder) }
 
         if let run = number ?? location.reportedRun {
             var results = try ExperimentResults(in: store, folder: location.folder, run: run)
@@ -106,7 +120,9 @@ struct RunReference: ExpressibleByArgument, Hashable {
         let suite = try location.subfolder.flatMap {
             try ExperimentResults(in: store, folder: location.folder, subfolder: $0)
         }
-        return try suite ?? ExperimentResults(in: store, folder: location.folder)
+        // A database stands for its last experiment, as in SQL, whichever folder that has.
+        let last = location.isFile ? try store.lastExperiment() : nil
+        return try suite ?? ExperimentResults(in: store, folder: location.folder, experiment: last)
     }
 }
 

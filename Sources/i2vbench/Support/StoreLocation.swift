@@ -7,6 +7,8 @@ import Store
 struct StoreLocation {
     /// It need not exist.
     private(set) var file: String
+    /// Whether the path is that of the database itself.
+    let isFile: Bool
     /// The folder of a suite, below that of the database.
     private(set) var subfolder: String?
     /// A report whose database is elsewhere, and the run that it shows.
@@ -19,6 +21,7 @@ struct StoreLocation {
     /// - Throws: `ReportError.incomparable` if the database of a report has been replaced with another one.
     init(of path: String, given: String? = nil) throws {
         let kind = PathKind(at: path)
+        isFile = kind == .file
         file = kind == .folder ? path + "/store.sqlite" : path
         guard PathKind(at: file) == nil else { return }
 

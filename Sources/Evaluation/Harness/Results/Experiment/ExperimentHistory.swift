@@ -1,3 +1,4 @@
+import Foundation
 import Reports
 import Store
 
@@ -26,21 +27,17 @@ package struct ExperimentHistory {
     /// Oldest first.
     package var steps: [Step] = []
 
-    package init(of store: Store) throws {
-        // Only the latest run of each suite is needed again.
-        var loaded: [Int64: RunInputs] = [:]
-        for (number, results) in try ExperimentResults.all(in: store) {
+    /// - Parameter folder: the results folder; nil for that of the store.
+    package init(of store: Store, folder: URL? = nil) throws {
+        for (number, results) in try ExperimentResults.all(in: store, folder: folder) {
             var step = Step(results: results, number: number)
-            if let previous = steps.last?.results {
+            let sameFolder = steps.last { $0.results.experiment?.folder == results.experiment?.folder }
+            if let previous = (sameFolder ?? steps.last)?.results {
                 step.suiteChanges = RunInputs.changes(
                     in: .suites, from: previous.suites.map(\.name), to: step.results.suites.map(\.name))
                 for run in step.results.runs {
-                    guard let old = previous.runs.first(where: { $0.name == run.name }), old.id != run.id
-                    else { continue }
-                    let before = try loaded.removeValue(forKey: old.id) ?? RunInputs(run: old.id, in: store)
-                    let after = try RunInputs(run: run.id, in: store)
-                    loaded[run.id] = after
-                    step.changes[run.id] = after.changes(since: before)
+                    guard let old = previous.runs.first(where: { $0.name == run.name }) else { continue }
+                    step.changes[run.id] = try run.changes(since: old)
                 }
             }
             steps.append(step)
@@ -54,7 +51,27 @@ package struct ExperimentHistory {
 }
 
 extension ExperimentResults.Run {
+    /// What was measured differently, then what is judged differently.
     package func changes(since old: Self) throws -> [PlanChange] {
-        try RunInputs(run: id, in: store).changes(since: RunInputs(run: old.id, in: old.store))
+        let isSameRun = id == old.id && store.path == old.store.path
+        let hasSamePlan = isSameRun && record.plan == old.record.plan
+        guard !hasSamePlan else { return [] }
+        var changes = try RunInputs(run: id, in: store).changes(since: RunInputs(run: old.id, in: old.store))
+
+        let isRegenerated =
+            try changes.isEmpty && !isSameRun && store.path == old.store.path
+            && record.planHash == old.record.planHash && store.isSuperseded(run: old.id)
+        if isRegenerated {
+            changes.append(PlanChange(.videos, "deleted videos were generated again with other bytes"))
+        }
+
+        let before = try AnalysisSettings(plan: old.record.plan)
+        let after = try AnalysisSettings(plan: record.plan)
+        changes += RunInputs.change(.settings, "baseline", before.baseline, after.baseline)
+        changes += RunInputs.change(.settings, "margin", before.margins, after.margins)
+        if changes.isEmpty, after.hasOtherFactors(than: before) {
+            changes.append(PlanChange(.settings, "other factors"))
+        }
+        return changes
     }
 }

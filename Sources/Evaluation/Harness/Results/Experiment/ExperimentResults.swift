@@ -5,9 +5,10 @@ import Store
 /// The suites and runs of an experiment, or one of them. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
     package struct Run: Sendable {
+        /// Reads the run with the settings of its experiment.
         package let store: Store
         package let id: Int64
-        let planHash: String
+        let record: RunRecord
         /// What its suite is called.
         package let name: String
         /// Whether it is a suite of a sweep.
@@ -52,24 +53,26 @@ package struct ExperimentResults: Sendable {
 
     private static let history = "history"
 
-    private init(_ store: Store, _ folder: URL?, last: ExperimentRecord?) {
+    private init(_ store: Store, _ folder: URL?) throws {
+        let folder = folder ?? URL(fileURLWithPath: store.path).deletingLastPathComponent()
         self.store = store
-        self.folder = folder ?? URL(fileURLWithPath: store.path).deletingLastPathComponent()
-        self.last = last
+        self.folder = folder
+        // A database that several results folders share may lie in none of them.
+        last = try store.lastExperiment(in: folder) ?? store.lastExperiment()
     }
 
     /// - Parameters:
     ///   - folder: nil for that of the store.
-    ///   - experiment: nil for the last one.
+    ///   - experiment: nil for the last one of that folder.
     /// - Throws: `RunnerError.option` for a store without results.
     package init(in store: Store, folder: URL? = nil, experiment: ExperimentRecord? = nil) throws {
-        self.init(store, folder, last: try store.lastExperiment())
+        try self.init(store, folder)
         try read(experiment)
     }
 
     /// Every experiment of a store with its number, oldest first.
-    static func all(in store: Store) throws -> [(number: Int64, results: ExperimentResults)] {
-        let empty = ExperimentResults(store, nil, last: try store.lastExperiment())
+    static func all(in store: Store, folder: URL?) throws -> [(number: Int64, results: ExperimentResults)] {
+        let empty = try ExperimentResults(store, folder)
         return try store.experiments().map { experiment in
             var results = empty
             try results.read(experiment)
@@ -85,7 +88,7 @@ package struct ExperimentResults: Sendable {
         }
         self.experiment = experiment
         suites = try experiment.suites.map { suite in
-            var run = try suite.run.map { try self.run($0, status: suite.status) }
+            var run = try suite.run.map { try self.run($0, status: suite.status, in: experiment) }
             run?.destination = Self.folder(ofSuite: suite.name, in: destination)
             run?.suiteCount = experiment.suites.count
             if !isLastExperiment { run?.statusToday = nil }
@@ -95,14 +98,14 @@ package struct ExperimentResults: Sendable {
 
     /// A single run. Throws: `StoreError.noSuchRun`.
     package init(in store: Store, folder: URL? = nil, run id: Int64) throws {
-        self.init(store, folder, last: try store.lastExperiment())
+        try self.init(store, folder)
         let run = try run(id, status: nil)
         suites = [Suite(name: run.name, run: run)]
     }
 
     /// The suite whose report is in a subfolder; nil if there has never been one. A suite that the plan has lost is outdated.
     package init?(in store: Store, folder: URL, subfolder: String) throws {
-        self.init(store, folder, last: try store.lastExperiment())
+        try self.init(store, folder)
         let known = try store.lastRunsOfSuites()
         guard let name = known.keys.filter({ Self.subfolders(ofSuite: $0).contains(subfolder) }).min() else {
             return nil
@@ -112,14 +115,18 @@ package struct ExperimentResults: Sendable {
         suites = [Suite(name: name, run: run)]
     }
 
-    private func run(_ id: Int64, status: SuiteStatus?) throws -> Run {
+    /// - Parameter experiment: nil for the folder's last one if that has the run, or else the last one that has.
+    private func run(_ id: Int64, status: SuiteStatus?, in experiment: ExperimentRecord? = nil) throws -> Run
+    {
+        let statusToday = last?.status(of: id)
+        let shown = experiment ?? (statusToday == nil ? nil : last)
+        let store = shown.map { Store(self.store, asOf: $0.id) } ?? self.store
         let record = try store.run(id)
         let plan = try record.decodedPlan()
         let home = Self.folder(ofSuite: plan.reportFolder, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
-        let statusToday = last?.status(of: id)
         return Run(
-            store: store, id: id, planHash: record.planHash, name: plan.suiteName,
+            store: store, id: id, record: record, name: plan.suiteName,
             isOfSweep: plan.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
             home: home,

@@ -33,21 +33,22 @@ package final class ResultFiles {
     }
 
     /// A report whose folder records another subject is superseded.
-    static func subject(of run: StoredRun) -> String {
-        subject(run: run.record.id, planHash: run.record.planHash, run.status, suites: run.suiteCount)
+    static func subject(of run: StoredRun) throws -> String {
+        try subject(of: run.record, run.status, suites: run.suiteCount)
     }
 
-    private static func subject(run: Int64, planHash: String, _ status: SuiteStatus?, suites: Int) -> String {
-        "run \(run) \(planHash) \(status?.rawValue ?? "earlier")"
+    private static func subject(of run: RunRecord, _ status: SuiteStatus?, suites: Int) throws -> String {
+        let analysis = try AnalysisSettings(plan: run.plan).digest
+        return "run \(run.id) \(run.planHash) \(analysis) \(status?.rawValue ?? "earlier")"
             + (suites > 1 ? " among \(suites) suites" : "")
     }
 
-    private func subject(of run: ExperimentResults.Run) -> String {
-        Self.subject(run: run.id, planHash: run.planHash, run.status, suites: run.suiteCount ?? 1)
+    private func subject(of run: ExperimentResults.Run) throws -> String {
+        try Self.subject(of: run.record, run.status, suites: run.suiteCount ?? 1)
     }
 
-    private func subject(of results: ExperimentResults) -> String {
-        results.suites.map { "\($0.name): \($0.run.map(subject) ?? "not run")" }.joined(
+    private func subject(of results: ExperimentResults) throws -> String {
+        try results.suites.map { "\($0.name): \(try $0.run.map(subject) ?? "not run")" }.joined(
             separator: ", ")
     }
 
@@ -61,7 +62,7 @@ package final class ResultFiles {
 
         for run in results.runs {
             if !results.isSweep || pending.contains(run.name) {
-                let subject = run.status == .current ? subject(of: run) : nil
+                let subject = try run.status == .current ? subject(of: run) : nil
                 try retire(run.home, unless: subject, "\(run.name) (\(run.status.label))")
             } else {
                 try renew(run)
@@ -118,15 +119,32 @@ package final class ResultFiles {
     /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
         let folder = ReportFolder(run.home)
-        guard folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
+        guard try folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
         _ = try write(run.report(), to: run.home)
     }
 
     /// The report in a folder, if writing it again would give the same files.
-    func unchangedReport(_ run: StoredRun, in folder: URL) throws -> Report? {
-        guard let report = try run.written(in: folder, withPublished: withPublished) else { return nil }
-        pages[Self.subject(of: run)] = Self.pages(of: report, in: folder)
+    func unchangedReport(_ run: StoredRun, in url: URL) throws -> Report? {
+        let folder = ReportFolder(url)
+        guard folder.source == Self.source(of: run), folder.isIntact,
+            let written = WrittenReport.read(in: url),
+            !written.pictures.isEmpty
+        else { return nil }
+
+        let report = try run.report(withPublished: withPublished, pictures: written.pictures)
+        let built = Self.pages(of: report, in: url)
+        let json = JSONRenderer()
+        guard try folder.has(json.render(report, page: built.firstPage), as: json.fileName) else {
+            return nil
+        }
+        pages[try Self.subject(of: run)] = built
         return report
+    }
+
+    /// A hash of what decides the files of a report, beside what its `report.json` has.
+    private static func source(of run: StoredRun) -> String {
+        let paths = run.units.map { $0.file?.path ?? "" }
+        return SHA256.hex(of: ([I2VBenchVersion.text] + paths).joined(separator: "\n").utf8)
     }
 
     /// Writes the standard formats, and the exports that were asked for in this folder before.
@@ -137,12 +155,12 @@ package final class ResultFiles {
         var writer = ReportWriter(formats: ReportFormat.standard.union(ReportFolder(folder).exports))
         // The other formats have no place to say that they are outdated.
         if run.status == .outdated { writer.formats = [.markdown, .html, .json, .latex] }
-        let subject = Self.subject(of: run)
+        let subject = try Self.subject(of: run)
         writer.subject = subject
+        writer.source = Self.source(of: run)
         writer.note = observer.note
         let written = try writer.write(
             JoinedReport(run, home: folder, withPublished: withPublished), to: folder, inputs: inputs)
-        StoredRun.markWhole(folder)
 
         pages[subject] = written
         observer.advance(.report, done: 1)

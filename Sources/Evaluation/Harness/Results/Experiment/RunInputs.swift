@@ -93,7 +93,7 @@ package struct RunInputs {
         return changes
     }
 
-    private static func change(_ kind: PlanChange.Kind, _ name: String, _ old: String?, _ new: String?)
+    static func change(_ kind: PlanChange.Kind, _ name: String, _ old: String?, _ new: String?)
         -> [PlanChange]
     {
         old == new ? [] : [PlanChange(kind, "\(name) \(old ?? "none") → \(new ?? "none")")]
@@ -239,7 +239,7 @@ extension RunInputs {
         compare("prompt") { $0.prompt != $1.prompt }
         compare("input image") { bothDiffer($0.imageHash, $1.imageHash) }
         compare("category") { $0.category != $1.category }
-        compare("group") { bothDiffer(old.plan.declaredGroups?[$0.id], plan.declaredGroups?[$1.id]) }
+        compare("group") { old.plan.declaredGroups?[$0.id] != plan.declaredGroups?[$1.id] }
         compare("label") { $0.objects != $1.objects || $0.scene != $1.scene }
         compare("reference video") {
             bothDiffer(old.plan.realClips?[$0.id], plan.realClips?[$1.id])
@@ -296,8 +296,6 @@ extension RunInputs {
         changes += Self.change(
             .settings, "until-decided", old.stopping?.metrics.joined(separator: ","),
             plan.stopping?.metrics.joined(separator: ","))
-        changes += Self.change(
-            .settings, "margin", old.reportSettings?.margins?.text, plan.reportSettings?.margins?.text)
 
         let selections = [old, plan].map { Set($0.frames?.systems ?? []).subtracting([FrameSelection()]) }
         if selections[0] != selections[1] { changes.append(PlanChange(.settings, "other frame options")) }

@@ -9,6 +9,8 @@ package struct Reproduction: Sendable {
     package let run: Int64
     package let plan: RunPlan
     package let planHash: String
+    /// Reads the run with the settings of its experiment.
+    package let store: Store
     /// Full path of the run's store.
     package let storePath: String
     private let project: ProjectFolder?
@@ -25,6 +27,7 @@ package struct Reproduction: Sendable {
         let record = try store.run(run)
         plan = try record.decodedPlan()
         (self.run, planHash) = (run, record.planHash)
+        self.store = store
         storePath = URL(fileURLWithPath: store.path).standardizedFileURL.path
         project = ProjectFolder(of: plan, in: store)
         var notices: [String] = []

@@ -22,6 +22,8 @@ package struct ReportWriter {
     package var bold = Report.Bold.best
     /// Identifies the results, if this is a suite's own folder. Files in the other formats are then removed.
     var subject: String?
+    /// As in `ReportFolder`.
+    var source: String?
     /// Is told what could not be written.
     package var note: (String) -> Void = { _ in }
 
@@ -48,11 +50,12 @@ package struct ReportWriter {
 
         // Writing some formats of the same results again leaves the folder up to date.
         let shown =
-            runs.count == 1 ? ResultFiles.subject(of: runs[0].report) : nil
+            try runs.count == 1 ? ResultFiles.subject(of: runs[0].report) : nil
         let subject = subject ?? (ReportFolder(url).subject == shown ? shown : nil)
 
         return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {
             folder in
+            folder.source = source
             var content = joined.content
             if runs.count == 1 {
                 content.pictures = try contactSheets(galleries[0], home: runs[0].home, inputs)

@@ -27,42 +27,6 @@ extension StoredRun {
             try folder.link(path, to: video.hasPrefix("/") ? video : folder.file(video).path, in: .vbench)
         }
     }
-
-    /// The report, where a folder has it already: it was written whole, after the last change of the store and of the program.
-    /// Studies change by themselves.
-    package func written(in folder: URL, withPublished: Bool = false) throws -> Report? {
-        let dates = Self.files(in: folder).map(Self.date)
-        let changes = [store.path, "/proc/self/exe"].compactMap { Self.date(URL(fileURLWithPath: $0)) }
-        guard Set(dates).count == 1, let date = dates[0], changes.allSatisfy({ $0 < date }),
-            try Self.studies(store: store, run: record.id).isEmpty,
-            let written = WrittenReport.read(in: folder), written.provenance == provenance,
-            !written.pictures.isEmpty,
-            written.publishedTables == published(all: withPublished)?.tables.map(\.id),
-            (["tables"] + written.pictures.map(\.path)).allSatisfy({
-                Self.date(folder.appendingPathComponent($0)) != nil
-            })
-        else { return nil }
-        let report = try report(withPublished: withPublished, pictures: written.pictures)
-        let lacksEvents = Self.date(folder.appendingPathComponent(EventSummary.fileName)) == nil
-        return report.events?.csv != nil && lacksEvents ? nil : report
-    }
-
-    /// Gives the files of a report one date, so that a change to any of them shows. Where that fails, the next run writes them again.
-    static func markWhole(_ folder: URL) {
-        guard let first = files(in: folder).compactMap(date).min() else { return }
-        for file in files(in: folder) {
-            try? FileManager.default.setAttributes([.modificationDate: first], ofItemAtPath: file.path)
-        }
-    }
-
-    private static func files(in folder: URL) -> [URL] {
-        ReportFolder.mainFiles.map { folder.appendingPathComponent($0) }
-    }
-
-    private static func date(_ file: URL) -> Date? {
-        try? file.resolvingSymlinksInPath().resourceValues(forKeys: [.contentModificationDateKey])
-            .contentModificationDate
-    }
 }
 
 extension StoredRun {

@@ -54,7 +54,7 @@ package struct StoredRun {
         try showCarriedRows(without: omitted)
     }
 
-    /// The same with the status that the run has in its folder's last experiment.
+    /// The same with the status that the run has in the store's last experiment.
     package init(store: Store, run: Int64) throws {
         try self.init(store: store, run: run, status: store.lastExperiment()?.status(of: run))
     }
@@ -63,7 +63,7 @@ package struct StoredRun {
     package init(alone run: Int64, in store: Store, withKeys: Bool = false) throws {
         self.store = store
         record = try store.run(run)
-        suiteCount = try store.lastExperiment(with: run)?.suites.count ?? 1
+        suiteCount = try store.experiment(with: run)?.suites.count ?? 1
         do {
             plan = try RunPlan(stored: record.plan)
             machine = try CanonicalJSON.value(MachineDescription.self, record.machine)

@@ -38,7 +38,8 @@ extension RunPlan {
             let columns = metrics.filter { $0.unavailable == nil }.map(\.column)
             return try ExperimentRequest.Version(
                 key: SHA256.hex(of: ([portable.hash] + columns).joined(separator: "\n").utf8), planHash: hash,
-                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) })
+                columns: columns, generators: systems.map { try $0.generatorHash(arithmetic: arithmetic) },
+                plan: CanonicalJSON.text(self))
         }
     }
 }
@@ -56,9 +57,12 @@ extension EvaluationDriver {
     func experiment(with plans: [RunPlan], in store: Store, _ observer: any RunObserver) throws
         -> ExperimentRequest
     {
+        let folder = context.store == nil ? "." : store.name(ofResultsFolder: home)
         guard let sweep else {
             let suite = ExperimentRequest.Suite(name: nil, versions: [try plans[0].version])
-            return ExperimentRequest(command: plans[0].command, suites: [suite], lastSuite: 0)
+            var experiment = ExperimentRequest(command: plans[0].command, suites: [suite], lastSuite: 0)
+            experiment.folder = folder
+            return experiment
         }
 
         let earlierRuns = try store.lastRunsOfSuites()
@@ -75,6 +79,7 @@ extension EvaluationDriver {
         var experiment = ExperimentRequest(command: sweep.command, suites: suites, lastSuite: last)
         experiment.name = sweep.name
         experiment.plan = sweep.plan
+        experiment.folder = folder
         return experiment
     }
 

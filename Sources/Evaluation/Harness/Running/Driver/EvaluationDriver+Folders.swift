@@ -23,7 +23,7 @@ extension EvaluationDriver {
 
     private func checkInputs(of configuration: RunConfiguration, against reports: [URL]) throws {
         var outputs = reports.map { $0.path.realFolder }
-        var inputs = configuration.reference
+        var inputs = configuration.reference + configuration.folders
         var testSet: String?
         switch configuration.task {
         case .score(let videos, _, let images): inputs += videos + [images].compactMap(\.self)

@@ -232,12 +232,14 @@ package struct EvaluationDriver: Sendable {
         _ outcome: RunOutcome, of plan: ResolvedPlan, _ runner: Runner, _ store: Store, _ files: ResultFiles,
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
-        let run = try StoredRun(store: store, run: outcome.run)
-        // Another process may have started another experiment in this folder. Folders that share a store have one each.
-        let isShown = run.status != nil || context.store != nil
-        let folder =
-            isShown
-            ? reportFolder(of: plan.plan) : ExperimentResults.folder(ofEarlierRun: outcome.run, in: home)
+        let results = try ExperimentResults(in: store, folder: home, run: outcome.run)
+        let run = try StoredRun(store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
+        let folder = results.runs[0].destination
+        if run.status == nil {
+            observer.note(
+                "warning: another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
+                    + "\(home.relativePath):\(outcome.run), and their report is in \(folder.relativePath).")
+        }
 
         let unchanged = try files.unchangedReport(run, in: folder)
         if plan.plan.reportFolder != nil {

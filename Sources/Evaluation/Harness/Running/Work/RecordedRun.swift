@@ -28,15 +28,22 @@ final class RecordedRun {
         inputs = PlannedInputs(resolved)
         missing = MissingScores(resolved)
         try store.saveCode(of: resolved)
-        id = try resolved.register(in: store, environment)
+        var id = try resolved.register(in: store, environment)
+        try Reuse(resolved, inputs, run: id, part: part, store: store).takeVideos()
+        // A deleted video may have been found again, with other bytes.
+        if try store.run(id).state == .finished, try store.isSuperseded(run: id) {
+            id = try resolved.register(in: store, environment)
+            try Reuse(resolved, inputs, run: id, part: part, store: store).takeVideos()
+        }
+        self.id = id
         origin = Origin(
             run: id, engine: EngineRecord(code: environment.codeVersion, kernels: Compute.current.kernels))
-        let reuse = Reuse(resolved, inputs, run: id, part: part, store: store)
-        let hasOtherVideos = try reuse.takeVideos()
-        wasFinished = try store.run(id).state == .finished && !hasOtherVideos
+        wasFinished = try store.run(id).state == .finished
         storedScores = try StoredScores(
             store, resolved.plan, relatedStores: wasFinished ? [] : resolved.relatedStores)
-        if !wasFinished { try reuse.takeScores(storedScores) }
+        if !wasFinished {
+            try Reuse(resolved, inputs, run: id, part: part, store: store).takeScores(storedScores)
+        }
     }
 
     /// The videos of this process's part, as the store has them now.
@@ -75,6 +82,12 @@ final class RecordedRun {
         outcome.videos = units.count
         outcome.finishedVideos = units.count { $0.status == .finished }
         outcome.failedVideos = units.count { $0.status == .failed }
+        if wasFinished, resolved.makesVideos {
+            // The run keeps the row of a deleted video that could not be generated again.
+            let lost = try units.count { try !isImported($0) && store.lacksFile(of: $0) }
+            outcome.finishedVideos -= lost
+            outcome.failedVideos += lost
+        }
         let scores = try store.countScores(run: id, videos: units.map(\.video))
         let settled = try store.completedMetrics(run: id, videos: units.map(\.video))
         let open = units.map { missing.metrics(for: member($0), $0, settled[$0.video]).count }

@@ -5,8 +5,6 @@ import Metrics
 import Store
 
 /// Brings the rows of a newly registered run up to date, before anything is generated or scored.
-///
-/// Nothing is written where nothing has changed: the store's date tells whether its report is current.
 struct Reuse {
     private let resolved: ResolvedPlan
     private let inputs: PlannedInputs
@@ -22,22 +20,20 @@ struct Reuse {
         self.store = store
     }
 
-    /// Records the inputs and paths of the videos, and takes generated ones with the same key. Returns whether any video is
-    /// another file now.
-    func takeVideos() throws -> Bool {
+    /// Records the inputs and paths of the videos, and takes generated ones with the same key.
+    func takeVideos() throws {
         let units = try store.units(run: run)
         let current = units.map { (unit: $0, inputs: inputs.inputs(of: $0)) }
         try store.record(current.compactMap { reading(of: $0.unit, image: $0.inputs.values.image) }, run: run)
         let changed = current.filter { $0.unit.inputs != $0.inputs }
         let moved = units.compactMap { unit in newPath(of: unit).map { (video: unit.video, path: $0) } }
         let generated = try generatedBefore(part.units(units))
-        guard !changed.isEmpty || !moved.isEmpty || !generated.isEmpty else { return false }
+        guard !changed.isEmpty || !moved.isEmpty || !generated.isEmpty else { return }
         try store.together {
             for video in changed { try store.record(video.inputs, of: video.unit, run: run) }
             for video in moved { try store.move(video: video.video, to: video.path) }
             for video in generated { try store.reuse(video.found, for: video.unit.video, run: run) }
         }
-        return generated.contains { $0.unit.file?.sha256 != $0.found.file.sha256 }
     }
 
     /// nil if the run reads every frame as the file has it, and has no input image to compare them with.

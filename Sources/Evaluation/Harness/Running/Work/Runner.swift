@@ -31,6 +31,10 @@ public final class Runner {
     var nextPlan: ResolvedPlan?
     /// Set when the first video is about to be generated.
     private var references: ReferenceVideos?
+    /// Registers the plan again.
+    private let makeSuccessor: () throws -> Runner
+    /// Has the new run, if a deleted video of a finished one was generated again with other bytes.
+    private var successor: Runner?
 
     /// Records the plan in the store.
     ///
@@ -44,6 +48,12 @@ public final class Runner {
         interruption: Interruption = Interruption(),
         observer: any RunObserver = SilentObserver(), environment: RunEnvironment = RunEnvironment()
     ) throws {
+        makeSuccessor = {
+            try Runner(
+                resolved, store: store, videoRoot: videoRoot, part: part, jobs: jobs,
+                interruption: interruption,
+                observer: observer, environment: environment)
+        }
         recorded = try RecordedRun(resolved, part, in: store, environment)
         share = SharedWork(store, observer, interruption, uptime: environment.uptime)
         let logs = URL(fileURLWithPath: videoRoot).deletingLastPathComponent().appendingPathComponent("logs")
@@ -61,7 +71,7 @@ public final class Runner {
     }
 
     /// Frames that were decoded for scores and that the report shows.
-    package var shown: ShownFrames { scorer.shown }
+    package var shown: ShownFrames { successor?.shown ?? scorer.shown }
 
     /// Computes what is missing and returns the outcome. An interruption is part of the outcome, not an error.
     ///
@@ -87,6 +97,7 @@ public final class Runner {
             throw error
         }
         guard recordsEnd else { return outcome }
+        if !outcome.isInterrupted, try isSuperseded { return try runSuccessor() }
         for edit in recorded.resolved.editsSincePlanning { share.observer.note("warning: \(edit)") }
         if !outcome.isInterrupted {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
@@ -95,6 +106,25 @@ public final class Runner {
             carried = try CarriedRows(storingFor: recorded.resolved, run: recorded.id, in: store)
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
+        return outcome
+    }
+
+    private var isSuperseded: Bool {
+        get throws { try recorded.wasFinished && recorded.store.isSuperseded(run: recorded.id) }
+    }
+
+    private func runSuccessor() throws -> RunOutcome {
+        let next = try makeSuccessor()
+        successor = next
+        next.delegate = delegate
+        next.nextPlan = nextPlan
+        share.observer.note(
+            "note: deleted videos were generated again with other bytes, so run \(next.recorded.id) has them; "
+                + "run \(recorded.id) keeps its scores")
+
+        var outcome = try next.run()
+        outcome.work.generated += share.done.generated
+        carried = next.carried
         return outcome
     }
 
@@ -138,7 +168,8 @@ public final class Runner {
         } else {
             _ = try intake.discardMisreadVideos()
         }
-        if !recorded.wasFinished || share.done.generated > 0 {
+        if try isSuperseded { return ReferenceVideos() }
+        if !recorded.wasFinished {
             let read = try references ?? readReferences()
             if !recorded.part.isShard { try evaluateSets(against: read) }
             references = read

@@ -1,0 +1,71 @@
+internal import Hashing
+
+/// How an experiment judges the scores of a run. Other settings make another experiment on the same run, and compute nothing.
+package struct AnalysisSettings: Sendable, Hashable, Codable {
+    struct Variant: Sendable, Hashable, Codable {
+        var title: String
+        var model: String?
+        /// By the name of a factor: its level.
+        var levels: [String: String]
+    }
+
+    /// The id of the variant that the user has named.
+    package private(set) var baseline: String?
+    /// As `--margin` takes them; nil for the defaults.
+    package private(set) var margins: String?
+    /// The manifest's column `group`, by sample.
+    private var sampleGroups: [String: String]?
+    /// nil if an earlier version has not recorded the factors of all variants.
+    var variants: [Variant]?
+
+    /// The parts of a stored plan that matter here. Plans of all versions have this shape.
+    private struct Plan: Decodable {
+        struct Variant: Decodable {
+            var id: String?
+            var title: String?
+            var model: String?
+            var settings: [VariantSetting]?
+            var isBaseline: Bool?
+        }
+
+        struct ReportSettings: Decodable { var margins: String? }
+
+        var variants: [Variant]?
+        var reportSettings: ReportSettings?
+        var declaredGroups: [String: String]?
+        var designNotes: [String]?
+    }
+
+    /// - Parameter text: the JSON of a plan.
+    package init(plan text: String) throws {
+        let plan = try CanonicalJSON.value(Plan.self, text)
+        baseline = plan.variants?.first { $0.isBaseline == true }?.id
+        margins = plan.reportSettings?.margins
+        sampleGroups = plan.declaredGroups
+
+        let hasRecordedFactors = plan.designNotes != nil
+        guard hasRecordedFactors else { return }
+        variants = plan.variants?.map { variant in
+            var levels: [String: String] = [:]
+            for setting in variant.settings ?? [] { levels[setting.name] = setting.level }
+            return Variant(title: variant.title ?? "", model: variant.model, levels: levels)
+        }
+    }
+
+    /// Factors that were not recorded make no difference.
+    func agrees(with other: AnalysisSettings) -> Bool {
+        let haveSameFactors = variants == nil || other.variants == nil || variants == other.variants
+        return haveSameFactors && baseline == other.baseline && margins == other.margins
+            && sampleGroups == other.sampleGroups
+    }
+
+    /// Whether a variant that both have has other factors or levels.
+    package func hasOtherFactors(than other: AnalysisSettings) -> Bool {
+        guard let variants, let others = other.variants else { return false }
+        return variants.map(\.title) == others.map(\.title) && variants != others
+    }
+
+    package var digest: String {
+        get throws { String(SHA256.hex(of: try CanonicalJSON.text(self).utf8).prefix(12)) }
+    }
+}

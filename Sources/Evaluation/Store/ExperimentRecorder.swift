@@ -1,0 +1,209 @@
+internal import Foundation
+internal import GRDB
+internal import Hashing
+internal import Synchronization
+
+/// Records the experiment of a run, in the transaction that registers the run.
+///
+/// A request continues the last experiment if it has the same results folder, and the same suites with the same plans and
+/// `AnalysisSettings`. Earlier experiments are never written to.
+struct ExperimentRecorder {
+    /// A row of `recorded_suite`.
+    private struct Entry: Equatable {
+        var name: String?
+        var key: String?
+        var generators = "[]"
+        var run: Int64?
+        var coverage = Coverage.outdated
+        /// nil if the suite was not resolved.
+        var analysis: AnalysisSettings?
+        var runPlan: String?
+    }
+
+    private enum Coverage: String { case all, some, outdated }
+
+    private let store: Store
+    private let database: Database
+
+    init(_ store: Store, _ database: Database) {
+        self.store = store
+        self.database = database
+    }
+
+    func record(_ run: Int64, of request: RunRequest) throws {
+        switch request.role {
+        case .worker: break
+        case .suite(let experiment, let hasAllVariants):
+            try record(experiment, run: run, plan: request.plan, coverage: hasAllVariants ? .all : .some)
+        case .alone:
+            let columns = request.availableColumns
+            let key = SHA256.hex(of: ([request.planHash] + columns).joined(separator: "\n").utf8)
+            let version = ExperimentRequest.Version(
+                key: key, planHash: request.planHash, columns: columns, generators: [], plan: request.plan)
+            let experiment = ExperimentRequest(
+                command: try String.fetchOne(
+                    database, sql: "SELECT json_extract(?, '$.command')", arguments: [request.plan]) ?? "",
+                suites: [.init(name: try text(Schema.suiteOfRun, of: run), versions: [version])], lastSuite: 0
+            )
+            try record(experiment, run: run, plan: request.plan, coverage: .all)
+        }
+    }
+
+    private func text(_ expression: String, of run: Int64) throws -> String? {
+        try String.fetchOne(database, sql: "SELECT \(expression) FROM run WHERE id = ?", arguments: [run])
+    }
+
+    private func record(_ experiment: ExperimentRequest, run: Int64, plan: String, coverage: Coverage) throws
+    {
+        let name = try text(Schema.suiteOfRun, of: run)
+        var entries = try experiment.suites.map(entry)
+        for index in entries.indices where entries[index].name == name {
+            // A run of some variants never takes the place of one that has all.
+            guard coverage == .all || entries[index].coverage != .all else { continue }
+            entries[index].run = run
+            entries[index].coverage = coverage
+            entries[index].runPlan = plan
+        }
+
+        let last = try lastEntries()
+        let lastFolder = try String.fetchOne(
+            database, sql: "SELECT folder FROM recorded_experiment WHERE id = \(Schema.lastExperiment)")
+        let continuesLast =
+            try lastFolder == experiment.folder && last.count == entries.count
+            && zip(last, entries).allSatisfy(continues)
+        try describe(experiment, isNew: !continuesLast)
+        for (position, entry) in entries.enumerated() where !continuesLast || entry != last[position] {
+            try save(entry, at: position)
+        }
+    }
+
+    private func continues(_ old: Entry, _ new: Entry) throws -> Bool {
+        guard Self.haveSamePlan(old, new) else { return false }
+        if let before = old.analysis, let after = new.analysis, !after.agrees(with: before) { return false }
+
+        // An experiment keeps its numbers when its videos are generated again with other bytes. One that this command has just
+        // started has shown none yet.
+        guard let run = old.run, run != new.run, old.coverage == .all else { return true }
+        let last = try database.number("SELECT \(Schema.lastExperiment)", [])
+        let isOwn = store.startedExperiment.withLock { $0 == last }
+        return try isOwn || !store.isSuperseded(run: run)
+    }
+
+    private static func haveSamePlan(_ old: Entry, _ new: Entry) -> Bool {
+        guard old.name == new.name else { return false }
+        if old.key == new.key { return true }
+        // A suite without results is not resolved until it is selected.
+        if old.run == nil { return old.key == nil || new.key == nil }
+        // Migrated experiments have no keys.
+        return old.key == nil && old.run == new.run && new.coverage == .all
+    }
+
+    /// A suite with the best run that the store has for it.
+    private func entry(of suite: ExperimentRequest.Suite) throws -> Entry {
+        for coverage in [Coverage.all, .some] {
+            for version in suite.versions {
+                if let run = try run(of: version, named: suite.name, coverage) {
+                    return try entry(of: suite, version, run, coverage)
+                }
+            }
+        }
+        guard let name = suite.name else { return try entry(of: suite, suite.versions.first, nil, .outdated) }
+        let earlier = try database.number(
+            "SELECT id FROM run WHERE \(Schema.suiteOfRun) = ? ORDER BY requested DESC, id DESC LIMIT 1",
+            [name])
+        return try entry(of: suite, suite.versions.first, earlier, .outdated)
+    }
+
+    private func entry(
+        of suite: ExperimentRequest.Suite, _ version: ExperimentRequest.Version?, _ run: Int64?,
+        _ coverage: Coverage
+    ) throws -> Entry {
+        var entry = Entry(
+            name: suite.name, key: version?.key,
+            generators: try CanonicalJSON.text(version?.generators ?? []),
+            run: run, coverage: coverage, analysis: try version.map { try AnalysisSettings(plan: $0.plan) })
+        guard let run, let known = try text(Schema.planOfRun, of: run) else { return entry }
+        entry.runPlan = known
+
+        // New settings also apply to a suite that the command does not work on. Its metrics remain those that the run has.
+        if coverage == .all, let version,
+            try entry.analysis?.agrees(with: AnalysisSettings(plan: known)) == false
+        {
+            entry.runPlan = try String.fetchOne(
+                database, sql: "SELECT json_set(?, '$.metrics', json_extract(?, '$.metrics'))",
+                arguments: [version.plan, known])
+        }
+        return entry
+    }
+
+    private func run(of version: ExperimentRequest.Version, named name: String?, _ coverage: Coverage) throws
+        -> Int64?
+    {
+        try database.number(
+            """
+            SELECT id FROM run WHERE id IN (
+                SELECT id FROM run WHERE plan_hash = :plan AND :coverage = 'all'
+                UNION SELECT run FROM recorded_suite WHERE plan_key = :key AND coverage = :coverage)
+            AND \(Schema.suiteOfRun) IS :name AND NOT EXISTS (
+                SELECT value FROM json_each(:columns) EXCEPT
+                SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run_metric.run = run.id)
+            ORDER BY requested DESC, id DESC LIMIT 1
+            """,
+            [
+                "plan": version.planHash, "key": version.key, "coverage": coverage.rawValue, "name": name,
+                "columns": try CanonicalJSON.text(version.columns),
+            ])
+    }
+
+    private func lastEntries() throws -> [Entry] {
+        try Row.fetchAll(
+            database,
+            sql: "SELECT * FROM recorded_suite WHERE experiment = \(Schema.lastExperiment) ORDER BY position"
+        ).map { row in
+            Entry(
+                name: row["name"], key: row["plan_key"], generators: row["generators"], run: row["run"],
+                coverage: Coverage(rawValue: row["coverage"]) ?? .outdated,
+                analysis: try (row["analysis"] as String?).map {
+                    try CanonicalJSON.value(AnalysisSettings.self, $0)
+                },
+                runPlan: row["run_plan"])
+        }
+    }
+
+    private func describe(_ experiment: ExperimentRequest, isNew: Bool) throws {
+        if isNew {
+            let date = store.clock()
+            try database.insert(
+                into: "recorded_experiment",
+                [
+                    "name": experiment.name, "command": experiment.command, "plan": experiment.plan,
+                    "last_suite": experiment.lastSuite, "started": date.formatted(.iso8601),
+                    "requested": date.timeIntervalSince1970, "folder": experiment.folder,
+                ])
+            let id = database.lastInsertedRowID
+            return store.startedExperiment.withLock { $0 = id }
+        }
+        try database.run(
+            """
+            UPDATE recorded_experiment SET (name, command, plan, last_suite) = (:name, :command, :plan, :last)
+            WHERE id = \(Schema.lastExperiment) AND (name, command, plan, last_suite) IS NOT (:name, :command, :plan, :last)
+            """,
+            [
+                "name": experiment.name, "command": experiment.command, "plan": experiment.plan,
+                "last": experiment.lastSuite,
+            ])
+    }
+
+    private func save(_ entry: Entry, at position: Int) throws {
+        try database.insert(
+            or: .replace, into: "recorded_suite",
+            [
+                "experiment": try database.number("SELECT \(Schema.lastExperiment)", []),
+                "position": position,
+                "name": entry.name, "plan_key": entry.key, "generators": entry.generators, "run": entry.run,
+                "coverage": entry.coverage.rawValue, "run_plan": entry.runPlan,
+                "analysis": try entry.analysis.map { try CanonicalJSON.text($0) },
+            ])
+        if let run = entry.run, entry.coverage != .outdated { try Store.markRequested(run, in: database) }
+    }
+}
