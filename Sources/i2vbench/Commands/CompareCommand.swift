@@ -16,6 +16,9 @@ struct CompareCommand: ExampleCommand {
             Models with the same name are compared. To compare others, name them with --system and \
             --baseline. Each test set of a sweep is compared separately, and all must be current to pass.
 
+            If two experiments of one folder have identical videos wherever they overlap, as after adding a model or \
+            samples, the main table before and after is printed instead, with the verdicts that changed.
+
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
             affect the exit code. A model does not pass with new blank or frozen videos or a large loss of motion, or \
@@ -87,8 +90,9 @@ struct CompareCommand: ExampleCommand {
     }
 
     func run() throws {
+        let new = try first.openAll(store: store)
         let pairing = try SuitePairing(
-            first.openAll(store: store), baseline: (second ?? first).openAll(store: store))
+            new, baseline: (second ?? first).openAll(store: store))
         // An outdated run cannot pass either: the gate is undecided and says why.
         let comparesItself =
             system == baseline && pairing.pairs.allSatisfy { $0.isOneRun && $0.caution == nil }
@@ -105,6 +109,8 @@ struct CompareCommand: ExampleCommand {
             return try JoinedReport.united(runs)
         }
         let result = try compare(united.map(\.reports), of: pairing)
+        let looksBack = system == nil && !failIfWorse && (out != nil || !json)
+        let changes = try looksBack ? pairing.lookingBack(from: new)?.markdown : nil
         if let out {
             let folder = URL(fileURLWithPath: out, isDirectory: true)
             try ReportFolder.update(
@@ -112,10 +118,14 @@ struct CompareCommand: ExampleCommand {
             ) {
                 try $0.write(result.document, formats: ReportFormat.text)
                 try $0.write(result.json(), as: "compare.json", in: .json)
+                if let changes { try $0.write(changes, as: "changes.md", in: .markdown) }
             }
         }
         if json {
             print(try result.json(), terminator: "")
+        } else if let changes {
+            print(changes.withoutControlCharacters, terminator: "")
+            if let out, !markdown { print("\ncomparison: \(out)/changes.md") }
         } else if markdown {
             print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {

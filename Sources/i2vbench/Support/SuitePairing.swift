@@ -10,13 +10,15 @@ struct SuitePairing {
         var run: ExperimentResults.Run
         var baseline: ExperimentResults.Run
 
-        /// Whether both are the same run of the same database, under whatever names.
-        var isOneRun: Bool {
+        var hasOneDatabase: Bool {
             let files = [run, baseline].map {
                 URL(fileURLWithPath: $0.store.path).resolvingSymlinksInPath().path
             }
-            return run.id == baseline.id && files[0] == files[1]
+            return files[0] == files[1]
         }
+
+        /// Whether both are the same run of the same database, under whatever names.
+        var isOneRun: Bool { hasOneDatabase && run.id == baseline.id }
 
         /// Says which of the two is not current; nil if both are.
         var caution: String? {
@@ -74,5 +76,40 @@ struct SuitePairing {
             gaps.append(.init(suite: run.name, reason: reason, isRequired: !isCurrent))
         }
         gaps = gaps.uniqued(by: \.suite)
+    }
+}
+
+extension SuitePairing {
+    /// nil unless both sides are experiments of one database that share videos, and all of these are identical.
+    func lookingBack(from new: ExperimentResults) throws -> LookingBack? {
+        guard pairs.allSatisfy(\.hasOneDatabase) else { return nil }
+        var suites: [LookingBack.Suite] = []
+        for pair in pairs {
+            let after = try pair.run.report()
+            let before = try pair.baseline.report()
+            let earlier = before.videoHashes
+            let later = after.videoHashes
+            guard later.allSatisfy({ key, hash in earlier[key] ?? hash == hash }) else { return nil }
+
+            // A variant that was renamed still has the same files.
+            let contents = Set(earlier.values)
+            let identical = later.values.count(where: contents.contains)
+            guard identical > 0 else { return nil }
+            suites.append(
+                LookingBack.Suite(
+                    name: pair.suite, before: try before.report(), after: try after.report(),
+                    changes: try pair.run.changes(since: pair.baseline), identicalVideos: identical))
+        }
+
+        let added = new.runs.filter { run in gaps.contains { $0.suite == run.name } }
+        suites += try added.map {
+            LookingBack.Suite(
+                name: $0.name, before: nil, after: try $0.report().report(), changes: [], identicalVideos: 0)
+        }
+        let absent = gaps.filter { gap in !added.contains { $0.name == gap.suite } }
+        let notes =
+            absent.map { "Not compared: \($0.text)." }
+            + pairs.compactMap(\.caution).uniqued().map { "Note: \($0)." }
+        return LookingBack(suites, notes: notes)
     }
 }

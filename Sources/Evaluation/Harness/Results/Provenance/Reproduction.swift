@@ -237,8 +237,8 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
                     system: set.system, metric: set.metric, expected: set.value, found: value)
             }
         values = scores.count + sets.count
-        let files = Self.files(after)
-        let expected = Self.files(before).filter { (row ?? $0.key.system) == $0.key.system }
+        let files = after.videoHashes
+        let expected = before.videoHashes.filter { (row ?? $0.key.system) == $0.key.system }
         videos = expected.count
         identicalVideos = expected.count { files[$0.key] == $0.value }
         let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }
@@ -260,12 +260,6 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         both.identicalVideos =
             both.videos - max(videos - identicalVideos, other.videos - other.identicalVideos)
         return both
-    }
-
-    private static func files(_ builder: StoredRun) -> [ReportContent.VideoKey: String] {
-        Dictionary(
-            builder.units.compactMap { unit in unit.file.map { (builder.key(unit), $0.sha256) } },
-            uniquingKeysWith: { first, _ in first })
     }
 }
 

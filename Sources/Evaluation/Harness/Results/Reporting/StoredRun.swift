@@ -299,6 +299,12 @@ extension StoredRun {
         }
     }
 
+    /// The SHA-256 of each finished video.
+    package var videoHashes: [ReportContent.VideoKey: String] {
+        Dictionary(units.compactMap { unit in unit.file.map { (key(unit), $0.sha256) } }) { first, _ in first
+        }
+    }
+
     /// The first seed of a system's videos.
     func seed(of system: Int) -> Int { plan.systems[system].seeds.first?.stored ?? 0 }
 

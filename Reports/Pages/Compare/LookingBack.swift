@@ -1,0 +1,106 @@
+import Statistics
+
+/// What a co-author needs to know about two experiments whose shared videos are identical: a paired comparison of these would
+/// show only zeros, although the table may have changed.
+package struct LookingBack {
+    package struct Suite {
+        /// nil outside of a sweep.
+        var name: String?
+        /// nil for a test set that was added.
+        var before: Report?
+        var after: Report
+        var changes: [PlanChange]
+        var identicalVideos: Int
+
+        package init(
+            name: String?, before: Report?, after: Report, changes: [PlanChange], identicalVideos: Int
+        ) {
+            self.name = name
+            self.before = before
+            self.after = after
+            self.changes = changes
+            self.identicalVideos = identicalVideos
+        }
+    }
+
+    /// A comparison that either page marks, and that both experiments have the scores for.
+    package struct ChangedVerdict: Equatable {
+        package var metric: String
+        package var variant: String
+        package var baseline: String
+        package var before: String
+        package var after: String
+    }
+
+    private let suites: [Suite]
+    /// Sentences about test sets that are not shown, or not current.
+    private let notes: [String]
+
+    package init(_ suites: [Suite], notes: [String]) {
+        self.suites = suites
+        self.notes = notes
+    }
+
+    package var markdown: String {
+        let count = suites.map(\.identicalVideos).reduce(0, +)
+        let shared = count == 1 ? "The one shared video is" : "All \(count) shared videos are"
+        var texts = [
+            Self.text([.paragraph([.text("\(shared) identical.")])] + notes.map { .paragraph([.text($0)]) })
+        ]
+        for suite in suites { texts += Self.texts(of: suite) }
+        return texts.joined(separator: "\n")
+    }
+
+    private static func text(_ blocks: [Block]) -> String { MarkdownRenderer().render(Document(blocks)) }
+
+    private static func texts(of suite: Suite) -> [String] {
+        func heading(_ title: String) -> Block { .heading(2, title + (suite.name.map { " (\($0))" } ?? "")) }
+        let after = FirstPage(suite.after).tableText
+        guard let before = suite.before else { return [text([heading("Added")]), after] }
+
+        let changes = suite.changes.map { [Span.text($0.text)] }
+        let verdicts = changedVerdicts(from: before, to: suite.after).map {
+            [Span.text("\($0.metric), \($0.variant) against \($0.baseline): \($0.before) → \($0.after)")]
+        }
+        return [
+            text([
+                heading("Changes"), changes.isEmpty ? .paragraph(["None."]) : .list(changes),
+                heading("Before"),
+            ]),
+            FirstPage(before).tableText, text([heading("After")]), after,
+            text([heading("Changed verdicts"), verdicts.isEmpty ? .paragraph(["None."]) : .list(verdicts)]),
+        ]
+    }
+
+    package static func changedVerdicts(from before: Report, to after: Report) -> [ChangedVerdict] {
+        let old = MainTable(whole: before).suites[0]
+        let new = MainTable(whole: after).suites[0]
+        var found: [ChangedVerdict] = []
+        for metric in new.metrics {
+            guard let oldMetric = old.metrics.first(where: { $0.id == metric.id }) else { continue }
+            let marked =
+                new.variants.compactMap { new.change(to: $0, in: metric) }
+                + old.variants.compactMap { old.change(to: $0, in: oldMetric) }
+            for change in marked.uniqued(by: { Set([$0.variant, $0.baseline]) })
+            where old.shows(change) && new.shows(change) {
+                let earlier = words(for: old.test(change, oldMetric))
+                let later = words(for: new.test(change, metric))
+                guard earlier != later else { continue }
+                found.append(
+                    ChangedVerdict(
+                        metric: metric.title, variant: new.labels[change.variant],
+                        baseline: new.labels[change.baseline],
+                        before: earlier, after: later))
+            }
+        }
+        return found
+    }
+
+    /// As the legend of the main table has them.
+    private static func words(for test: Assessment?) -> String {
+        if test?.isIdentical == true { return "identical videos" }
+        guard let test, test.isTested else { return "not tested" }
+        if test.verdict.isDifference { return "significantly \(test.verdict.words)" }
+        return test.verdict == .equivalent ? "equivalent" : "undecided"
+    }
+}
