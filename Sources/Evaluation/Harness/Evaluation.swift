@@ -111,10 +111,7 @@ public struct Evaluation: Sendable {
     public var storePath: String { context.storePath }
 
     package var driver: EvaluationDriver {
-        var context = context
-        // Scripts may have been edited since the last call.
-        context.programs = ExternalPrograms()
-        return EvaluationDriver([.init(configuration)], context: context)
+        EvaluationDriver([.init(configuration)], context: context.withNewPrograms)
     }
 
     /// Resolves the plan and estimates its cost. Nothing is computed or written. The device may be another machine's.

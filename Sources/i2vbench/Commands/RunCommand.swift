@@ -38,14 +38,12 @@ struct RunCommand: ShortHelpCommand {
     @OptionGroup(title: "Verdicts") var comparison: BaselineOption
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
-    @OptionGroup(title: "Computing") var sharing: BatchOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
         var configuration = try generation.configuration(options, sampling.values, computing)
         configuration.study = ablate ? .ablation(Ablation.paperRows) : .single
         configuration.baseline = comparison.baseline
-        configuration.batch = sharing.batch
         try options.evaluate(
             configuration, on: computing.device, folder: generation.folder(of: configuration), messages)
     }

@@ -68,7 +68,7 @@ struct ScoreCommand: ShortHelpCommand {
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
-        var configuration = options.configuration(
+        var configuration = try options.configuration(
             .score(videos: videos, prompts: prompts, images: images), computing)
         configuration.baseline = comparison.baseline
         try rate.add(to: &configuration.frames)

@@ -108,7 +108,7 @@ extension SlurmCommand {
         func run() throws {
             var sweep = try options.evaluation()
             sweep.isOffline = offline
-            sweep.keepsVideos = edits.keepVideos
+            sweep.context.keepsVideos = edits.keepVideos
             let previews = try check(sweep)
             let scripts = try SlurmScripts(self, sweep)
             let device = sweep.plan.run.compute.device

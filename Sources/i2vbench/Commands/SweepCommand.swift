@@ -55,6 +55,7 @@ struct SweepCommand: ShortHelpCommand {
     @OptionGroup(title: "Parts of the plan") var narrowing: PlanPartOptions
     @OptionGroup var published: PublishedOption
     @OptionGroup var work: WorkOptions
+    @OptionGroup(title: "Computing") var sharing: BatchOptions
 
     @Option(
         help: .value("i/n", "Process only this shard, such as 2/4 (results go to shards/2-of-4 by default)."))
@@ -88,29 +89,16 @@ struct SweepCommand: ShortHelpCommand {
         var sweep = try options.evaluation(allowsMissingDatasets: work.dryRun)
         sweep.part = part
         sweep.filter = narrowing.part
-        sweep.isOffline = work.offline
-        sweep.jobs = work.jobs.number
-        sweep.retriesCrashed = work.crashes.retryCrashed
-        sweep.keepsVideos = work.edits.keepVideos
-        sweep.otherStores = work.otherStores
+        sweep.plan.run.batch = sharing.batch
+        work.apply(to: &sweep.context)
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
-        if let recorded = work.checkInputs { return try recorded.checkInputs(of: sweep.driver(), messages) }
-        if work.dryRun {
-            let dryRun = try DryRun(sweep.driver())
-            return try messages.show(dryRun.records, dryRun.text)
-        }
-        let process = try DeviceRole(
-            sweep.plan.devices, threads: sweep.threads, generators: sweep.plan.run.generators)
-        sweep.role = process.role
-        sweep.plan.run.compute.device = process.device
-        sweep.threads = process.threads
-        if process.isWorker { return try process.work(sweep.driver(), messages) }
-        let interruption = Interruption()
-        let console = ConsoleObserver(messages, endsWithResults: !messages.json && shard == nil)
-        let watch = console.watch(interruption)
-        defer { withExtendedLifetime(watch) {} }
-        try show(sweep.results(observer: console, interruption: interruption), of: sweep)
+
+        var driver = try sweep.driver()
+        let results = try work.perform(
+            &driver, on: sweep.plan.devices, messages, endsWithResults: !messages.json && shard == nil,
+            sweep.results)
+        if let results { try show(results, of: sweep) }
     }
 
     private func printPlanText() throws {

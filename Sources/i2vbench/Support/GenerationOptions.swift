@@ -42,41 +42,12 @@ struct GenerationOptions: ParsableArguments {
     @OptionGroup var prompts: PromptsOption
     @OptionGroup var chosen: SystemOption
 
-    @Option(
-        name: .customLong("generator-option"),
-        help: .value("name=value", "Option for a custom model in --generator; can be repeated."))
-    var programOptions: [String] = []
-
-    @OptionGroup var factors: FactorOption
-
-    @Option(help: "Processes per custom model in --generator, each with its own GPU.")
-    var workers = 1
-
-    @Flag(name: .customLong("free-gpu"), help: "Stop custom models while scoring, if they fill the GPU.")
-    var freesGPU = false
-
-    @Option(help: .value("seeds", "Seeds such as 0, 0..2 or 1,5,9."))
-    var seeds = "0"
-
-    @Option(
-        help: .value("weights", "Weights of the model that generates the videos (default: as --weights)."))
-    var generatorWeights: String?
-
-    @Option(help: "Negative prompt.")
-    var negativePrompt: String?
-
-    @Option(help: "H.264 constant rate factor, 0 (best) to 51.")
-    var crf = 10.0
-
-    @Flag(help: "Store videos losslessly (FFV1).")
-    var lossless = false
+    @OptionGroup var models: ModelOptions
+    @OptionGroup(title: "Computing") var sharing: BatchOptions
 
     func validate() throws {
         try require(
             !HarnessOptions.list(generator).isEmpty, "--generator is empty; see `i2vbench list generators`.")
-        if let odd = programOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {
-            throw ValidationError("--generator-option: expected name=value, found “\(odd)”.")
-        }
         try require(
             path == nil || data == nil, "give the data either as an argument or with --data, not both.")
     }
@@ -102,130 +73,42 @@ struct GenerationOptions: ParsableArguments {
         _ harness: HarnessOptions, _ sampling: GeneratorOptionValues, _ computing: SharedComputeOptions
     ) throws -> RunConfiguration {
         let choice = try harness.own.choice(named: suite, data: path ?? data)
-        var configuration = harness.configuration(.generate(suite: choice.id, files: choice.files), computing)
+        var configuration = try harness.configuration(
+            .generate(suite: choice.id, files: choice.files), computing)
         configuration.annotations = annotations
         configuration.input.prompts = prompts.prompts
         configuration.generators = choices
         configuration.onlySystems = chosen.names
         configuration.systems = try SystemFolder(out: harness.out, suite: choice).files(systems)
-        configuration.seeds = try SeedList.parse(seeds)
-        configuration.generatorWeights = generatorWeights
-        configuration.encoding = lossless ? .ffv1 : .h264(quality: crf)
-        configuration.negativePrompt = negativePrompt
         configuration.generatorOptions = sampling
-        configuration.workers = workers
-        configuration.freesGPU = freesGPU
-        for option in programOptions {
-            let parts = option.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            var setting = GivenSetting(
-                String(parts[0]), .init(parsing: String(parts[1])), origin: .commandLine)
-            setting.isForCustomModels = true
-            configuration.settings.append(setting)
-        }
-        let fixed = [
-            generatorWeights.map { _ in VariantSetting.weights },
-            negativePrompt.map { _ in VariantSetting.negativePrompt },
-        ]
-        configuration.settings += try GivenSetting.factors(
-            factors.vary,
-            besides: sampling.names + configuration.settings.map(\.name) + fixed.compactMap(\.self))
+        configuration.batch = sharing.batch
+        try configuration.apply(models.shared.given)
+        configuration.settings = models.customOptions.map(GivenSetting.init(customOption:))
+        let fixed = sampling.names + configuration.settings.map(\.name) + models.shared.given.fixedSettings
+        configuration.settings += try GivenSetting.factors(models.vary, besides: fixed)
         return configuration
     }
 }
 
-struct FactorOption: ParsableArguments {
+/// What all commands that generate the videos of test sets take, with or without a plan.
+struct ModelOptions: ParsableArguments {
+    @Option(
+        name: .customLong("generator-option"),
+        help: .value("name=value", "Option for a custom model; can be repeated."))
+    var customOptions: [String] = []
+
     @Option(
         help: .value(
             "name=a,b",
             "Run a variant for each value of a setting, such as text-guidance=1,4,7.5 or "
                 + "generator-weights=ckpt-500,ckpt-1000. Repeat it to combine several settings."))
     var vary: [String] = []
-}
 
-/// The options of all bundled generators, as they declare them. What is not given keeps the generator's value.
-///
-/// The parser finds options by reflection; this type reflects as if it had one property for every option, so a new
-/// option of a generator is parsed, described and completed without a word here.
-struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomReflectable {
-    private let fields: [Field]
+    @OptionGroup var shared: DeclaredOptions<GeneratingPlanOptions>
 
-    init() { fields = Self.options.map { Field($0.option, generators: $0.generators) } }
-
-    init(from decoder: any Decoder) throws {
-        let values = try decoder.container(keyedBy: FieldName.self)
-        fields = try Self.options.map { try Field($0.option, in: values) }
-    }
-
-    private static var options: [(option: GeneratorOption, generators: [String])] {
-        GeneratorRegistry.options.filter { !Selection.excluded.contains($0.option.name) }
-    }
-
-    var customMirror: Mirror {
-        Mirror(
-            self, children: fields.map { (label: $0.name as String?, value: $0.wrapper) },
-            displayStyle: .struct)
-    }
-
-    var values: GeneratorOptionValues {
-        fields.reduce(into: GeneratorOptionValues()) { $0[$1.name] = $1.value }
-    }
-}
-
-protocol OptionSelection {
-    static var excluded: Set<String> { get }
-}
-
-enum EveryOption: OptionSelection {
-    static let excluded: Set<String> = []
-}
-
-enum OptionsBesideGrid: OptionSelection {
-    static let excluded: Set = ["no-frameinit", "tau", "ds", "dt"]
-}
-
-typealias SamplingOptions = DeclaredOptions<EveryOption>
-
-/// One option: its declaration for the parser, and after parsing its value.
-private struct Field {
-    let name: String
-    let wrapper: Any
-    let value: OptionValue?
-
-    init(_ option: GeneratorOption, generators: [String]) {
-        (name, value) = (option.name, nil)
-        let long = NameSpecification.customLong(option.name)
-        let isShared = GeneratorRegistry.all.allSatisfy {
-            $0.descriptor.isControl || generators.contains($0.id)
-        }
-        let note = isShared ? "" : " (\(generators.joined(separator: ", ")))"
-        let help = ArgumentHelp(option.help + note)
-        wrapper =
-            switch option.kind {
-            case .integer: Option<Int?>(name: long, help: help)
-            case .number: Option<Double?>(name: long, help: help)
-            case .text: Option<String?>(name: long, help: help)
-            case .path: Option<String?>(name: long, help: help, completion: .file())
-            case .choice(let values): Option<String?>(name: long, help: help, completion: .list(values))
-            case .flag: Flag<Bool>(wrappedValue: false, name: long, help: help)
-            }
-    }
-
-    init(_ option: GeneratorOption, in values: KeyedDecodingContainer<FieldName>) throws {
-        name = option.name
-        let key = FieldName(stringValue: option.name)
-        switch option.kind {
-        case .integer:
-            let parsed = try values.decode(Option<Int?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .integer($0) })
-        case .number:
-            let parsed = try values.decode(Option<Double?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .number($0) })
-        case .text, .path, .choice:
-            let parsed = try values.decode(Option<String?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .text($0) })
-        case .flag:
-            let parsed = try values.decode(Flag<Bool>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue ? .flag(true) : nil)
+    func validate() throws {
+        if let odd = customOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {
+            throw ValidationError("--generator-option: expected name=value, found “\(odd)”.")
         }
     }
 }

@@ -141,8 +141,6 @@ struct WorkOptions: ParsableArguments {
     @Option(help: .private)
     var originalStore: String?
 
-    var otherStores: [String] { [originalStore].compactMap(\.self) }
-
     /// A command without the options that hold for one call only. A recorded `--keep-videos` would accept later edits too.
     static func repeatable(_ command: [String]) -> [String] {
         var options = ShellWords(Array(command.prefix { $0 != "--" }))
@@ -151,7 +149,47 @@ struct WorkOptions: ParsableArguments {
         return options.words.filter { $0 != "--keep-videos" } + operands
     }
 
-    var jobs: JobCount { parallel.jobs }
+    func apply(to context: inout EvaluationContext) {
+        context.isOffline = offline
+        context.jobs = parallel.jobs.number
+        context.retriesCrashed = crashes.retryCrashed
+        context.keepsVideos = edits.keepVideos
+        context.otherStores = [originalStore].compactMap(\.self)
+    }
+
+    /// Runs `body` with a console and Ctrl-C. Returns nil if this process had something else to do: a dry run, a check of the
+    /// inputs, or the work of one device for another process.
+    func perform<Results>(
+        _ driver: inout EvaluationDriver, on devices: DeviceList, _ messages: OutputOptions,
+        endsWithResults: Bool,
+        _ body: (EvaluationDriver, ConsoleObserver, Interruption) throws -> Results
+    ) throws -> Results? {
+        if let checkInputs {
+            try checkInputs.checkInputs(of: driver, messages)
+            return nil
+        }
+        if dryRun {
+            let plan = try DryRun(driver)
+            try driver.sweep == nil
+                ? messages.show(plan.records[0], plan.text) : messages.show(plan.records, plan.text)
+            return nil
+        }
+
+        let configuration = driver.requests[0].configuration
+        let generators = configuration.task.isGenerating ? configuration.generators : []
+        let process = try DeviceRole(devices, threads: configuration.compute.threads, generators: generators)
+        driver.take(process.role, on: process.device, threads: process.threads)
+        if process.isWorker {
+            try process.work(driver, messages)
+            return nil
+        }
+
+        let interruption = Interruption()
+        let console = ConsoleObserver(messages, endsWithResults: endsWithResults)
+        let watch = console.watch(interruption)
+        defer { withExtendedLifetime(watch) {} }
+        return try body(driver, console, interruption)
+    }
 }
 
 struct JobsOption: ParsableArguments {
@@ -161,6 +199,50 @@ struct JobsOption: ParsableArguments {
             "Number of videos to read in parallel; they share the threads. auto chooses by CPU cores "
                 + "and memory."))
     var jobs = JobCount.auto
+}
+
+/// What every command that evaluates takes, with or without a plan.
+struct CommonOptions: ParsableArguments {
+    @OptionGroup var shared: DeclaredOptions<CommonPlanOptions>
+
+    @Option(help: .value("a,b", "Use only these categories."))
+    var categories: String?
+
+    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
+    @OptionGroup(title: "Frames") var frames: FrameArguments
+    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
+    @OptionGroup(title: "Input files") var own: SuiteOptions
+    @OptionGroup(title: "Input files") var input: InputArguments
+
+    /// For a command with a plan.
+    var overrides: PlanOverrides {
+        var overrides = PlanOverrides()
+        overrides.values = shared.given
+        overrides.categories = categories.map(HarnessOptions.list) ?? []
+        overrides.reference = references.reference
+        overrides.match = references.match
+        overrides.matchesSize = references.matchSize
+        overrides.matchesLength = references.matchLength
+        overrides.frames = frames.options
+        overrides.margin = verdicts.margin.text
+        overrides.untilDecided = verdicts.decidingMetrics
+        overrides.input = input.options
+        return overrides
+    }
+
+    /// For a command without one.
+    func apply(to configuration: inout RunConfiguration) throws {
+        try configuration.apply(shared.given)
+        configuration.categories = categories.map(HarnessOptions.list) ?? []
+        configuration.reference = references.reference
+        configuration.match = references.match
+        configuration.fitting.matchesSize = references.matchSize
+        configuration.fitting.matchesLength = references.matchLength
+        configuration.frames = frames.options
+        configuration.reportSettings.margins = verdicts.margin.margins
+        configuration.untilDecided = verdicts.decidingMetrics
+        configuration.input = input.options
+    }
 }
 
 /// What `run` and `score` have in common.
@@ -174,18 +256,7 @@ struct HarnessOptions: ParsableArguments {
                 + "those for your own files."))
     var metrics: String?
 
-    static let weightsHelp =
-        "official, demo (small built-in networks), synthetic[:SALT] (random, for testing), or a "
-        + "checkpoint file or folder. In a list separated by commas, each network comes from the first "
-        + "source that has it"
-
-    @Option(
-        help: .value(
-            "weights", weightsHelp + " (default: official, unless the test set sets others, as demo does)."))
-    var weights: String?
-
-    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
-    @OptionGroup(title: "Frames") var frames: FrameArguments
+    @OptionGroup var common: CommonOptions
 
     @Option(help: .value("file", "Path of the SQLite database (default: store.sqlite in the output folder)."))
     var store: String?
@@ -195,47 +266,21 @@ struct HarnessOptions: ParsableArguments {
     )
     var out: String?
 
-    @Option(help: .value("n", "Maximum number of samples, spread evenly over categories."))
-    var limit: Int?
-
-    @Option(help: .value("n", "Skip the samples that --limit n selects, to confirm a result on others."))
-    var skip: Int?
-
-    @Option(help: .value("a,b", "Use only these categories."))
-    var categories: String?
-
-    @Option(
-        help: .value(
-            "seconds", "Seconds that a custom model or metric may be silent while it works on a video."))
-    var timeLimit = ExternalGenerator.defaultTimeLimit
-
-    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
     @OptionGroup var work: WorkOptions
 
     /// For `reproduce`, whose comparison would say nothing of features that were copied.
     @Flag(help: ArgumentHelp("Do not reuse results from other folders.", visibility: .hidden))
     var recompute = false
 
-    @OptionGroup(title: "Input files") var own: SuiteOptions
-    @OptionGroup(title: "Input files") var input: InputArguments
+    var own: SuiteOptions { common.own }
 
-    func configuration(_ task: RunConfiguration.Task, _ computing: SharedComputeOptions) -> RunConfiguration {
+    func configuration(_ task: RunConfiguration.Task, _ computing: SharedComputeOptions) throws
+        -> RunConfiguration
+    {
         var configuration = RunConfiguration(task)
         configuration.compute = computing.compute
         configuration.metrics = metrics.map(Self.list)
-        configuration.reference = references.reference
-        configuration.match = references.match
-        configuration.input = input.options
-        configuration.weights = weights
-        configuration.limit = limit
-        configuration.skip = skip
-        configuration.reportSettings.margins = verdicts.margin.margins
-        configuration.untilDecided = verdicts.decidingMetrics
-        configuration.fitting.matchesSize = references.matchSize
-        configuration.fitting.matchesLength = references.matchLength
-        configuration.frames = frames.options
-        configuration.timeLimit = timeLimit
-        configuration.categories = categories.map(Self.list) ?? []
+        try common.apply(to: &configuration)
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
         configuration.record(
             SuiteOptions.completing(
@@ -255,12 +300,8 @@ extension HarnessOptions {
         var evaluation = try Evaluation(
             configuration, folder: out.map { ResultFolder($0) } ?? folder, suites: own.registry())
         evaluation.store = store
-        evaluation.retriesCrashed = work.crashes.retryCrashed
         evaluation.context.recomputes = recompute
-        evaluation.context.keepsVideos = work.edits.keepVideos
-        evaluation.context.otherStores = work.otherStores
-        evaluation.isOffline = work.offline
-        evaluation.jobs = work.jobs.number
+        work.apply(to: &evaluation.context)
         return evaluation
     }
 
@@ -272,31 +313,18 @@ extension HarnessOptions {
         _ configuration: RunConfiguration, on devices: DeviceList, folder: ResultFolder,
         _ messages: OutputOptions
     ) throws {
-        var evaluation = try self.evaluation(configuration, folder: folder)
-        if let recorded = work.checkInputs {
-            return try recorded.checkInputs(of: evaluation.driver, messages)
+        let evaluation = try self.evaluation(configuration, folder: folder)
+        var driver = evaluation.driver
+        let done = try work.perform(&driver, on: devices, messages, endsWithResults: !messages.json) {
+            try $0.run(observer: $1, interruption: $2)
         }
-        if work.dryRun {
-            let dryRun = try DryRun(evaluation.driver)
-            return try messages.show(dryRun.records[0], dryRun.text)
-        }
-        let generators = configuration.task.isGenerating ? configuration.generators : []
-        let process = try DeviceRole(devices, threads: configuration.compute.threads, generators: generators)
-        evaluation.context.role = process.role
-        evaluation.configuration.compute.device = process.device
-        evaluation.configuration.compute.threads = process.threads
-        if process.isWorker { return try process.work(evaluation.driver, messages) }
-        let interruption = Interruption()
-        let console = ConsoleObserver(messages, endsWithResults: !messages.json)
-        let watch = console.watch(interruption)
-        defer { withExtendedLifetime(watch) {} }
-        let found: EvaluationReport
-        do {
-            found = try evaluation.run(observer: console, interruption: interruption)
-        } catch let interrupted as Evaluation.Interrupted {
-            messages.note(interrupted.outcome, in: store ?? evaluation.folder.path)
+        guard let done else { return }
+        if let interrupted = done.interrupted {
+            messages.note(interrupted, in: store ?? evaluation.folder.path)
             throw ExitStatus.interrupted.exit
         }
+
+        let found = done.reports[0]
         if messages.verbose { messages.note(found.outcome.work.text) }
         let (report, folder) = (found.report, found.folder)
         try messages.show(

@@ -19,8 +19,10 @@ protocol DeviceArgument: ExpressibleByArgument, Sendable {
 struct ComputeOptionsFor<Devices: DeviceArgument>: ParsableArguments {
     @OptionGroup var workers: ThreadOption
 
-    @Option(help: ArgumentHelp(Devices.help))
-    var device: Devices = .cpu
+    @Option(name: .customLong("device"), help: .value("device", Devices.help + " The default is cpu."))
+    var chosenDevice: Devices?
+
+    var device: Devices { chosenDevice ?? .cpu }
 
     @Option(
         help: """

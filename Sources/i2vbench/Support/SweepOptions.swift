@@ -18,40 +18,6 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .private)
     var planCopy: String?
 
-    @OptionGroup var factors: FactorOption
-    @OptionGroup(title: "Computing") var workers: ThreadOption
-
-    @OptionGroup(title: "Computing") var devices: DeviceOverride
-    @OptionGroup(title: "Input files") var own: SuiteOptions
-    @OptionGroup var changes: OverrideOptions
-    @OptionGroup(title: "Sampling") var sampling: SamplingOptions
-
-    var device: DeviceList? { devices.device }
-
-    var source: PlanSource {
-        var overrides = changes.overrides
-        overrides.options = sampling.values
-        overrides.vary = factors.vary
-        overrides.device = device?.name
-        return PlanSource(plan, overrides: overrides, copy: planCopy)
-    }
-
-    /// Reads the plan. Throws: `RunnerError.plan` with all its problems.
-    func evaluation(allowsMissingDatasets: Bool = false) throws -> SweepEvaluation {
-        var evaluation = try SweepEvaluation(
-            source, folder: out, suites: own.registry(), options: SuiteOptions.completing([]) + own.words,
-            allowsMissingDatasets: allowsMissingDatasets)
-        evaluation.threads = workers.count
-        return evaluation
-    }
-}
-
-struct DeviceOverride: ParsableArguments {
-    @Option(help: .value("device", DeviceList.help))
-    var device: DeviceList?
-}
-
-struct OverrideOptions: ParsableArguments {
     @Option(help: .value("1,2,3,5", "Fill only these tables of the paper."))
     var table: [String] = []
 
@@ -65,37 +31,14 @@ struct OverrideOptions: ParsableArguments {
     @Option(help: .value("file", "Annotation file of the dataset; SUITE=FILE if the plan has several."))
     var annotations: [String] = []
 
-    @Option(help: .value("n", "Maximum number of samples of each test set, spread evenly over categories."))
-    var limit: Int?
-
-    @Option(help: .value("n", "Skip the samples that --limit n selects, to confirm a result on others."))
-    var skip: Int?
-
-    @Option(help: .value("a,b", "Use only these categories."))
-    var categories: String?
-
-    @Option(help: .value("seeds", "Seeds such as 0, 0..2 or 1,5,9."))
-    var seeds: String?
-
-    @Option(help: .value("weights", HarnessOptions.weightsHelp + "."))
-    var weights: String?
-
-    @Option(help: .value("weights", "Weights of the models that generate videos (default: as --weights)."))
-    var generatorWeights: String?
-
-    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
-    @OptionGroup(title: "Frames") var frames: FrameArguments
-
-    @Option(
-        help: .value(
-            "seconds", "Seconds that a custom model or metric may be silent while it works on a video."))
-    var timeLimit: Double?
-
-    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
+    @OptionGroup var common: CommonOptions
+    @OptionGroup var models: ModelOptions
     @OptionGroup(title: "Verdicts") var comparison: BaselineOption
-    @OptionGroup(title: "Input files") var input: InputArguments
     @OptionGroup(title: "Input files") var prompts: PromptsOption
+    @OptionGroup(title: "Computing") var computing: SharedComputeOptions
+    @OptionGroup(title: "Sampling") var sampling: SamplingOptions
 
+    var own: SuiteOptions { common.own }
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
     func validate() throws {
@@ -104,28 +47,29 @@ struct OverrideOptions: ParsableArguments {
         }
     }
 
-    var overrides: PlanOverrides {
-        var overrides = PlanOverrides()
+    var source: PlanSource {
+        var overrides = common.overrides
         overrides.tables = tables.compactMap { Int($0) }
         overrides.data = data
         overrides.annotations = annotations
-        overrides.input = input.options
         overrides.input.prompts = prompts.prompts
-        overrides.limit = limit
-        overrides.skip = skip
-        overrides.categories = categories.map(HarnessOptions.list) ?? []
-        overrides.seeds = seeds
-        overrides.weights = weights
-        overrides.generatorWeights = generatorWeights
-        overrides.reference = references.reference
-        overrides.match = references.match
-        overrides.matchesSize = references.matchSize
-        overrides.matchesLength = references.matchLength
-        overrides.frames = frames.options
-        overrides.timeLimit = timeLimit
-        overrides.margin = verdicts.margin.text
         overrides.baseline = comparison.baseline
-        overrides.untilDecided = verdicts.decidingMetrics
-        return overrides
+        overrides.values.merge(models.shared.given) { $1 }
+        overrides.modelOptions = models.customOptions
+        overrides.vary = models.vary
+        overrides.options = sampling.values
+        overrides.device = computing.chosenDevice?.name
+        overrides.precision = computing.precision?.rawValue
+        overrides.isExact = computing.exact
+        return PlanSource(plan, overrides: overrides, copy: planCopy)
+    }
+
+    /// Reads the plan. Throws: `RunnerError.plan` with all its problems.
+    func evaluation(allowsMissingDatasets: Bool = false) throws -> SweepEvaluation {
+        var evaluation = try SweepEvaluation(
+            source, folder: out, suites: own.registry(), options: SuiteOptions.completing([]) + own.words,
+            allowsMissingDatasets: allowsMissingDatasets)
+        evaluation.threads = computing.workers.count
+        return evaluation
     }
 }

@@ -1,4 +1,5 @@
 import Benchmarks
+import Generators
 import Harness
 import Yams
 
@@ -125,5 +126,22 @@ struct PlanFields {
             return nil
         }
         return Placed(value: value, line: line)
+    }
+}
+
+extension PlanFields {
+    /// The numbers and flags among some `PlanOption`s, by their names.
+    func values(in scopes: Set<PlanOption.Scope>) -> [String: OptionValue] {
+        var values: [String: OptionValue] = [:]
+        for option in PlanOption.all where scopes.contains(option.scope) {
+            switch option.kind {
+            case .integer(let range):
+                values[option.name] = integer(option.key, in: range).map { .integer($0) }
+            case .number(let range): values[option.name] = number(option.key, in: range).map { .number($0) }
+            case .flag: values[option.name] = flag(option.key) == true ? .flag(true) : nil
+            case .text: break
+            }
+        }
+        return values
     }
 }

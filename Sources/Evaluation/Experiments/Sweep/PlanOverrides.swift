@@ -20,16 +20,26 @@ public struct PlanOverrides: Sendable {
     /// For the suites that are the user's own folders or manifests.
     public var input = InputOptions()
     /// Maximum number of samples of each suite.
-    public var limit: Int?
-    /// Leaves out the samples that a `limit` of this number selects.
-    package var skip: Int?
+    public var limit: Int? {
+        get { values["limit"].flatMap { Int($0.text) } }
+        set { values["limit"] = newValue.map { .integer($0) } }
+    }
     public var categories: [String] = []
     /// Reference videos or statistics for every suite.
     public var reference: [String] = []
     /// As in a plan: `0..2`.
-    public var seeds: String?
-    public var weights: String?
-    public var generatorWeights: String?
+    public var seeds: String? {
+        get { values["seeds"]?.text }
+        set { values["seeds"] = newValue.map { .text($0) } }
+    }
+    public var weights: String? {
+        get { values["weights"]?.text }
+        set { values["weights"] = newValue.map { .text($0) } }
+    }
+    public var generatorWeights: String? {
+        get { values["generator-weights"]?.text }
+        set { values["generator-weights"] = newValue.map { .text($0) } }
+    }
     /// Over the plan's common generator options. Those of a single suite or system still take precedence.
     public var options = GeneratorOptionValues()
     /// Factors, each as `--vary` takes it: `text-guidance=1,4,7.5`. They replace the plan's values of the same settings.
@@ -41,13 +51,22 @@ public struct PlanOverrides: Sendable {
     /// Each option replaces the plan's key of the same name.
     public var frames = FrameOptions()
     /// Seconds that a custom generator or metric may take for one video.
-    public var timeLimit: Double?
+    public var timeLimit: Double? {
+        get { values["time-limit"].flatMap { Double($0.text) } }
+        set { values["time-limit"] = newValue.map { .number($0) } }
+    }
     /// The equivalence margin, as in a plan: `2%` or `1%,psnr=0.5`.
     public var margin: String?
     /// Metrics; each model stops once its comparisons in them are decided.
     public var untilDecided: [String] = []
     /// The variant that the others are compared with.
     package var baseline: String?
+    /// By the names of `PlanOption`s.
+    package var values: [String: OptionValue] = [:]
+    /// Options of custom models, each as `name=value`.
+    package var modelOptions: [String] = []
+    package var precision: String?
+    package var isExact = false
 
     public init() {}
 
@@ -65,29 +84,27 @@ public struct PlanOverrides: Sendable {
         add("--data", data)
         add("--annotations", annotations)
         words += input.words
-        add("--limit", [limit.map(String.init)])
-        add("--skip", [skip.map(String.init)])
         add("--categories", [list(categories)])
-        add("--seeds", [seeds])
-        add("--weights", [weights])
-        add("--generator-weights", [generatorWeights])
-        for name in options.names {
-            if options[name] == .flag(true) {
+        let shared = PlanOption.all.map { (name: $0.name, value: values[$0.name]) }
+        for (name, value) in shared + options.names.map({ (name: $0, value: options[$0]) }) {
+            if value == .flag(true) {
                 words.append("--\(name)")
             } else {
-                add("--\(name)", [options[name]?.text])
+                add("--\(name)", [value?.text])
             }
         }
+        add("--generator-option", modelOptions)
         add("--vary", vary)
         add("--match", [match?.rawValue])
         if matchesSize { words.append("--match-size") }
         if matchesLength { words.append("--match-length") }
         words += frames.words
-        add("--time-limit", [timeLimit.map { "\($0)" }])
         add("--margin", [margin])
         add("--baseline", [baseline])
         add("--until-decided", [list(untilDecided)])
         add("--device", [device])
+        add("--precision", [precision])
+        if isExact { words.append("--exact") }
         return words
     }
 
@@ -96,9 +113,15 @@ public struct PlanOverrides: Sendable {
     /// - Throws: `RunnerError.option` for a value that no suite of the plan has a use for.
     func applied(to plan: Node, suites: SuiteRegistry) throws -> Node {
         guard var fields = plan.mapping else { return plan }
-        fields.set("seeds", seeds)
-        fields.set("weights", weights.map(Self.weights))
-        fields.set("generator_weights", generatorWeights.map(Self.weights))
+        // Either takes the place of the plan's encoding.
+        if values["crf"] != nil { fields["lossless"] = nil }
+        if values["lossless"] != nil { fields["crf"] = nil }
+        for option in PlanOption.all where option.scope != .suite {
+            let text = values[option.name]?.text
+            fields.set(option.key, option.name.hasSuffix("weights") ? text.map(Self.weights) : text)
+        }
+        fields.set("precision", precision)
+        fields.set("exact", isExact ? "true" : nil)
         fields.set("margin", margin)
         fields.set("baseline", baseline)
         fields.set("until_decided", list: untilDecided)
@@ -107,7 +130,6 @@ public struct PlanOverrides: Sendable {
         fields.set("match_size", matchesSize ? "true" : nil)
         fields.set("match_length", matchesLength ? "true" : nil)
         for option in FrameOptions.Option.allCases { fields.set(option.rawValue, frames.text(of: option)) }
-        fields.set("time_limit", timeLimit.map { "\($0)" })
         try addSettings(to: &fields)
         if changesSuites {
             // A plan of folders needs no suite.
@@ -119,11 +141,13 @@ public struct PlanOverrides: Sendable {
     }
 
     private func addSettings(to fields: inout Node.Mapping) throws {
-        let fixed = options.names + (generatorWeights == nil ? [] : [VariantSetting.weights])
-        let factors = try GivenSetting.factors(vary, besides: fixed)
-        guard !options.isEmpty || !factors.isEmpty else { return }
+        let custom = modelOptions.map(GivenSetting.init(customOption:))
+        let factors = try GivenSetting.factors(
+            vary, besides: options.names + custom.map(\.name) + values.fixedSettings)
+        guard !options.isEmpty || !factors.isEmpty || !custom.isEmpty else { return }
         var common = fields["options"]?.mapping ?? [:]
         for name in options.names { common.set(name, options[name].map { text(of: name, $0.text) }) }
+        for option in custom { common.set(option.name, text(of: option.name, option.values[0].text)) }
         for factor in factors {
             common.set(factor.name, list: factor.values.map { text(of: factor.name, $0.text) })
         }
@@ -131,7 +155,8 @@ public struct PlanOverrides: Sendable {
     }
 
     private var changesSuites: Bool {
-        limit != nil || skip != nil || input != InputOptions() || !tables.isEmpty
+        PlanOption.all.contains { $0.scope == .suite && values[$0.name] != nil } || input != InputOptions()
+            || !tables.isEmpty
             || !(data + annotations + categories + reference).isEmpty
     }
 
@@ -159,8 +184,9 @@ public struct PlanOverrides: Sendable {
         let hasOwn = entries.contains(where: isOwn)
         return entries.map { entry in
             guard var fields = entry.mapping else { return entry }
-            fields.set("limit", limit.map(String.init))
-            fields.set("skip", skip.map(String.init))
+            for option in PlanOption.all where option.scope == .suite {
+                fields.set(option.key, values[option.name]?.text)
+            }
             fields.set("categories", list: categories)
             fields.set("reference", list: reference.map(Self.fullPath))
             if isOwn(entry) || !hasOwn {

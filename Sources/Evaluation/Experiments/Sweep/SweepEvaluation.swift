@@ -18,13 +18,25 @@ import Tensor
 /// Running the same plan again does what is missing.
 public struct SweepEvaluation: Sendable {
     /// Whether to go without missing weights instead of downloading them.
-    public var isOffline = false
+    public var isOffline: Bool {
+        get { context.isOffline }
+        set { context.isOffline = newValue }
+    }
     /// Where missing weights are downloaded from; nil for the servers that the environment names.
-    public var downloads: DownloadSettings?
+    public var downloads: DownloadSettings? {
+        get { context.downloads }
+        set { context.downloads = newValue }
+    }
     /// How many videos are scored in parallel; nil for as many as are good for this machine.
-    public var jobs: Int?
+    public var jobs: Int? {
+        get { context.jobs }
+        set { context.jobs = newValue }
+    }
     /// Whether to retry files that crashed the program before.
-    public var retriesCrashed = false
+    public var retriesCrashed: Bool {
+        get { context.retriesCrashed }
+        set { context.retriesCrashed = newValue }
+    }
     /// Whether reports include published tables even if the plan does not ask for them.
     public var withPublished = false
 
@@ -32,19 +44,15 @@ public struct SweepEvaluation: Sendable {
     package var filter = PlanFilter()
     package var threads = ProcessInfo.processInfo.activeProcessorCount
     package var part = RunPart.whole
-    package var role = ProcessRole.alone
-    /// See `EvaluationContext`.
-    package var keepsVideos = false
-    package var otherStores: [String] = []
+    /// Its folder is that of the whole plan, also in a shard.
+    package var context: EvaluationContext
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
     /// The suites, the command and the text of the plan without `--table`.
     private let allSuites: [SweepPlan.SuiteEntry]
     private let wholeCommand: [String]
     private let wholeText: String
-    private let root: ResultFolder
-    private let suites: SuiteRegistry
-    private let locator: WeightLocator
+    private var root: ResultFolder { context.folder }
 
     /// - Parameters:
     ///   - plan: a plan file, or `paper` for the tables of the ConsistI2V paper.
@@ -77,11 +85,10 @@ public struct SweepEvaluation: Sendable {
         wholeCommand = ["i2vbench", "sweep", source.name] + options + whole.overrides.words
         wholeText = try whole.text(suites: suites)
 
-        root =
+        let root =
             folder.map { ResultFolder($0) }
             ?? ResultFolder(name: plan.name, for: source.isBundled ? nil : source.name)
-        self.suites = suites
-        self.locator = locator
+        context = EvaluationContext(folder: root, suites: suites, locator: locator)
     }
 
     /// The results of the whole plan, or of this shard. A shard has a folder of its own unless the user named one.
@@ -97,14 +104,8 @@ public struct SweepEvaluation: Sendable {
     package func driver() throws -> EvaluationDriver {
         var plan = try filter.narrowed(plan)
         plan.run.compute = plan.compute(threads: threads)
-        var context = EvaluationContext(folder: ResultFolder(folder.path), suites: suites, locator: locator)
-        context.isOffline = isOffline
-        context.downloads = downloads
-        context.jobs = jobs
-        context.retriesCrashed = retriesCrashed
-        context.role = role
-        context.keepsVideos = keepsVideos
-        context.otherStores = otherStores
+        var context = context.withNewPrograms
+        context.folder = ResultFolder(folder.path)
         context.spareFolders = [folder, backup?.folder].compactMap { $0?.whole }.flatMap {
             [$0.path] + $0.shardFolders
         }
@@ -135,7 +136,7 @@ public struct SweepEvaluation: Sendable {
     public func run(
         observer: any RunObserver = SilentObserver(), interruption: Interruption = Interruption()
     ) throws -> SweepReport {
-        let report = try results(observer: observer, interruption: interruption)
+        let report = try results(of: driver(), observer: observer, interruption: interruption)
         if let outcome = report.outcomes.first(where: \.isInterrupted) {
             throw Evaluation.Interrupted(outcome: outcome)
         }
@@ -143,8 +144,10 @@ public struct SweepEvaluation: Sendable {
     }
 
     /// The same, with an interruption as part of the results.
-    package func results(observer: any RunObserver, interruption: Interruption) throws -> SweepReport {
-        var driver = try driver()
+    package func results(of driver: EvaluationDriver, observer: any RunObserver, interruption: Interruption)
+        throws -> SweepReport
+    {
+        var driver = driver
         let storage = SweepStorage(
             root: root, folder: folder, part: part, backup: backup, interruption: interruption)
         driver.storage = storage

@@ -12,10 +12,8 @@ public struct SweepPlan: Sendable {
         public var id: String
         /// The data set, sample list or files.
         package var data: String?
-        /// Maximum number of samples, spread evenly over categories.
-        package var limit: Int?
-        /// Leaves out the samples that a `limit` of this number selects.
-        package var skip: Int?
+        /// Its own `PlanOption`s, such as `limit`.
+        var values: [String: OptionValue]
         /// Restricts samples to these categories; empty for all.
         package var categories: [String]
         /// The reference set for set metrics; empty for the suite's own real clips.
@@ -78,12 +76,12 @@ extension SweepPlan {
         suites.map { suite in
             var run = run
             run.task = .generate(suite: suite.id, files: suite.data)
-            (run.limit, run.categories) = (suite.limit, suite.categories)
+            run.apply(numbersAndFlags: suite.values)
+            run.categories = suite.categories
             (run.reference, run.systems) = (suite.reference, suite.systems)
-            run.skip = suite.skip
             run.annotations = suite.annotations
             run.input = suite.input
-            run.folders = run.folders.map { $0.replacing(Self.suiteField, with: suite.name) }
+            run.folders = Self.named(run.folders).map { $0.replacing(Self.suiteField, with: suite.name) }
             if suite.scoresFolders {
                 run.task = .score(videos: run.folders, prompts: suite.input.prompts, images: nil)
                 run.input.prompts = nil
@@ -99,6 +97,31 @@ extension SweepPlan {
             let isPlain = suiteCount == 1 && suite.name == suite.id
             run.record(part.words(suite: isPlain ? nil : suite.name))
             return run
+        }
+    }
+
+    /// Names the models whose paths have `{suite}`, so that `seine/{suite}` is `seine` in every test set.
+    private static func named(_ folders: [String]) -> [String] {
+        // The parts of each path that are the same for all its videos and test sets.
+        let parts = folders.map { folder -> [String] in
+            let fixed = folder.split(separator: "/").prefix { part in
+                !part.replacing(suiteField, with: "").contains(where: "{*?[".contains)
+            }
+            guard folder.hasPrefix("/"), !folder.contains("{model}"),
+                fixed.contains(where: { $0.contains(suiteField) })
+            else { return [] }
+            let isWholePath = fixed.count == folder.split(separator: "/").count
+            guard isWholePath || folders.count > 1 else { return [] }
+            return fixed.map { String($0.replacing(#/[-_.]\{suite\}|\{suite\}[-_.]?/#, with: "")) }.filter {
+                !$0.isEmpty
+            }
+        }
+
+        return folders.indices.map { index in
+            // In `a/{suite}/videos` and `b/{suite}/videos`, the last part names no model.
+            let others = parts.indices.filter { $0 != index }.map { parts[$0] }
+            let own = parts[index].last { part in !others.contains { $0.contains(part) } }
+            return own.map { "\($0)=\(folders[index])" } ?? folders[index]
         }
     }
 

@@ -24,11 +24,13 @@ extension SweepPlanReader {
         run.untilDecided = fields.texts("until_decided")?.map { program($0.value) ?? $0.value } ?? []
         run.weights = fields.text("weights").flatMap { weights($0, "weights") }
         run.weightsOrigin = fields.line(of: "weights") == PlanProblem.commandLine ? .commandLine : .plan
-        run.encoding = encoding(fields)
+        let values = fields.values(in: [.plan, .generating])
+        if values["crf"] != nil, values["lossless"] != nil {
+            problems.add(
+                "crf cannot be combined with “lossless: true”; remove one", at: fields.line(of: "crf"))
+        }
+        run.apply(numbersAndFlags: values)
         run.compute = Compute(allowsWinograd: fields.flag("exact") != true, device: device)
-        run.workers = fields.integer("workers", in: NumericOption.workers) ?? run.workers
-        run.freesGPU = fields.flag("free_gpu") ?? false
-        run.timeLimit = fields.number("time_limit", in: NumericOption.timeLimit) ?? run.timeLimit
         run.match = fields.word("match", of: SampleMatching.Choice.allCases.map(\.rawValue))
             .flatMap(SampleMatching.Choice.init(rawValue:))
         run.fitting.matchesSize = fields.flag("match_size") ?? false
@@ -172,18 +174,6 @@ extension SweepPlanReader {
                 at: text.line)
         }
         return nil
-    }
-
-    private func encoding(_ fields: PlanFields) -> VideoEncoding {
-        let quality = fields.number("crf", in: NumericOption.crf)
-        guard fields.flag("lossless") == true else {
-            return quality.map { .h264(quality: $0) } ?? .standard
-        }
-        if quality != nil {
-            problems.add(
-                "crf cannot be combined with “lossless: true”; remove one", at: fields.line(of: "crf"))
-        }
-        return .ffv1
     }
 
     func devices(_ fields: PlanFields) -> DeviceList {

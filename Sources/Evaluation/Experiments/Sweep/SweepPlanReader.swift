@@ -8,12 +8,13 @@ import Yams
 
 /// Reads plan files. Whatever is wrong is found before any work, and all of it at once.
 struct SweepPlanReader {
-    private static let fields = [
-        "name", "suites", "systems", "seeds", "ablations", "metrics", "weights", "generator_weights",
-        "options", "protocol", "negative_prompt", "crf", "lossless", "device", "precision", "exact",
-        "with_published", "workers", "time_limit", "match", "match_size", "match_length", "margin",
-        "until_decided", "prompts", "free_gpu", "baseline",
-    ]
+    private static let fields =
+        [
+            "name", "suites", "systems", "ablations", "metrics", "options", "protocol", "device", "precision",
+            "exact",
+            "with_published", "match", "match_size", "match_length", "margin", "until_decided", "prompts",
+            "baseline",
+        ] + PlanOption.all.filter { $0.scope != .suite }.map(\.key)
 
     let file: String
     let suites: SuiteRegistry
@@ -113,10 +114,12 @@ struct SweepPlanReader {
 }
 
 extension SweepPlanReader {
-    private static let suiteFields = [
-        "suite", "data", "name", "limit", "categories", "reference", "annotations", "metrics", "ablations",
-        "options", "table", "include", "exclude", "key_column", "prompt_column", "prompts", "skip",
-    ]
+    private static let suiteFields =
+        [
+            "suite", "data", "name", "categories", "reference", "annotations", "metrics", "ablations",
+            "options", "table",
+            "include", "exclude", "key_column", "prompt_column", "prompts",
+        ] + PlanOption.all.filter { $0.scope == .suite }.map(\.key)
 
     private func suiteEntries(
         _ fields: PlanFields, _ systems: Systems, common: RunConfiguration
@@ -172,8 +175,7 @@ extension SweepPlanReader {
     {
         SweepPlan.SuiteEntry(
             name: fields.flatMap(folderName) ?? name, id: id,
-            limit: fields?.integer("limit", in: 1...Int.max),
-            skip: fields?.integer("skip", in: 0...Int.max),
+            values: fields?.values(in: [.suite]) ?? [:],
             categories: fields?.texts("categories")?.map(\.value) ?? [],
             reference: fields?.texts("reference")?.map { path($0.value) } ?? [], line: line)
     }

@@ -42,6 +42,13 @@ package struct EvaluationContext: Sendable {
         self.locator = locator
     }
 
+    /// Scripts may have been edited since the last evaluation.
+    package var withNewPrograms: EvaluationContext {
+        var context = self
+        context.programs = ExternalPrograms()
+        return context
+    }
+
     package var storePath: String { store ?? folder.path + "/store.sqlite" }
 
     /// All databases whose results may be mixed; its own is the first.

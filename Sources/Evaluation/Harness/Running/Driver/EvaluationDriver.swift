@@ -43,7 +43,7 @@ package struct EvaluationDriver: Sendable {
 
     package var context: EvaluationContext
     /// They share one device and arithmetic.
-    package let requests: [Request]
+    package private(set) var requests: [Request]
     /// nil unless the requests are suites of a sweep.
     package var sweep: SweepOutline?
     package var part = RunPart.whole
@@ -56,6 +56,15 @@ package struct EvaluationDriver: Sendable {
         precondition(!requests.isEmpty, "a command evaluates something")
         self.requests = requests
         self.context = context
+    }
+
+    /// Makes this process one of those that share the work among several devices.
+    package mutating func take(_ role: ProcessRole, on device: Device, threads: Int) {
+        context.role = role
+        for index in requests.indices {
+            requests[index].configuration.compute.device = device
+            requests[index].configuration.compute.threads = threads
+        }
     }
 
     var compute: Compute { requests[0].configuration.compute }
@@ -233,7 +242,8 @@ package struct EvaluationDriver: Sendable {
         _ observer: any RunObserver
     ) throws -> EvaluationReport {
         let results = try ExperimentResults(in: store, folder: home, run: outcome.run)
-        let run = try StoredRun(store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
+        let run = try StoredRun(
+            store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
         let folder = results.runs[0].destination
         if run.status == nil {
             observer.note(

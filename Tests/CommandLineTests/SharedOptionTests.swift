@@ -1,0 +1,49 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Commands with and without a plan share their options", .slow)
+struct SharedOptionTests {
+    private let script: ScriptProject
+
+    init() throws { script = try ScriptProject() }
+
+    @Test func aSweepMakesTheVideosOfRun() throws {
+        try script.plan("crf: 30")
+        let options =
+            "--lossless --workers 2 --free-gpu --precision fp32 --seeds 3 --limit 2 --generator-option level=y"
+        let sweep = try script.sweep(options)
+        try script.run("run A --generator model.py --metrics flicker --out single \(options)")
+        #expect(sweep.calls == 2)
+        #expect(try script.videos() == script.videos(in: "single"))
+        #expect(try script.column("SELECT DISTINCT encoding FROM video") == ["ffv1"])
+
+        // The recorded command has them too.
+        try script.run("reproduce out --execute")
+    }
+
+    @Test(arguments: ["sweep plan.yaml", "run A --generator model.py"])
+    func rangesAreTheSame(command: String) throws {
+        try script.run("\(command) --workers 0", status: 64)
+    }
+
+    @Test func aModelKeepsItsNameInEveryTestSet() throws {
+        for (number, model) in ["seine", "mine"].enumerated() {
+            for suite in ["easy", "hard"] { try script.project.put("\(model)/\(suite)/0.npy", number) }
+        }
+        try script.project.write(
+            "{suites: [{name: easy}, {name: hard}], systems: ['seine/{suite}', 'mine/{suite}'], metrics: [flicker]}",
+            to: "plan.yaml")
+        try script.sweep()
+        #expect(try script.column("SELECT DISTINCT variant FROM variants ORDER BY 1") == ["mine", "seine"])
+    }
+
+    @Test func resultsAreNotWrittenIntoTheFolderOfAModel() throws {
+        try script.project.put("other/0.npy", 1)
+        try script.project.write(
+            "{suites: [A], systems: [model.py, other], metrics: [flicker]}", to: "plan.yaml")
+        try script.sweep(out: "other", status: 64)
+        #expect(
+            try FileManager.default.contentsOfDirectory(atPath: script.project.path("other")) == ["0.npy"])
+    }
+}
