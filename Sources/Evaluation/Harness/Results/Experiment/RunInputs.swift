@@ -134,7 +134,7 @@ extension RunInputs {
         pair { $0.kind == .generated && $0.generator == $1.generator }
         // A level that replaces another is a new variant, not a renamed one.
         let haveLevels = (added + removed).flatMap { $0.settings ?? [] }.contains { $0.level != nil }
-        if added.count == 1, removed.count == 1, !haveLevels, added[0].toggles == removed[0].toggles {
+        if added.count == 1, removed.count == 1, !haveLevels, added[0].paperRow == removed[0].paperRow {
             pair { $0.kind == .generated && $0.generator?.id == $1.generator?.id }
         }
 
