@@ -208,6 +208,10 @@ extension ReportContent {
         public var pairing: String?
         /// What it was computed from. Files do not have it.
         package var basis = ScoreBasis()
+        /// What it is tested by; nil for small sets, and for metrics that have none. Files do not have it.
+        package var sampleScores: SampleScores?
+        /// Whether some of its samples are related, which `blocks` ignore.
+        var hasRelatedSamples = false
 
         public init(
             system: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil

@@ -122,7 +122,7 @@ struct EventProcessTests {
                     DROP VIEW event_counts; DROP TABLE inspection; DROP TABLE run_frames;
                     DROP VIEW experiments; DROP VIEW experiment_suites; DROP TABLE recorded_suite; DROP TABLE recorded_experiment;
                     DROP VIEW source_files; DROP VIEW package_versions; DROP TABLE derived_seed; DROP TABLE harmless_edit;
-                    DROP TABLE program_file; DROP TABLE program_package; DROP TABLE program;
+                    DROP TABLE program_file; DROP TABLE program_package; DROP TABLE program; DROP TABLE set_subset;
                     UPDATE grdb_migrations SET identifier = '12-views'; PRAGMA user_version = 13
                     """)
         }

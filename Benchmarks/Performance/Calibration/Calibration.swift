@@ -24,6 +24,13 @@ struct Calibration: ParsableCommand {
             valueName: "folder"))
     var scores: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "JSON list of real features, on which `pages` measures the power for distribution metrics. Each entry has "
+                + "metric, effect, and the arrays reference, baseline and model: samples × vectors × dimensions.",
+            valueName: "file"))
+    var features: String?
+
     @Option(help: "Factor on the number of simulated test sets.")
     var effort = 1.0
 
@@ -47,7 +54,16 @@ struct Calibration: ParsableCommand {
                 StoppingSimulation(simulation: simulation, real: real).run()
                 try KernelStoppingSimulation(simulation: simulation).run()
             }
-            if part.contains(.pages) { try PageSimulation(simulation: simulation).run() }
+            if part.contains(.pages) {
+                try PageSimulation(simulation: simulation).run()
+                let pages = DistributionPageSimulation(simulation: simulation)
+                try pages.run()
+                if let features {
+                    let data = try Data(contentsOf: URL(fileURLWithPath: features))
+                    try pages.runPower(
+                        on: JSONDecoder().decode([DistributionPageSimulation.RealFeatures].self, from: data))
+                }
+            }
             if part.contains(.studies) { StudySimulation(simulation: simulation).run() }
         }
     }

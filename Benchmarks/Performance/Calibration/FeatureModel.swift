@@ -17,6 +17,10 @@ struct FeatureModel {
     var referenceRatio = 1.0
     var decay = 1.0
     var scale = 1.0
+    /// Of the generated features, as a share of the reference's.
+    var spread = 1.0
+    /// Samples of a group have a correlation of 0.5, in the reference and in what a model adds.
+    var groupSize = 1
 
     private var deviations: [Double] { (1...dimension).map { scale * pow(Double($0), -decay / 2) } }
 
@@ -26,8 +30,9 @@ struct FeatureModel {
     func reference(samples: Int, _ draws: inout Draws) -> SimulatedSet {
         var set = SimulatedSet(name: "reference")
         let deviations = deviations
+        var group: [Double] = []
         for sample in 0..<Int(Double(samples) * referenceRatio) {
-            let content = vector(&draws)
+            let content = vector(of: sample, in: &group, &draws)
             set.contents.append(content)
             set.add(features(content, deviations, &draws), sample: sample)
         }
@@ -38,15 +43,23 @@ struct FeatureModel {
         var set = SimulatedSet(name: "videos")
         let deviations = deviations
         let own = (1 - resemblance * resemblance).squareRoot()
+        var group: [Double] = []
         for sample in 0..<samples {
             for _ in 0..<seeds {
-                let content = zip(reference.contents[sample], vector(&draws)).map {
-                    resemblance * $0 + own * $1
+                let content = zip(reference.contents[sample], vector(of: sample, in: &group, &draws)).map {
+                    spread * (resemblance * $0 + own * $1)
                 }
                 set.add(features(content, deviations, shift: shift, &draws), sample: sample)
             }
         }
         return set
+    }
+
+    /// - Parameter group: what the samples of the present group share.
+    private func vector(of sample: Int, in group: inout [Double], _ draws: inout Draws) -> [Double] {
+        guard groupSize > 1 else { return vector(&draws) }
+        if sample % groupSize == 0 { group = vector(&draws) }
+        return zip(group, vector(&draws)).map { ($0 + $1) * 0.5.squareRoot() }
     }
 
     private func vector(_ draws: inout Draws) -> [Double] {
@@ -84,6 +97,12 @@ struct SimulatedSet: FeatureSet {
     /// The videos of the first samples, if each has one.
     func prefix(_ count: Int) -> SimulatedSet {
         SimulatedSet(name: name, videos: Array(videos.prefix(count)), samples: Array(samples.prefix(count)))
+    }
+
+    /// Without the videos at some positions.
+    func without(_ failed: Set<Int>) -> SimulatedSet {
+        let kept = videos.indices.filter { !failed.contains($0) }
+        return SimulatedSet(name: name, videos: kept.map { videos[$0] }, samples: kept.map { samples[$0] })
     }
 
     var count: Int { videos.count }

@@ -39,7 +39,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     package private(set) var verdict = Verdict.notEnoughData
     /// For a sequential test: whether it has met the rule for stopping.
     package private(set) var isDecided: Bool?
-    /// For a distribution metric with paired reference videos. The p value is then that of this test.
+    /// For IS, and for a distance to paired reference videos. The p value is then that of this test.
     package private(set) var kernel: KernelTest?
     /// How the scores were not computed alike; nil if they were.
     package internal(set) var differences: [BasisDifference]?
@@ -260,18 +260,26 @@ extension Assessment {
         self.method = .jackknife
         margin = method.margin.width(baseline: other.value)
         notTested = Shortfall(sets: [set, other], samples: samples)
-        guard set.blocks.count == other.blocks.count,
+        if set.blocks.count == other.blocks.count,
             let jackknife = PairedJackknife(zip(set.blocks, other.blocks).map { ($0, $1) })
-        else { return }
-        difference = jackknife.difference
-        interval = jackknife.interval(level: method.bootstrap.level).clamped(
-            difference: difference, width: method.range)
-        count = jackknife.blocks
-        kernel = KernelTest(
-            set.unpairedKernel, against: other.unpairedKernel, samples: samples, level: method.bootstrap.level
-        )
-        pValue = kernel?.pValue ?? jackknife.pValue
-        // The kernel distance has no bias that could hide a difference.
+        {
+            difference = jackknife.difference
+            interval = jackknife.interval(level: method.bootstrap.level).clamped(
+                difference: difference, width: method.range)
+            count = jackknife.blocks
+            pValue = jackknife.pValue
+            kernel = KernelTest(
+                set.unpairedKernel, against: other.unpairedKernel, samples: samples,
+                level: method.bootstrap.level)
+        }
+
+        if let scored = KernelTest(set.sampleScores, against: other.sampleScores, method) {
+            kernel = scored
+        } else if set.hasRelatedSamples || other.hasRelatedSamples, notTested?.reason != .smallSet {
+            notTested = Shortfall(reason: .relatedSamples, samples: samples)
+        }
+        pValue = kernel?.pValue ?? pValue
+        // The tested distance has no bias that could hide a difference.
         if kernel != nil, notTested?.reason == .noise { notTested = nil }
     }
 }
@@ -296,6 +304,28 @@ extension Assessment {
                 countsGroups: outcome.clusters < samples)
         }
         decide()
+    }
+
+    /// A distribution metric, with the verdict of its scores in the joint test. Its own interval serves only to show equivalence.
+    ///
+    /// - Parameters:
+    ///   - scored: the joint test of the scores.
+    ///   - hasGroups: whether samples are related. The metric's interval ignores that, and is then too short.
+    func tested(by kernel: KernelTest?, _ scored: Assessment, hasGroups: Bool) -> Assessment {
+        var result = self
+        result.kernel = kernel
+        result.method = .maxT
+        result.samples = scored.samples
+        result.pValue = nil
+        result.adjustedPValue = kernel?.pValue
+        result.dominantSample = scored.dominantSample
+        if notTested?.reason != .smallSet { result.notTested = scored.notTested }
+        if hasGroups {
+            result.interval = nil
+            result.jointInterval = nil
+        }
+        result.decide()
+        return result
     }
 
     /// A test of a distribution metric with Bonferroni's correction.
@@ -335,8 +365,10 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case smallSet = "too_few_samples_for_distribution"
         /// The bias or the error of a distribution metric is more than half of its value.
         case noise = "mostly_noise"
-        /// The kernel distance significantly prefers the model that has the worse value.
+        /// The `KernelTest` significantly prefers the model that has the worse value.
         case disagreement = "kernel_distance_disagrees"
+        /// A distribution metric without `SampleScores` has no test that knows of groups.
+        case relatedSamples = "related_samples"
     }
 
     package var reason: Reason
@@ -363,11 +395,12 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case .smallSet: "\(count) \(samples == 1 ? "is" : "are") too few for a distribution metric\(advice)"
         case .noise: "the values are mostly noise with \(count)"
         case .disagreement:
-            "\(Self.disagreementText); with \(count), the value rewards copying the input image"
+            "\(Self.disagreementText); with \(count), the value rewards copying the input image, or less diversity"
+        case .relatedSamples: "some samples are related, and this metric's test needs independent ones"
         }
     }
 
-    static let disagreementText = "the kernel distance prefers another model"
+    static let disagreementText = "the test prefers the model with the worse value"
 }
 
 extension Shortfall {

@@ -8,13 +8,18 @@ import Synchronization
 package final class Evidence: Sendable {
     /// The kinds of test. Those that a report has divide its error rate by their weights.
     enum Part {
-        case scores, distributions, categories
+        /// Those of single videos, and the `SampleScores` of distribution metrics.
+        case scores
+        /// Distribution metrics that have none.
+        case distributions
+        case categories
         /// The comparisons that a stopping rule waited for, and the other ones of such a run.
         case awaited, sequential
 
         var weight: Double {
             switch self {
-            case .scores, .awaited: 0.7
+            case .scores: 0.9
+            case .awaited: 0.7
             case .distributions: 0.2
             case .categories, .sequential: 0.1
             }
@@ -40,6 +45,12 @@ package final class Evidence: Sendable {
     private let samplesNeeded: Int
     private let answers = Mutex<[Question: Assessment?]>([:])
 
+    /// The same for the interval that can show a distribution metric to be equivalent. A false equivalence is another error than a
+    /// false difference, so this takes nothing from `shares`.
+    private let equivalenceShare: Double
+
+    private static let leastShareOfScores = 0.7
+
     /// The fewest independent samples with which a report gives verdicts. The dry run asks for the same number.
     package static func samplesNeeded(for design: Design, suites: Int) -> Int {
         let comparisons =
@@ -47,7 +58,7 @@ package final class Evidence: Sendable {
         // Up to four comparisons, each gets a pattern of signs below the level. More of them share those patterns.
         return max(
             Shortfall.fewestSamples(tests: min(4, comparisons)),
-            PairedPermutationTest.minimumClusters(level: Comparison.level * Part.scores.weight, tests: suites)
+            PairedPermutationTest.minimumClusters(level: Comparison.level * leastShareOfScores, tests: suites)
         )
     }
 
@@ -61,30 +72,41 @@ package final class Evidence: Sendable {
         let sets = Set(content.setValues.map(\.metric))
         let fixed = testable.filter { !content.isSequential($0.id) }
         let ofVideos = fixed.filter { !sets.contains($0.id) }
+        let scoredSets = fixed.filter { metric in
+            systems.count { aggregates.set($0.id, metric.id)?.sampleScores != nil } > 1
+        }
+        let joint = ofVideos + scoredSets
         let awaited = Self.questions(of: content.stopping)
 
         let compound = design.compoundContrasts
         let pairs = systems.count * (systems.count - 1) / 2
         let counts: [Part: Int] = [
-            .scores: min(1, ofVideos.count),
+            .scores: min(1, joint.count),
             .categories: content.suite.categories.count > 1 ? min(1, ofVideos.count) : 0,
-            .distributions: (fixed.count - ofVideos.count) * (pairs + compound.count),
+            .distributions: (fixed.count - joint.count) * (pairs + compound.count),
             .awaited: awaited.count,
             .sequential: (testable.count - fixed.count) * pairs - awaited.count,
         ].filter { $0.value > 0 }
         let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.suiteCount)
         shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
 
-        let scores = ofVideos.map { metric in systems.map { aggregates.all($0.id, metric.id) } }
+        let intervals = content.suiteCount * scoredSets.count * (pairs + compound.count)
+        equivalenceShare = Part.distributions.weight / Double(max(1, intervals))
+
+        let scores = joint.map { metric in
+            systems.map {
+                aggregates.set($0.id, metric.id)?.sampleScores?.scores ?? aggregates.all($0.id, metric.id)
+            }
+        }
         let rows = VideoRows(scores.flatMap(\.self), groups: content.sampleGroups)
         let contrasts = compound.map { MaxTTest.Contrast($0, positions) }
         maxT = MaxTTest(
-            zip(ofVideos, scores).map {
+            zip(joint, scores).map {
                 .init(columns: $1.map(rows.values), contrasts: contrasts, isRate: $0.isRate == true)
             },
             clusters: rows.clusters, level: Comparison.level * shares[.scores, default: 1])
 
-        tables = ofVideos.map(\.id)
+        tables = joint.map(\.id)
         samplesNeeded = Self.samplesNeeded(for: design, suites: content.suiteCount)
         self.content = content
         self.aggregates = aggregates
@@ -143,13 +165,20 @@ package final class Evidence: Sendable {
         method.share = shares[.scores, default: 1]
         var test = Assessment(outcome, samples: rows.samples(in: outcome.rows), needed: samplesNeeded, method)
         test.dominantSample = outcome.dominantCluster.map { rows.clusterNames[$0] }
-        return test
+        guard let statistic = aggregates.set(ids[0], metric.id)?.sampleScores?.statistic else { return test }
+
+        let kernel = KernelTest(outcome, of: statistic, samples: test.samples ?? 0, share: method.share)
+        var pair = columns(of: contrast, in: metric)
+        // The scores have been tested already.
+        pair.model.set?.sampleScores = nil
+        let own = ColumnPair(pair.model, pair.baseline).assessment(method)
+        return own?.limited(toShare: equivalenceShare, samples: test.samples ?? 0)
+            .tested(by: kernel, test, hasGroups: !content.sampleGroups.isEmpty)
     }
 
-    /// Distribution metrics and runs that stop early have their usual tests, with Bonferroni's correction.
-    private func measureAlone(_ contrast: VariantContrast, in metric: MetricInfo, _ method: Assessment.Method)
-        -> Assessment?
-    {
+    private func columns(of contrast: VariantContrast, in metric: MetricInfo) -> (
+        model: ScoreColumn, baseline: ScoreColumn
+    ) {
         func column(_ ids: [String]) -> ScoreColumn {
             let columns = ids.map {
                 ScoreColumn(
@@ -158,7 +187,13 @@ package final class Evidence: Sendable {
             }
             return contrast.isPair ? columns[0] : ScoreColumn(averaging: columns)
         }
+        return (column(contrast.variants), column(contrast.baselines))
+    }
 
+    /// Distribution metrics without scores, and runs that stop early, have their own tests, with Bonferroni's correction.
+    private func measureAlone(_ contrast: VariantContrast, in metric: MetricInfo, _ method: Assessment.Method)
+        -> Assessment?
+    {
         var part = Part.distributions
         if content.isSequential(metric.id) {
             guard contrast.isPair else { return nil }
@@ -166,7 +201,8 @@ package final class Evidence: Sendable {
             part = awaited.isDisjoint(with: questions) ? .sequential : .awaited
         }
         let share = shares[part, default: 1]
-        let pair = ColumnPair(column(contrast.variants), column(contrast.baselines))
+        let both = columns(of: contrast, in: metric)
+        let pair = ColumnPair(both.model, both.baseline)
         var method = method
         method.share = share * Double(pair.sequence?.comparisons ?? 1)
 

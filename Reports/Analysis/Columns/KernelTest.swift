@@ -1,19 +1,49 @@
 import Statistics
 
-/// The difference of two models in the kernel distance without pairs of videos of the same sample.
+/// The test behind the verdict of a distribution metric: of the difference in the mean of two models' `SampleScores`.
 ///
 /// A video resembles its own reference video. In a small set, that lowers FVD, FID, KVD and KID, and more so for a model that
-/// stays closer to its input image. This distance has the same expected value at every N.
+/// stays closer to its input image. The distances that are tested have the same expected value at every N.
 package struct KernelTest: Sendable, Codable, Equatable {
-    /// Model minus baseline; lower is better.
+    /// Model minus baseline, in the same direction as the metric.
     package var difference: Double
     package var interval: Interval
     package var baseline: Double
-    /// Two-sided, from a paired jackknife.
+    /// Two-sided.
     package var pValue: Double
     package var samples: Int
+    package var statistic: SampleScores.Statistic? = .kernelDistance
 
-    /// nil unless both models have the distance, over the same blocks.
+    /// By a permutation test of the groups of samples; nil unless both models have scores.
+    init?(_ model: SampleScores?, against other: SampleScores?, _ method: Assessment.Method) {
+        guard let model, let other else { return nil }
+        var method = method
+        method.range = nil
+        let paired = PairedScores(model.scores, other.scores, groups: model.groups)
+        guard let test = Assessment(paired.clusters, method), let interval = test.interval,
+            let pValue = test.pValue
+        else { return nil }
+        difference = test.difference
+        self.interval = interval
+        baseline = test.baselineMean
+        self.pValue = pValue
+        samples = paired.clusters.count
+        statistic = model.statistic
+    }
+
+    /// From the joint test of a report, whose interval and p value are corrected.
+    init?(_ outcome: MaxTTest.Outcome, of statistic: SampleScores.Statistic, samples: Int, share: Double) {
+        guard let interval = outcome.interval else { return nil }
+        difference = outcome.mean - outcome.baselineMean
+        self.interval = interval
+        baseline = outcome.baselineMean
+        pValue = min(1, outcome.pValue / share)
+        self.samples = samples
+        self.statistic = statistic
+    }
+
+    /// By a jackknife of the kernel distance that is stored with a value. It serves where there are no scores, as after the features
+    /// were pruned.
     init?(_ model: BlockValues?, against other: BlockValues?, samples: Int, level: Double) {
         guard let model, let other, let jackknife = PairedJackknife([(model, other)]) else { return nil }
         difference = jackknife.difference
@@ -24,6 +54,15 @@ package struct KernelTest: Sendable, Codable, Equatable {
     }
 
     var isSignificant: Bool { pValue < Comparison.level }
+
+    /// Such as `the energy distance`.
+    var name: String {
+        switch statistic {
+        case .energyDistance: "the energy distance"
+        case .logInceptionScore: "the logarithm of IS with one split"
+        case .kernelDistance, nil: "the kernel distance"
+        }
+    }
 
     var reversed: KernelTest {
         var other = self
@@ -36,12 +75,30 @@ package struct KernelTest: Sendable, Codable, Equatable {
     /// Whether it shows the opposite of a difference in the metric.
     func contradicts(_ other: Double) -> Bool { isSignificant && difference * other < 0 }
 
-    /// - Parameter share: the margin, as a share of the baseline's distance.
-    func isWithin(_ share: Double) -> Bool {
-        max(-interval.lower, interval.upper) <= share * max(0, baseline)
+    /// The interval with the sign that makes losses positive.
+    private var loss: Interval { statistic == .logInceptionScore ? interval.negated : interval }
+
+    /// A difference of logarithms is relative already.
+    private func margin(_ share: Double) -> Double {
+        statistic == .logInceptionScore ? share : share * max(0, baseline)
     }
 
-    func isNoWorse(than share: Double) -> Bool { interval.upper <= share * max(0, baseline) }
+    /// - Parameter share: the margin, as a share of the baseline's value.
+    func isWithin(_ share: Double) -> Bool { max(-interval.lower, interval.upper) <= margin(share) }
+
+    func isNoWorse(than share: Double) -> Bool { loss.upper <= margin(share) }
+
+    var isSurelyWorse: Bool { loss.lower > 0 }
+}
+
+extension SampleScores {
+    /// In the form of the scores of single videos. They have no seed, so each stands for all seeds of its sample.
+    var scores: [ReportContent.Score] {
+        values.keys.sorted().map { sample in
+            ReportContent.Score(
+                video: .init(sample: sample, category: "", system: ""), metric: "", value: values[sample])
+        }
+    }
 }
 
 extension Interval {

@@ -24,8 +24,10 @@ extension ScoreColumn {
         _ system: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score],
         set: ReportContent.SetValue?
     ) {
+        var set = set.map(content.withReference)
+        set?.hasRelatedSamples = !content.sampleGroups.isEmpty
         self.init(
-            metric: metric, scores: scores, set: set.map(content.withReference),
+            metric: metric, scores: scores, set: set,
             samples: content.suite.samples, sequence: content.sequence(of: system, metric.id),
             groups: content.sampleGroups)
     }

@@ -197,7 +197,7 @@ extension RegressionGate.Check {
             samplesNeeded = samples.map { max($0 + $0 / 2, Shortfall.fewestSamples(tests: tests)) }
         } else if assessment.isTested, assessment.isIntervalNoWorse {
             reason =
-                "the kernel distance does not confirm the value, which rewards copying the input image in small sets"
+                "\(assessment.kernel?.name ?? "the test") does not confirm the value, which is biased in small sets"
         } else {
             reason = assessment.notTested?.text ?? "the interval reaches beyond the margin"
             guard assessment.notTested?.reason != .disagreement else { return }
@@ -263,7 +263,7 @@ extension Assessment {
         guard isTested, isIntervalNoWorse else { return false }
         guard let kernel, !kernel.isNoWorse(than: relativeMargin) else { return true }
         // A gain that the kernel distance does not share may be bias.
-        return kernel.interval.lower <= 0 && gain?.lowest ?? 0 <= 0
+        return !kernel.isSurelyWorse && gain?.lowest ?? 0 <= 0
     }
 
     fileprivate var isIntervalNoWorse: Bool { gain.map { $0.lowest >= -margin } == true }

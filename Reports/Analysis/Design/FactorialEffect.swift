@@ -111,6 +111,14 @@ extension ScoreColumn {
         average.standardError = mean { $0.standardError }
         let kernels = sets.compactMap(\.result.unpairedKernel)
         average.unpairedKernel = kernels.count == sets.count ? BlockValues.mean(of: kernels) : nil
+        let scores = sets.compactMap(\.sampleScores?.values)
+        if scores.count == sets.count {
+            average.sampleScores?.values = Dictionary(grouping: scores.joined(), by: \.key).mapValues {
+                Self.mean($0.map(\.value))
+            }
+        } else {
+            average.sampleScores = nil
+        }
         let parts = average.blocks.count
         let blocks = (0..<parts).compactMap { part in
             sets.allSatisfy { $0.blocks.count == parts }

@@ -42,9 +42,10 @@ struct VerdictLegend {
     }
 
     private var kernel: String? {
-        guard assessments.contains(where: { $0.kernel != nil && $0.isTested }) else { return nil }
+        let names = assessments.filter(\.isTested).compactMap(\.kernel?.name).uniqued()
+        guard !names.isEmpty else { return nil }
         return
-            "For distances to paired reference videos, p is that of the kernel distance without pairs of one sample."
+            "For distribution metrics, the interval is that of the metric, but p is that of \(Phrase.list(names, last: "or"))."
     }
 
     private var openVerdicts: String? {

@@ -9,7 +9,7 @@ public enum Kernel: Sendable, Hashable {
     /// sums of numbers near 1 would lose digits.
     case gaussian(width: Double, scale: Double)
 
-    private static let tileRows = 512
+    static let tileRows = 512
 
     /// Whether pairs of a vector with itself add nothing, so that they need not be left out.
     var isZeroForEqual: Bool { self != .cubic }
@@ -77,6 +77,39 @@ public enum Kernel: Sendable, Hashable {
     func values(
         _ first: ArraySlice<Double>, _ second: ArraySlice<Double>, columns: Int
     ) -> [Double] {
+        switch self {
+        case .cubic:
+            return Self.products(first, second, columns: columns).map { product in
+                let base = product / Double(columns) + 1
+                return base * base * base
+            }
+        case .gaussian(let deviation, let scale):
+            return Self.squaredDistances(first, second, columns: columns).map {
+                scale * expm1(-$0 / (2 * deviation * deviation))
+            }
+        }
+    }
+
+    /// |a − b|² of all pairs of rows of two tiles, [M, N].
+    static func squaredDistances(_ first: ArraySlice<Double>, _ second: ArraySlice<Double>, columns: Int)
+        -> [Double]
+    {
+        var values = products(first, second, columns: columns)
+        let ours = squares(first, columns: columns)
+        let theirs = squares(second, columns: columns)
+        for row in ours.indices {
+            for column in theirs.indices {
+                let index = row * theirs.count + column
+                values[index] = max(0, ours[row] + theirs[column] - 2 * values[index])
+            }
+        }
+        return values
+    }
+
+    /// a·b of all pairs of rows of two tiles, [M, N].
+    private static func products(_ first: ArraySlice<Double>, _ second: ArraySlice<Double>, columns: Int)
+        -> [Double]
+    {
         let (height, width) = (first.count / columns, second.count / columns)
         var values = [Double](repeating: 0, count: height * width)
         values.withUnsafeMutableBufferPointer { values in
@@ -86,21 +119,6 @@ public enum Kernel: Sendable, Hashable {
                         let products = values.baseAddress
                     else { return }
                     Dense.product(first, rows: height, second, rows: width, columns: columns, into: products)
-                }
-            }
-            switch self {
-            case .cubic:
-                for index in values.indices {
-                    let base = values[index] / Double(columns) + 1
-                    values[index] = base * base * base
-                }
-            case .gaussian(let deviation, let scale):
-                let squares = [first, second].map { Self.squares($0, columns: columns) }
-                for row in 0..<height {
-                    for index in row * width..<(row + 1) * width {
-                        let distance = squares[0][row] + squares[1][index - row * width] - 2 * values[index]
-                        values[index] = scale * expm1(-max(0, distance) / (2 * deviation * deviation))
-                    }
                 }
             }
         }

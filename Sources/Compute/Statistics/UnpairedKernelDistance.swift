@@ -41,6 +41,12 @@ package struct UnpairedKernelDistance {
     /// Frames of one video add little, so large sets of frames are thinned to about this many vectors.
     private static let mostRows = 2048
 
+    /// The rows of a video that are used: the middles of equal parts, because the first frame would only show the input image.
+    static func thinned(_ rows: Range<Int>, amongVideos videos: Int) -> [Int] {
+        let count = min(max(1, mostRows / videos), rows.count)
+        return (0..<count).map { rows.lowerBound + (2 * $0 + 1) * rows.count / (2 * count) }
+    }
+
     /// The distance, also without each block of samples.
     ///
     /// - Parameter onlyIfPaired: whether to return nil unless most samples have a reference video of their own.
@@ -71,18 +77,15 @@ package struct UnpairedKernelDistance {
         for (block, videos) in blocks.enumerated() {
             for video in videos { blockOfVideo[video] = block }
         }
-        let perVideo = max(1, mostRows / side.units.count)
         var indices: [Int] = []
         var groups: [Int] = []
         var samples: [Range<Int>] = []
         for videos in side.groups.videos {
             let start = indices.count
             for video in videos {
-                let unit = side.units[video]
-                let count = min(perVideo, unit.count)
-                // The middles of equal parts: the first frame alone would only show the input image.
-                indices += (0..<count).map { unit.lowerBound + (2 * $0 + 1) * unit.count / (2 * count) }
-                groups += repeatElement(blockOfVideo[video] ?? blocks.count - 1, count: count)
+                let rows = thinned(side.units[video], amongVideos: side.units.count)
+                indices += rows
+                groups += repeatElement(blockOfVideo[video] ?? blocks.count - 1, count: rows.count)
             }
             samples.append(start..<indices.count)
         }

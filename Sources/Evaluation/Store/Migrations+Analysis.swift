@@ -9,6 +9,7 @@ extension Migrations {
         ALTER TABLE recorded_suite ADD COLUMN run_plan TEXT CHECK (run_plan IS NULL OR json_valid(run_plan));
         ALTER TABLE recorded_suite ADD COLUMN carried TEXT CHECK (carried IS NULL OR json_valid(carried));
         CREATE INDEX recorded_suite_by_run ON recorded_suite (run, experiment);
+        CREATE TABLE set_subset (key TEXT PRIMARY KEY, result TEXT NOT NULL CHECK (json_valid(result))) STRICT;
 
         UPDATE recorded_suite SET run_plan = (SELECT plan FROM run WHERE run.id = recorded_suite.run);
 

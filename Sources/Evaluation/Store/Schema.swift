@@ -269,6 +269,9 @@ enum Schema {
             details TEXT NOT NULL CHECK (json_valid(details)),
             PRIMARY KEY (run, position)
         ) STRICT, WITHOUT ROWID;
+        -- What reports compute for a distribution metric: its value on the videos that all models have, and a score for each sample.
+        -- It outlasts the features that it was computed from.
+        CREATE TABLE set_subset (key TEXT PRIMARY KEY, result TEXT NOT NULL CHECK (json_valid(result))) STRICT;
         -- Every folder that this store was used in, so that files outside of it are found after a project has moved.
         CREATE TABLE location (folder TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
         -- One metric's value for a set of videos; an empty category means all of them. `details` has its spread, extrapolation and

@@ -148,3 +148,19 @@ public struct ExtractorRecord: Sendable, Hashable, Codable {
         (self.weightsHash, self.provenance, self.arithmetic) = (weightsHash, provenance, arithmetic)
     }
 }
+
+extension Store {
+    /// The JSON under a key of `set_subset`. If there is none, it is computed, and kept unless the store is only read.
+    package func setSubset(key: String, otherwise compute: () throws -> String) throws -> String {
+        let known: [String] = try fetch("SELECT result FROM set_subset WHERE key = ?", arguments: [key]) {
+            $0[0]
+        }
+        if let result = known.first { return result }
+
+        let result = try compute()
+        if claims != nil {
+            try write { try $0.insert(or: .ignore, into: "set_subset", ["key": key, "result": result]) }
+        }
+        return result
+    }
+}

@@ -30,7 +30,7 @@ package struct ReferenceRecord: Sendable, Hashable {
 }
 
 extension Store {
-    /// Replaces the reference videos of a run. The file is not touched if they are the same, which tells that its report is current.
+    /// Replaces the reference videos of a run.
     package func replaceReferences(of run: Int64, with records: [ReferenceRecord]) throws {
         guard try references(run: run) != records else { return }
         try write { database in
@@ -46,7 +46,7 @@ extension Store {
         }
     }
 
-    private func references(run: Int64) throws -> [ReferenceRecord] {
+    package func references(run: Int64) throws -> [ReferenceRecord] {
         try fetch("SELECT * FROM run_reference WHERE run = ? ORDER BY position", arguments: [run]) { row in
             ReferenceRecord(
                 path: row["path"], sha256: row["sha256"], system: row["variant"],

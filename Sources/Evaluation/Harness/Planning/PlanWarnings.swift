@@ -27,8 +27,18 @@ struct PlanWarnings {
             var notices = missingWeights + inputs.map(Notice.init(note:))
             notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)
-            return notices + (unusedMargins + metricAdvice).map(Notice.init(note:))
+            return notices + (unusedMargins + metricAdvice + ignoredGroups).map(Notice.init(note:))
         }
+    }
+
+    private var ignoredGroups: [String] {
+        guard plan.stopping != nil else { return [] }
+        let grouping = SampleGrouping(resolved.members) { plan.declaredGroups?[$0] }
+        guard !grouping.groups.isEmpty else { return [] }
+        return [
+            "\(grouping.groups.count) samples are related to others, but \(SampleGrouping.stoppingNote); "
+                + "without --until-decided, the tests use the groups"
+        ]
     }
 
     /// What happens to one metric, such as "will be skipped: no prompt".

@@ -96,7 +96,10 @@ public struct CellExplainer {
         let value = single ? values.first : group?.summary.mean
         let (origin, row) = try run.origin(of: metric, system: system)
         let again =
-            single ? nil : try self.again(row, metric, in: origin, isSet: isSet && category == nil, values)
+            single
+            ? nil
+            : try againOnSharedVideos(system, metric)
+                ?? self.again(row, metric, in: origin, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
             NumberFormat.fixed(value, decimals: column.decimals, scale: column.scale)
         }
@@ -123,6 +126,23 @@ public struct CellExplainer {
             generator: try generator(system, of: videos), suite: suite,
             code: code(system, metric, in: origin),
             videos: videos)
+    }
+
+    /// nil unless a distribution metric is shown for fewer videos than the model has.
+    private func againOnSharedVideos(_ system: String, _ metric: String) throws -> (
+        value: Double?, text: String
+    )? {
+        guard let shown = report.content.set(system, metric) else { return nil }
+        var contents = [try run.ownContent()]
+        guard contents[0].set(system, metric)?.videos != shown.videos else { return nil }
+
+        try contents.shareSets(of: [[run]], usesCache: false)
+        guard let value = contents[0].set(system, metric), value.videos == shown.videos else {
+            return (nil, "not possible: the cached features were pruned")
+        }
+        return (
+            value.value, "from the cached features of the \(value.videos) videos that all ranked models have"
+        )
     }
 
     /// A number computed once more, with what it is made from; or why there is none.

@@ -214,7 +214,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         let before = try StoredRun(store: store, run: run)
         let after = try StoredRun(store: newStore, run: newRun)
         let unrepeated = before.unrepeatedRows
-        let (old, new) = (try before.content(), try after.content())
+        let (old, new) = (try before.ownContent(), try after.ownContent())
         func takesPart(_ metric: String, _ system: String) -> Bool {
             (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? system) == system
         }

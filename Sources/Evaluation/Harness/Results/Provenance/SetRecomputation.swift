@@ -19,9 +19,31 @@ struct SetRecomputation {
 
     struct Obstacle: Error { var text: String }
 
+    /// What a stored value was computed from.
+    struct Inputs {
+        var metric: any SetMetric
+        var videos: StoredFeatureSet
+        var reference: ReferenceSet?
+        /// Such as ` and 8 reference videos`.
+        var referenceText: String
+        /// Earlier versions divided even the smallest sets into ten splits for an Inception Score.
+        var hasTenSplits: Bool
+    }
+
     /// - Returns: the value, and what it was computed from in words.
     /// - Throws: `Obstacle`, `StoreError`, `StatisticsError`, `MetricError`.
     func value(of id: String, system: Int) throws -> (value: Double, source: String) {
+        let inputs = try inputs(of: id, system: system)
+        let result = try inputs.metric.evaluate(inputs.videos, against: inputs.reference)
+        let earlierValue = inputs.hasTenSplits ? result.parts?["ten_splits"] : nil
+        return (
+            earlierValue ?? result.value,
+            "from the cached features of \(CountText.text(inputs.videos.count, "video"))\(inputs.referenceText)"
+        )
+    }
+
+    /// - Throws: `Obstacle`, `StoreError`.
+    func inputs(of id: String, system: Int) throws -> Inputs {
         guard let metric = metrics.first(where: { $0.descriptor.id == id }),
             let planned = sets.planned(metric)
         else { throw Obstacle(text: "this version of the program computes \(id) differently") }
@@ -38,13 +60,9 @@ struct SetRecomputation {
             throw Obstacle(
                 text: "videos or reference changed since this value was computed; run the plan again")
         }
-        let result = try metric.evaluate(videos, against: reference)
-        // Earlier versions divided even the smallest sets into ten splits for an Inception Score.
-        let earlierValue = stored.details.result.calibration == nil ? result.parts?["ten_splits"] : nil
-        return (
-            earlierValue ?? result.value,
-            "from the cached features of \(CountText.text(videos.count, "video"))\(words)"
-        )
+        return Inputs(
+            metric: metric, videos: videos, reference: reference, referenceText: words,
+            hasTenSplits: stored.details.result.calibration == nil)
     }
 
     private func requireFeatures(of set: StoredFeatureSet, _ metric: any SetMetric) throws {

@@ -58,8 +58,10 @@ package struct JoinedReport {
             }
             reports[run].plan.systems[place].rename(name)
         }
-        let contents = try reports.map { try $0.content(withPublished: withPublished) }
-        guard var content = try ReportContent.joined(contents) else { return nil }
+        let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
+        guard var joined = try ReportContent.joined(contents).map({ [$0] }) else { return nil }
+        try joined.shareSets(of: [reports])
+        var content = joined[0]
         content.notes += trials
         if let matching { content.notes.append("Samples of the experiments were matched \(matching)") }
         // Commands take the names that a run has given itself.
@@ -83,7 +85,9 @@ package struct JoinedReport {
     package static func united(_ runs: [StoredRun]) throws -> (reports: [Report], matching: String?) {
         var runs = runs
         let matching = nameSamples(of: &runs)
-        return (try runs.map { try Report($0.content(), isRanked: false) }, matching)
+        var contents = try runs.map { try $0.ownContent() }
+        try contents.shareSets(of: runs.map { [$0] })
+        return (try contents.map { try Report($0, isRanked: false) }, matching)
     }
 
     /// A finished video under the names of its report.

@@ -23,7 +23,25 @@ struct SampleGrouping {
     /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
     /// further samples of the same groups.
     init(_ run: StoredRun) {
-        let samples = run.samples
+        let samples = run.samples.map { sample in
+            var own = sample
+            own.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
+            return own
+        }
+        self.init(samples, declared: { run.plan.declaredGroups?[run.ownNames[$0] ?? $0] })
+        guard !groups.isEmpty else { return }
+
+        if run.plan.metrics.contains(where: { $0.describesSets == true }) {
+            notes[notes.count - 1] +=
+                "; the tests of distribution metrics use the groups, but their intervals do not"
+        }
+        if !run.sequences.isEmpty { notes[notes.count - 1] += "; \(Self.stoppingNote)" }
+    }
+
+    static let stoppingNote = "early stopping ignores the groups, so its verdicts hold for this test set only"
+
+    /// - Parameter declared: returns the group that the manifest gives a sample.
+    init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
         func count(_ groups: [String: String]) -> Int {
@@ -31,7 +49,7 @@ struct SampleGrouping {
         }
 
         var used: [String] = []
-        for source in Self.sources(of: run) where !source.groups.isEmpty {
+        for source in Self.sources(of: samples, declared) where !source.groups.isEmpty {
             let joined = RelatedSamples.groups([groups, source.groups])
             if count(joined) >= needed {
                 groups = joined
@@ -45,24 +63,17 @@ struct SampleGrouping {
         }
         guard !used.isEmpty else { return }
 
-        var note =
+        notes.append(
             "samples with the same \(used.joined(separator: " or ")) are resampled together: "
-            + "\(samples.count) samples form \(count(groups)) independent groups"
-        if run.plan.metrics.contains(where: { $0.describesSets == true }) {
-            note += "; the errors of distribution metrics ignore the groups"
-        }
-        if !run.sequences.isEmpty {
-            note += "; early stopping ignores the groups, so its verdicts hold for this test set only"
-        }
-        notes.append(note)
+                + "\(samples.count) samples form \(count(groups)) independent groups")
     }
 
-    private static func sources(of run: StoredRun) -> [Source] {
+    private static func sources(of samples: [SampleRecord], _ declared: (String) -> String?) -> [Source] {
         let clipName = #/v_([A-Za-z]+_g[0-9]{2})_c[0-9]{2}/#
         return [
-            Source("input image", run.samples) { run.samplesByID[$0.id]?.imageHash ?? $0.imageHash },
-            Source("UCF-101 group", run.samples) { $0.id.firstMatch(of: clipName).map { String($0.1) } },
-            Source("manifest group", run.samples) { run.plan.declaredGroups?[run.ownNames[$0.id] ?? $0.id] },
+            Source("input image", samples, label: \.imageHash),
+            Source("UCF-101 group", samples) { $0.id.firstMatch(of: clipName).map { String($0.1) } },
+            Source("manifest group", samples) { declared($0.id) },
         ]
     }
 }

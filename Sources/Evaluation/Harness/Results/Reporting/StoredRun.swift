@@ -189,6 +189,16 @@ package struct StoredRun {
     package func content(
         pictures: [ReportContent.Picture] = [], withPublished: Bool = false, withPeople: Bool = false
     ) throws -> ReportContent {
+        var contents = [try ownContent(pictures: pictures, withPublished: withPublished)]
+        try contents.shareSets(of: [[self]])
+        if withPeople { contents[0].people = try Self.people([self], in: contents[0]) }
+        return contents[0]
+    }
+
+    /// The same with each model's distribution metrics over all its own videos, as they are stored.
+    func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
+        -> ReportContent
+    {
         var content = ReportContent(
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
@@ -213,7 +223,6 @@ package struct StoredRun {
         content.storedVideos = storedVideos
         content.mainMetrics = mainMetrics
         content.margins = plan.reportSettings?.margins
-        if withPeople { content.people = try Self.people([self], in: content) }
         return content
     }
 }

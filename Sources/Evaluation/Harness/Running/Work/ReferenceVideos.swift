@@ -154,19 +154,25 @@ extension ReferenceVideos {
                 && video.member.map { metric.takesImages || $0.metadata.areImages != true } == true
         }
         let members = used.compactMap(\.member)
-        let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
-        let owners = used.map { video -> String? in
-            let path = video.path.withoutEnding
-            let candidates = byName[path.split(separator: "/").last ?? ""] ?? []
-            return candidates.count == 1 ? candidates[0] : candidates.first { path.hasSuffix("/" + $0) }
+        guard let owners = Self.owners(of: used.map(\.path), among: samples), owners != samples else {
+            return members
         }
-        let named = Set(owners.compactMap(\.self))
-        guard !named.isEmpty, 2 * named.count >= samples.count, owners != samples else { return members }
         return members.indices.map { index in
             var member = members[index]
             member.sample = owners[index] ?? "reference video \(index)"
             return member
         }
+    }
+
+    /// The sample that each file is named after; nil unless half of the samples have such a file.
+    static func owners(of paths: [String], among samples: [String]) -> [String?]? {
+        let byName = Dictionary(grouping: samples) { $0.split(separator: "/").last ?? "" }
+        let owners = paths.map(\.withoutEnding).map { path -> String? in
+            let candidates = byName[path.split(separator: "/").last ?? ""] ?? []
+            return candidates.count == 1 ? candidates[0] : candidates.first { path.hasSuffix("/" + $0) }
+        }
+        let named = Set(owners.compactMap(\.self))
+        return !named.isEmpty && 2 * named.count >= samples.count ? owners : nil
     }
 
     /// What changes a value without being visible in the videos, and a line for each reason why some were not used.

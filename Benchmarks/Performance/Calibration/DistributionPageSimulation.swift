@@ -1,0 +1,229 @@
+import Foundation
+import I2VBenchKit
+import Metrics
+import Reports
+import Statistics
+import Tensor
+
+/// Builds first pages with FVD, FID and IS from simulated features, through the code that reports use.
+struct DistributionPageSimulation {
+    let simulation: Simulation
+
+    private enum Scenario: String, CaseIterable {
+        case independent
+        case grouped = "groups of four"
+        case failures = "failed videos"
+        /// The last variant has the same distribution as the others, but nearly copies its reference video.
+        case copying = "one copies its reference"
+        /// The last variant has 80 % of the spread of the others, which is that of the reference.
+        case narrow = "one has less diversity"
+    }
+
+    private static let samples = 64
+    private static let failuresPerVariant = 2
+    private static let variants = Ablation.paperRows.map { System(id: $0.title(of: "Model"), toggles: $0) }
+    private static let videoMetrics = (0..<6).map {
+        MetricInfo(
+            id: "metric\($0)", version: 1, title: "Metric \($0)", direction: .higher, scale: 100,
+            source: "simulated")
+    }
+
+    /// The sets of one distribution metric.
+    private struct Sets {
+        var metric: any SetMetric
+        var reference: SimulatedSet
+        /// One for each variant.
+        var videos: [SimulatedSet]
+    }
+
+    func run() throws {
+        simulation.printHeader(["FVD, FID and IS", "pages", "with a false claim, %"])
+        let pages = simulation.repetitions(400)
+        for scenario in Scenario.allCases
+        where simulation.includes("distribution pages, \(scenario.rawValue)") {
+            var draws = simulation.draws(scenario.rawValue, Self.samples)
+            var falseClaims = Frequency()
+            for _ in 0..<pages {
+                let sets = sets(scenario, samples: Self.samples, &draws)
+                let report = try report(of: sets, isGrouped: scenario == .grouped, &draws)
+                let claims = FirstPage(report).claims.filter(\.assertsDifference)
+                // Less diversity is a real loss, so only a claim that it is better is false.
+                let isFalse = claims.contains { scenario != .narrow || Self.favoursLastVariant($0) }
+                falseClaims.add(isFalse)
+            }
+            simulation.printRow([scenario.rawValue, "\(pages)", falseClaims.text])
+        }
+    }
+
+    private static func favoursLastVariant(_ claim: Claim) -> Bool {
+        let isOfSets = !claim.metrics.contains { id in videoMetrics.contains { $0.id == id } }
+        return isOfSets && claim.variants.contains(variants[variants.count - 1].id)
+    }
+
+    private func sets(_ scenario: Scenario, samples: Int, _ draws: inout Draws) -> [Sets] {
+        let models: [(metric: any SetMetric, features: FeatureModel)] = [
+            (FVD(.tats), FeatureModel(dimension: 16, shift: 0.2, resemblance: 0.6)),
+            (FID(), FeatureModel(dimension: 8, shift: 0.2, resemblance: 0.6, frames: 2)),
+            (InceptionScoreMetric(.c3d), FeatureModel(dimension: 16, resemblance: 0.6, decay: 0, scale: 3)),
+        ]
+        let failed = Self.variants.map { _ in
+            Set(draws.random.permutation(samples).prefix(scenario == .failures ? Self.failuresPerVariant : 0))
+        }
+        return models.map { metric, usual in
+            var model = usual
+            if scenario == .grouped { model.groupSize = 4 }
+            let reference = model.reference(samples: samples, &draws)
+            let videos = Self.variants.indices.map { index -> SimulatedSet in
+                let isLast = index == Self.variants.count - 1
+                var own = model
+                if isLast, scenario == .copying { own.resemblance = 0.98 }
+                if isLast, scenario == .narrow { own.spread = 0.8 }
+                return own.videos(samples: samples, following: reference, &draws).without(failed[index])
+            }
+            return Sets(metric: metric, reference: reference, videos: videos)
+        }
+    }
+
+    /// Beside the sets, the report has six metrics of single videos in which all variants are equal.
+    private func report(of all: [Sets], isGrouped: Bool, _ draws: inout Draws) throws -> Report {
+        let samples = all[0].reference.samples
+        var groups: [String: String] = [:]
+        for (index, sample) in samples.enumerated() where isGrouped { groups[sample] = "group \(index / 4)" }
+
+        var scores: [ReportContent.Score] = []
+        for (variant, videos) in zip(Self.variants, all[0].videos) {
+            for sample in videos.samples {
+                let video = ReportContent.VideoKey(sample: sample, category: "all", system: variant.id)
+                scores += Self.videoMetrics.map {
+                    .init(video: video, metric: $0.id, value: 0.5 + 0.01 * draws.normal())
+                }
+            }
+        }
+        let setMetrics = all.map(\.metric.descriptor).map {
+            MetricInfo(
+                id: $0.id, version: 1, title: $0.title, direction: $0.direction, scale: 1, source: "simulated"
+            )
+        }
+
+        var content = ReportContent(
+            title: "Simulation",
+            suite: .init(
+                id: "folder", version: "1", title: "Simulation",
+                categories: [.init(name: "all", samples: samples.count)]),
+            systems: Self.variants, metrics: Self.videoMetrics + setMetrics, scores: scores,
+            setValues: try all.flatMap { try values(of: $0, groups: groups) },
+            provenance: .init(weights: [], codeVersion: "", machine: "", seeds: [], date: "", command: ""))
+        content.sampleGroups = groups
+        return try Report(content, bootstrap: ClusterBootstrap(resamples: 10))
+    }
+
+    private func values(of sets: Sets, groups: [String: String]) throws -> [ReportContent.SetValue] {
+        let reference = ReferenceSet.videos(sets.reference)
+        let columns = try zip(Self.variants, sets.videos).map { variant, videos in
+            let value = ReportContent.SetValue(
+                system: variant.id, metric: sets.metric.descriptor.id,
+                try sets.metric.evaluate(videos, against: reference),
+                pairing: videos.samples.joined(separator: " "))
+            return SharedSets.Column(
+                value, isRanked: true, videos: videos.samples.map { .init(sample: $0, seed: 0) }
+            ) {
+                .init(
+                    videos: videos, reference: reference,
+                    referenceVideos: sets.reference.samples.map { ($0, $0) })
+            }
+        }
+        return try SharedSets(sets.metric, groups: groups).values(of: columns)
+    }
+}
+
+// MARK: - Power
+
+extension DistributionPageSimulation {
+    /// The features of real videos for one metric, each as samples × vectors × dimensions.
+    struct RealFeatures: Decodable {
+        var metric: String
+        /// What tells the model from the baseline.
+        var effect: String
+        var reference: [[[Float]]]
+        var baseline: [[[Float]]]
+        var model: [[[Float]]]
+    }
+
+    private static let sizes = [56, 80, 112, 160, 224, 320, 448]
+    /// What Bonferroni's correction leaves for each test of a distribution metric in the demo, if these are tested apart.
+    private static let separateLevel = 0.00028
+
+    /// How often the difference between two models gets the right verdict, in the joint test and in a separate one.
+    func runPower(on all: [RealFeatures]) throws {
+        simulation.printHeader(["verdicts, %: joint / separate test"] + Self.sizes.map { "N = \($0)" })
+        for real in all {
+            guard let metric = try MetricRegistry.metric(real.metric) as? any SetMetric else { continue }
+            let name = "\(metric.descriptor.title), \(real.effect)"
+            guard simulation.includes(name) else { continue }
+            var isSettled = false
+            let cells = try Self.sizes.map { size -> String in
+                guard !isSettled else { return "" }
+                var draws = simulation.draws(name, size)
+                var joint = Frequency()
+                var separate = Frequency()
+                for _ in 0..<simulation.repetitions(100) {
+                    let found = try verdicts(of: metric, real, samples: size, &draws)
+                    joint.add(found.joint)
+                    separate.add(found.separate)
+                }
+                isSettled = min(joint.percent, separate.percent) >= 80
+                return "\(joint.text) / \(separate.text)"
+            }
+            simulation.printRow([name] + cells)
+        }
+    }
+
+    private func verdicts(of metric: any SetMetric, _ real: RealFeatures, samples: Int, _ draws: inout Draws)
+        throws
+        -> (joint: Bool, separate: Bool)
+    {
+        let drawn = Self.mixtures(of: [real.reference, real.baseline, real.model], samples: samples, &draws)
+        // The page has the family of the demo: four variants, and two more distribution metrics.
+        let others = sets(.independent, samples: samples, &draws).filter {
+            $0.metric.descriptor.title != metric.descriptor.title
+        }
+        let own = Sets(metric: metric, reference: drawn[0], videos: [drawn[1], drawn[2], drawn[2], drawn[2]])
+        let report = try report(of: [own] + others.prefix(2), isGrouped: false, &draws)
+
+        let ids = Self.variants.map(\.id)
+        let id = metric.descriptor.id
+        let claims = FirstPage(report).claims.filter { $0.kind == .better && $0.metrics == [id] }
+        let joint = claims.contains { Set($0.variants + $0.baselines).isSuperset(of: ids.prefix(2)) }
+
+        let values = report.content.setValues.filter { $0.metric == id }.prefix(2).map(\.result)
+        let kernels = values.compactMap(\.unpairedKernel)
+        let blocks = zip(values[0].blocks ?? [], values[1].blocks ?? []).map { (one: $0, other: $1) }
+        let test = PairedJackknife(kernels.count == 2 ? [(kernels[0], kernels[1])] : blocks)
+        let hasSameSign = (test?.difference ?? 0) * (values[0].value - values[1].value) > 0
+        return (joint, test?.pValue ?? 1 < Self.separateLevel && hasSameSign)
+    }
+
+    /// New samples with the joint covariance of the real ones: each is half a real sample and half a Gaussian, by variance.
+    private static func mixtures(of sets: [[[[Float]]]], samples: Int, _ draws: inout Draws) -> [SimulatedSet]
+    {
+        let count = sets[0].count
+        let weights = (0..<samples).map { _ -> [Float] in
+            var weights = (0..<count).map { _ in draws.normal() * (0.5 / Double(count)).squareRoot() }
+            weights[draws.random.index(below: count)] += 0.5.squareRoot()
+            // They add up to 1, so the mean stays.
+            let rest = (1 - weights.reduce(0, +)) / Double(count)
+            return weights.map { Float($0 + rest) }
+        }
+        return sets.map { real in
+            let rows = Tensor([count, real[0].count * real[0][0].count], real.flatMap { $0.joined() })
+            let mixed = Linear(weight: rows.transposed([1, 0]), bias: nil)(
+                Tensor([samples, count], weights.flatMap(\.self)))
+            var set = SimulatedSet(name: "videos")
+            for sample in 0..<samples {
+                set.add(
+                    mixed[sample..<sample + 1].reshaped([real[0].count, real[0][0].count]), sample: sample)
+            }
+            return set
+        }
+    }
+}

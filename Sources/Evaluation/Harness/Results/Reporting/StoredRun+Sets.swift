@@ -1,0 +1,121 @@
+import Hashing
+import Metrics
+import Reports
+import Statistics
+import Store
+import Tensor
+
+extension [ReportContent] {
+    /// Replaces the values of distribution metrics with those of `SharedSets`, which compares all of them with each other.
+    ///
+    /// - Parameters:
+    ///   - runs: for each content, the runs that its values come from.
+    ///   - usesCache: false to compute everything from the features again.
+    mutating func shareSets(of runs: [[StoredRun]], usesCache: Bool = true) throws {
+        let groups = RelatedSamples.groups(map(\.sampleGroups))
+        let ids = Set(flatMap(\.setValues).map(\.metric))
+        var remarks: [(title: String, text: String)] = []
+        for metric in MetricRegistry.sets where ids.contains(metric.descriptor.id) {
+            let text = try share(metric, of: runs, groups: groups, usesCache: usesCache)
+            if let text { remarks.append((metric.descriptor.title, text)) }
+        }
+        let notes = remarks.grouped(by: \.text).map {
+            "\($0.map(\.title).joined(separator: ", ")): \($0[0].text)"
+        }
+        for index in indices { self[index].notes += notes }
+    }
+
+    /// - Returns: what readers have to know about the metric's values, if anything.
+    private mutating func share(
+        _ metric: any SetMetric, of runs: [[StoredRun]], groups: [String: String], usesCache: Bool
+    ) throws -> String? {
+        let id = metric.descriptor.id
+        var places: [(content: Int, value: Int)] = []
+        var columns: [SharedSets.Column] = []
+        for (index, content) in enumerated() {
+            // Models of two runs are compared in pairs, whether or not their own reports rank them.
+            let ranked =
+                count > 1 ? content.systems.filter(\.competes).map(\.id) : content.rankedSystems.ranked
+            for (position, value) in content.setValues.enumerated() where value.metric == id {
+                let owner = runs[index].first { $0.hasSet(id, of: value.system) }
+                guard
+                    let column = try owner?.column(
+                        of: value, metric, ranked.contains(value.system), usesCache)
+                else { continue }
+                places.append((index, position))
+                columns.append(column)
+            }
+        }
+
+        do {
+            let values = try SharedSets(metric, groups: groups).values(of: columns)
+            for (place, value) in zip(places, values) { self[place.content].setValues[place.value] = value }
+            let reduced = zip(values, columns).first { $0.videos < $1.videos.count }
+            return reduced.map { "computed on the \($0.0.videos) videos that all ranked models have" }
+        } catch let obstacle as SetRecomputation.Obstacle {
+            return "tested by a weaker method, because \(obstacle.text)"
+        } catch  where !error.endsRun {
+            return "not computed on the videos that all ranked models have: \(Reason(error))"
+        }
+    }
+}
+
+extension StoredRun {
+    fileprivate func hasSet(_ metric: String, of system: String) -> Bool {
+        sets.contains { $0.score.metric == metric && plan.systems[$0.score.system].id == system }
+    }
+
+    /// nil for a run that stops early, and for arrays of images, which have no samples.
+    fileprivate func column(
+        of value: ReportContent.SetValue, _ metric: any SetMetric, _ isRanked: Bool, _ usesCache: Bool
+    )
+        throws -> SharedSets.Column?
+    {
+        // The run that has computed a carried value may be in a folder that is gone.
+        guard let (owner, system) = try? origin(of: value.metric, system: value.system) else { return nil }
+        let source = owner.ownNames.isEmpty ? owner : try StoredRun(alone: owner.record.id, in: owner.store)
+        let sets = source.videoSets
+        let stored = source.sets.first { $0.score.system == system && $0.score.metric == value.metric }
+        guard let stored, source.plan.stopping == nil, !sets.areImages(system) else { return nil }
+
+        let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
+        let videos = sets.videos(of: system, value.metric).map {
+            SharedSets.Video(sample: names[$0.sample] ?? $0.sample, seed: $0.seed)
+        }
+        var column = SharedSets.Column(value, isRanked: isRanked, videos: videos) {
+            let inputs = try SetRecomputation(source, metrics: [metric]).inputs(
+                of: value.metric, system: system)
+            let real = inputs.reference?.stored?.members ?? []
+            let owners = try source.samples(ofReference: real, system: system, videos: inputs.videos.members)
+            return SharedSets.Features(
+                videos: inputs.videos, reference: inputs.reference,
+                referenceVideos: zip(real, owners).map { ($0.content, $1.map { names[$0] ?? $0 }) })
+        }
+        if usesCache {
+            column.cached = { [store] key, compute in
+                try store.setSubset(
+                    key: SHA256.hex(of: "\(stored.details.inputs)\n\(key)".utf8), otherwise: compute)
+            }
+        }
+        return column
+    }
+
+    /// The sample of each reference video. Videos that were not matched by name are matched by position, if there is one for
+    /// each sample; for unrelated videos, that does no harm.
+    private func samples(ofReference real: [SetMember], system: Int, videos: [SetMember]) throws -> [String?]
+    {
+        let planned = plan.inOrderOfSets(units.filter { $0.system == system }).map(\.sample).uniqued()
+        let finished = videos.compactMap(\.sample).uniqued()
+        // A set has matched the files with its finished samples only, so their paths are matched again.
+        let files = try store.references(run: record.id).filter { $0.system == nil || $0.system == system }
+        let candidates = [files.filter { $0.status != .failed }, files.filter { $0.status == .used }]
+        let paths = candidates.first { $0.count == real.count }?.map(\.path) ?? []
+        if let owners = ReferenceVideos.owners(of: paths, among: planned) { return owners }
+
+        guard real.allSatisfy({ $0.sample == nil }) else {
+            let known = Set(planned)
+            return real.map { $0.sample.flatMap { known.contains($0) ? $0 : nil } }
+        }
+        return [planned, finished].first { $0.count == real.count } ?? real.map { _ in nil }
+    }
+}
