@@ -184,9 +184,10 @@ import Testing
     @Test func effectsAndContrastsAreInTheJSONFile() throws {
         let report = try Report(content)
         let record = try JSONRenderer().read(try JSONRenderer().render(report))
-        #expect(record.effects == report.comparisons.effects)
-        #expect(record.contrasts == report.comparisons.contrasts)
+        #expect(record.effects?.map(\.value) == report.comparisons.effects)
+        #expect(record.contrasts?.map(\.value) == report.comparisons.contrasts)
         #expect(record.contrasts?.count == 12)
+        #expect(record.effects?.prefix(4).map(\.pageVerdict) == [.better, .worse, .better, .higher])
     }
 
     @Test func anIncompleteDesignHasNoEffects() throws {

@@ -247,10 +247,12 @@ public struct Comparison: Sendable, Codable, Equatable {
     package var margin: Double?
     package var tests: Int?
     package var notTested: Shortfall?
+    package var differences: [BasisDifference]?
+    package var kernel: KernelTest?
 
     private enum CodingKeys: String, CodingKey {
         case metric, system = "variant", baseline, difference, count, method, pValue, adjustedPValue,
-            isDecidable, verdict, interval, margin, tests, notTested
+            isDecidable, verdict, interval, margin, tests, notTested, differences, kernel
     }
 
     /// Significance level.
@@ -275,6 +277,8 @@ public struct Comparison: Sendable, Codable, Equatable {
         margin = assessment.margin
         tests = assessment.tests
         notTested = assessment.notTested
+        differences = assessment.differences
+        kernel = assessment.kernel
     }
 }
 

@@ -59,9 +59,16 @@ package struct Margins: Sendable, Hashable {
         return ([general.text] + exceptions).joined(separator: ",")
     }
 
+    /// Whether nobody has chosen the margin of a metric.
+    func isDefault(for metric: MetricInfo) -> Bool { !hasGeneral && exception(for: metric) == nil }
+
+    private func exception(for metric: MetricInfo) -> Choice? {
+        byMetric[metric.id] ?? metric.standsFor.flatMap { byMetric[$0] }
+    }
+
     /// In the units of the tables.
     private func shownMargin(of metric: MetricInfo) -> EquivalenceMargin {
-        let choice = byMetric[metric.id] ?? metric.standsFor.flatMap { byMetric[$0] } ?? general
+        let choice = exception(for: metric) ?? general
         return if case .given(let margin) = choice { margin } else { metric.automaticMargin }
     }
 

@@ -52,9 +52,43 @@ extension RegressionGate {
             uninspected.isEmpty
                 ? nil
                 : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
-            extraSamples, comparison.marginAdvice, correction,
+            extraSamples, marginConflict ?? comparison.marginAdvice, correction,
         ]
         return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)
+    }
+
+    /// Says where the gate's default margin gives another answer than the margin of the report.
+    private var marginConflict: String? {
+        struct Conflict {
+            var metric: MetricInfo
+            var answer: String
+            var answerOfReport: String
+        }
+        func answer(_ test: Assessment) -> String {
+            if test.isNoWorseThanMargin { return "passes" }
+            return test.lead < 0 ? "is significantly worse" : "is undecided"
+        }
+
+        let pageMargins = comparison.run.content.pageMargins
+        let conflicts = checks.compactMap { check -> Conflict? in
+            // A check that is held back for another reason does not depend on the margin.
+            guard let test = check.assessment, comparison.margins.isDefault(for: check.metric),
+                test.isNoWorseThanMargin == (check.outcome == .passed)
+            else { return nil }
+            let asInReport = test.judged(with: pageMargins.margin(of: check.metric))
+            guard answer(test) != answer(asInReport) else { return nil }
+            return Conflict(metric: check.metric, answer: answer(test), answerOfReport: answer(asInReport))
+        }
+        guard !conflicts.isEmpty else { return nil }
+
+        let sentences = conflicts.grouped { [$0.answer, $0.answerOfReport] }.map { alike in
+            let metrics = alike.map(\.metric).uniqued()
+            return
+                "In \(Phrase.names(metrics)), the model \(alike[0].answer) with the gate's default margin of "
+                + "\(comparison.margins.words(for: metrics)), but \(alike[0].answerOfReport) with the report's margin of "
+                + "\(pageMargins.words(for: metrics))."
+        }
+        return sentences.joined(separator: " ") + " --margin \(pageMargins.text) uses the report's margins."
     }
 
     private var extraSamples: String? {
