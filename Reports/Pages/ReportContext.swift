@@ -211,7 +211,7 @@ extension ReportContext {
         var cell = number(
             printedMean(system.id, metric, category: category), metric, system, category: category)
         let facts = category == nil ? columnFacts[metric.id] : nil
-        if facts?.differs == true, let leaders = leaders[metric.id] {
+        if facts?.differs == true, let leaders = leaders[metric.id], marksBest(in: metric) {
             cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }
             cell.remarks.isUntested = cell.emphasis == .none && leaders.untested.contains(system.id)
         }
@@ -220,6 +220,20 @@ extension ReportContext {
         }
         if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
         return cell
+    }
+
+    /// Below this, the bias of FVD and FID can put models in the wrong order.
+    static let samplesForStableDistances = 400
+
+    /// False for a metric of single videos.
+    func hasFewSamples(for metric: MetricInfo) -> Bool {
+        guard let videos = columnFacts[metric.id]?.mostVideos else { return false }
+        return min(videos, content.suite.samples) < Self.samplesForStableDistances
+    }
+
+    /// The best value of a small set often belongs to a worse model, so it takes a significant lead over all others.
+    private func marksBest(in metric: MetricInfo) -> Bool {
+        !hasFewSamples(for: metric) || leaders[metric.id]?.systems.count == 1
     }
 
     private func printedMean(_ system: String, _ metric: MetricInfo, category: String? = nil) -> String {

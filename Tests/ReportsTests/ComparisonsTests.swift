@@ -150,7 +150,7 @@ import Testing
     @Test func theFirstSentenceNeverDeniesASignificantDifference() throws {
         let small = try Report(content((0..<8).map { _ in [0.001] })).findingsText
         #expect(
-            small.hasSuffix("makes no practical difference on average to subject consistency (within ±0.5)."))
+            small.hasSuffix("makes no practical difference to subject consistency (within ±0.5 on average)."))
         var several = content((0..<8).map { _ in [-0.1] })
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         #expect(

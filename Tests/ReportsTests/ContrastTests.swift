@@ -34,7 +34,7 @@ import Testing
         #expect(
             paragraphs == [
                 "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse.",
-                "T.Cond makes no practical difference on average to QUALITY (within ±1 %). Tested: T.Cond with FrameInit already off.",
+                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
                 "Not enough data to tell whether FrameInit makes a difference on average.",
             ])
     }

@@ -79,7 +79,9 @@ import Testing
         #expect(page.tables.count == (page.text.contains("## By category") ? 2 : 1))
         let built = FirstPage(report)
         for finding in built.findings
-        where [.effect, .condition, .interaction, .category, .equivalent].contains(finding.kind) {
+        where [.effect, .condition, .interaction, .category, .equivalent, .partlyEquivalent].contains(
+            finding.kind)
+        {
             #expect(finding.claims.contains { $0.test != nil }, "\(finding.plain)")
         }
         for claim in built.claims where claim.test != nil { try check(claim, in: report) }

@@ -43,7 +43,7 @@ import Testing
         #expect(
             page.findings.map(rounded) == [
                 "S.Cond matters most. Without it (with FrameInit and T.Cond already off), QUALITY (90 → 70) is significantly worse.",
-                "FrameInit and T.Cond make no practical difference on average to QUALITY (within ±1 %). Tested: T.Cond with FrameInit already off.",
+                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
             ])
         let table = page.tables[0]
         #expect(table[0] == ["Metric", "Full model", "− FrameInit", "− T.Cond", "− S.Cond"])

@@ -128,13 +128,12 @@ public struct Comparisons: Sendable {
         for pair in family {
             guard let model = columns[pair.system], let baseline = columns[pair.baseline] else { continue }
             let both = ColumnPair(model, baseline)
-            if !both.differences.isEmpty {
-                unlike.append(
-                    UnlikeScores(
-                        metric: model.metric, system: titles[pair.system] ?? pair.system,
-                        baseline: titles[pair.baseline] ?? pair.baseline, differences: both.differences))
-            }
-            guard let assessment = both.assessment(method) else { continue }
+            let scores = UnlikeScores(
+                metric: model.metric, system: titles[pair.system] ?? pair.system,
+                baseline: titles[pair.baseline] ?? pair.baseline, differences: both.differences)
+            if !scores.differences.isEmpty { unlike.append(scores) }
+            guard var assessment = both.assessment(method) else { continue }
+            assessment.differences = scores.differences.isEmpty ? nil : scores.differences
             measured.append(assessment)
             pairs.append(pair)
         }

@@ -19,6 +19,8 @@ package struct Claim: Sendable, Codable, Hashable {
         case identical, control, format, weights
         case lessMotion = "less_motion"
         case oneSample = "one_sample"
+        /// The difference has the other sign in most categories, or in the mean of the categories.
+        case fewCategories = "few_categories"
     }
 
     package struct Test: Sendable, Codable, Hashable {

@@ -141,10 +141,14 @@ extension ColumnPair {
     }
 
     /// `frame size 64×64 against 128×128`, for the ids of two systems; nil if their videos agree in size and frame rate.
-    package static func formatText(_ model: String, _ baseline: String, in content: ReportContent) -> String?
-    {
+    ///
+    /// - Parameter metric: omits what cannot affect it.
+    package static func formatText(
+        _ model: String, _ baseline: String, in content: ReportContent, affecting metric: MetricInfo? = nil
+    ) -> String? {
         let matches = content.pairedVideos(model, baseline)
-        let texts = differences(among: matches, by: \.format).map { difference in
+        let relevant = differences(among: matches, by: \.format).filter { metric.map($0.canAffect) ?? true }
+        let texts = relevant.map { difference in
             let count = difference.videos ?? 0
             let scope = count < matches.count ? " in \(count) of \(matches.count) videos" : ""
             return "\(difference.kind.title) \(difference.valuesText ?? "")\(scope)"
@@ -267,7 +271,15 @@ package struct UnlikeScores: Sendable {
     /// Titles of the models.
     package var system: String
     package var baseline: String
+    /// Those that can affect the metric.
     package var differences: [BasisDifference]
+
+    init(metric: MetricInfo, system: String, baseline: String, differences: [BasisDifference]) {
+        self.metric = metric
+        self.system = system
+        self.baseline = baseline
+        self.differences = differences.filter { $0.canAffect(metric) }
+    }
 
     /// One sentence for each difference, however many metrics and pairs of models have it.
     static func sentences(_ all: [UnlikeScores], among metrics: [MetricInfo]) -> [String] {

@@ -95,9 +95,49 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         }
     }
 
+    /// `6, 8 and 24 fps` for differences of one kind; nil if the values are hashes of files.
+    static func values(of differences: [BasisDifference]) -> String? {
+        guard let first = differences.first else { return nil }
+        let units: [Kind: String] = [.rate: " fps", .length: " frames", .size: ""]
+        guard let unit = units[first.kind] else { return first.valuesText }
+        // A set of videos has a list of values.
+        let lists = differences.flatMap { [$0.baselineValue, $0.value] }
+        let values = lists.flatMap { $0.split(separator: ", ") }.map(String.init).uniqued()
+        let mostValues = 4
+        guard values.count > mostValues else { return Phrase.list(values) + unit }
+        return values.prefix(mostValues).joined(separator: ", ") + unit + " and others"
+    }
+
+    /// Whether it can change the value of a metric. Warnings name only those; the gate objects to every difference.
+    func canAffect(_ metric: MetricInfo) -> Bool {
+        switch kind {
+        case .rate: !metric.readsFramesSeparately
+        case .length: !metric.readsOnlyFirstFrame
+        default: true
+        }
+    }
+
     /// `video length (5 against 16 frames, in 8 videos)`
     package var text: String {
         let details = [valuesText, videos.map { "in \(CountText.text($0, "video"))" }].compactMap(\.self)
         return kind.title + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
+    }
+}
+
+extension MetricInfo {
+    /// Names of the metrics that score each frame by itself, or compare sets of frames.
+    private static let metricsOfSingleFrames: Set = [
+        "isim_first", "clipsim", "appearance_style", "aesthetic_quality", "imaging_quality",
+        "object_consistency",
+        "scene_consistency", "multiple_objects", "spatial_relationship", "color", "fid", "kid", "cmmd",
+        "precision", "recall",
+    ]
+
+    var readsOnlyFirstFrame: Bool { id == "isim_first" }
+
+    /// Whether the time between frames cannot matter. The long protocol cuts clips by seconds, and a custom metric may read anything.
+    fileprivate var readsFramesSeparately: Bool {
+        guard !id.contains("@long"), !id.hasSuffix("@external") else { return false }
+        return Self.metricsOfSingleFrames.contains(name) || id == "inception_score@inception-v3"
     }
 }

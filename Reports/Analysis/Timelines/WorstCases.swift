@@ -17,9 +17,10 @@ package struct WorstCase: Sendable, Codable, Equatable {
     /// nil for a video that is only listed for its events.
     var loss: Loss?
     var events: [VideoEvent]
-    /// nil if nothing is known about single frames.
+    /// nil if the metric has no values for single frames.
     package var frame: Int?
-    /// The frame that it is shown with: the one before it, or the one before a colour drift began.
+    /// The frame that it is shown with: the one before it, or the one before a colour drift began. nil for frame 0,
+    /// which is shown with the input image.
     package var earlierFrame: Int?
 }
 
@@ -135,29 +136,27 @@ struct WorstCases: Sendable {
         let new = events.first { event in
             other?.events?.contains { $0.kind == event.kind && $0.frame == event.frame } != true
         }
-        guard timeline.frames > 1 else { return result }
         if let event = new ?? (loss == nil ? events.first : nil) {
+            guard timeline.frames > 1 else { return result }
             result.frame = max(1, event.kind == .colourDrift ? event.lastFrame : event.frame)
             result.earlierFrame = max(0, event.frame - 1)
-        } else {
-            let measure = measures.first { $0.metric.id == loss?.metric }
-            result.frame =
-                measure.flatMap { worstFrame(of: timeline, against: other, $0) }
-                ?? worstFrame(of: timeline, against: other, .motion)
-            result.earlierFrame = result.frame.map { $0 - 1 }
+        } else if let measure = measures.first(where: { $0.metric.id == loss?.metric }),
+            let frame = worstFrame(of: timeline, against: other, measure)
+        {
+            result.frame = frame
+            result.earlierFrame = frame > 0 ? frame - 1 : nil
         }
         return result
     }
 
-    /// The frame that is furthest behind the same frame of the baseline. For motion, the one that changes most.
+    /// Among the frames that the metric reads, the one that is furthest behind the same frame of the baseline.
     private func worstFrame(
         of timeline: ReportContent.Timeline, against baseline: ReportContent.Timeline?,
         _ measure: FrameMeasure
     ) -> Int? {
-        guard let series = timeline.series[measure.metric.id]?.restricted(to: 1..<timeline.frames) else {
-            return nil
-        }
-        let other = baseline?.series[measure.metric.id]?.restricted(to: 1..<timeline.frames)
+        let frames = 0..<(measure.metric.readsOnlyFirstFrame ? 1 : timeline.frames)
+        guard let series = timeline.series[measure.metric.id]?.restricted(to: frames) else { return nil }
+        let other = baseline?.series[measure.metric.id]?.restricted(to: frames)
         let baselineValues = other?.frames == series.frames ? other?.values : nil
         let sign: Double = measure.metric.direction == .higher ? -1 : 1
         let deficits = series.values.indices.map { index in

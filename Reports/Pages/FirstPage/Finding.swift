@@ -33,6 +33,8 @@ package struct Finding {
         /// Nothing rules out that a lead comes from blurry or static videos.
         case uncheckedLead
         case undecided
+        /// Equivalent in at most half of the metrics.
+        case partlyEquivalent
     }
 
     package var kind: Kind
@@ -87,6 +89,7 @@ package struct Finding {
         case .equivalent: 20
         case .uncheckedLead: 15
         case .undecided: 10
+        case .partlyEquivalent: 5
         }
     }
 

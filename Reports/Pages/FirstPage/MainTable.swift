@@ -142,6 +142,8 @@ extension MainTable {
         case identical = "≡"
         case undecided = "?"
         case untested = "°"
+        /// There is a verdict, but for other samples than those of the two means, which would contradict it.
+        case otherSamples = "§"
 
         /// It stays on the line of its number.
         var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
@@ -160,6 +162,7 @@ extension MainTable {
         guard let claim = suite.claim(change, metric) else {
             return suite.test(change, metric)?.isTested == true ? .undecided : .untested
         }
+        guard !suite.meansContradictVerdict(on: change, in: metric) else { return .otherSamples }
         return switch claim.kind {
         case .identical: .identical
         case .equivalent: .equivalent
@@ -269,7 +272,9 @@ extension MainTable {
     /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
     func table(details: String?) -> Table {
         var table = grid.explained(nil)
-        let sentences = legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
+        let sentences =
+            legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
+            + smallSetLimits
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [
@@ -367,12 +372,47 @@ extension MainTable {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
         }
+        if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         if used.contains(.untested) {
             let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
                 .uniqued(by: isNoise).map { suites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
             sentences.append("°\u{A0}Not tested: \(reasons.joined(separator: ". Also, ")).")
         }
         return sentences
+    }
+
+    private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
+        let texts = measures.flatMap { measure -> [String] in
+            let suite = suites[measure.source]
+            let metric = measure.metric
+            return systems.filter { mark(measure, $0) == .otherSamples }.compactMap { system in
+                guard let change = suite.change(to: system.id, in: metric),
+                    let test = suite.test(change, metric)
+                else { return nil }
+                let verdict = test.verdict.isDifference ? "significantly \(test.verdict.words)" : test.words
+                let values = suite.values(change.contrast.reversed, metric, separator: " against ")
+                return "\(labels[system.id]) is \(verdict) in \(suite.name(metric)) (\(values))"
+            }
+        }
+        return
+            "\(Mark.otherSamples.rawValue)\u{A0}The two values cover different samples. On the shared ones, "
+            + "\(Phrase.list(texts, atMost: 2, of: "comparison"))."
+    }
+
+    /// What the values of distribution metrics cannot say if there are few samples.
+    private var smallSetLimits: [String] {
+        let small = measures.filter { suites[$0.source].context.hasFewSamples(for: $0.metric) }
+        let distances = small.map(\.metric).filter { ["fvd", "fid"].contains($0.name) }.uniqued(by: \.id)
+        let ceilings = small.compactMap { measure in
+            suites[measure.source].content.ceiling(of: measure.metric).map { ceiling in
+                "With so few samples, \(measure.metric.shortTitle) cannot exceed \(ceiling)"
+                    + (measure.suite.map { " in \($0)." } ?? ".")
+            }
+        }
+        guard !distances.isEmpty else { return ceilings }
+        return [
+            "Below \(ReportContext.samplesForStableDistances) samples, \(Phrase.names(distances)) can favour a model with less diversity."
+        ] + ceilings
     }
 
     private var unranked: [String] {
@@ -395,6 +435,15 @@ extension PageSuite {
         test(change, metric).flatMap { Claim(change.contrast, in: metric, test: $0) }
     }
 
+    /// A test covers the samples that two variants share, and the table's means may cover others.
+    fileprivate func meansContradictVerdict(on change: Change, in metric: MetricInfo) -> Bool {
+        guard let test = test(change, metric), let own = mean(change.variant, metric),
+            let other = mean(change.baseline, metric)
+        else { return false }
+        if test.verdict == .equivalent || test.isIdentical == true { return abs(own - other) > test.margin }
+        return (own - other) * test.difference <= 0
+    }
+
     /// `±1 %`, or words if the metrics have different margins.
     func margin(of metrics: [MetricInfo]) -> String {
         let words = content.pageMargins.words(for: metrics)
@@ -412,5 +461,19 @@ extension PageSuite {
             ?? (context.leaders[metric.id]?.undecided == .differentVideos
                 ? "the \(context.noun)s have different videos"
                 : "these \(context.noun)s cannot be compared")
+    }
+}
+
+extension ReportContent {
+    /// The Inception Score is a mean over splits, and that of a split cannot exceed its size. nil for other metrics, and where
+    /// the number of classes is the lower limit.
+    fileprivate func ceiling(of metric: MetricInfo) -> Int? {
+        guard metric.name == "inception_score" else { return nil }
+        let splitSizes = setValues.filter { $0.metric == metric.id }.map { set in
+            // Only a set that was too small to be split has this part.
+            let splits = set.result.parts?["ten_splits"] == nil ? 10 : 1
+            return (set.result.vectors + splits - 1) / splits
+        }
+        return splitSizes.max().flatMap { Double($0) < metric.range?.upper ?? .infinity ? $0 : nil }
     }
 }

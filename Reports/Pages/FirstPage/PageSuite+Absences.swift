@@ -53,11 +53,9 @@ extension PageSuite {
     func absences(of factors: [Factor]) -> [Finding] {
         let all = factors.compactMap(absence)
         let equivalent = all.filter { !$0.equivalences.isEmpty }
-        // Factors share a finding if they are equivalent in some of the same metrics.
-        var findings =
-            equivalence(of: equivalent).map { [$0] } ?? equivalent.compactMap { equivalence(of: [$0]) }
+        var findings = equivalent.grouped { Set($0.equivalences.keys) }.map(equivalence)
 
-        let open = all.filter { $0.equivalences.isEmpty && $0.isTested }.map(\.factor)
+        let open = all.filter { $0.isTested && !isMostOfTheMetrics($0.equivalences.count) }.map(\.factor)
         if !open.isEmpty {
             let subject = Phrase.list(open.map(name(of:)), last: "or")
             findings.append(
@@ -79,10 +77,11 @@ extension PageSuite {
         return findings
     }
 
-    /// nil unless all these factors are equivalent in some metric.
-    private func equivalence(of absences: [Absence]) -> Finding? {
-        let common = metrics.filter { metric in absences.allSatisfy { $0.equivalences[metric.id] != nil } }
-        guard !absences.isEmpty, !common.isEmpty else { return nil }
+    private func isMostOfTheMetrics(_ count: Int) -> Bool { 2 * count > metrics.count }
+
+    /// - Parameter absences: of factors that are equivalent in the same metrics.
+    private func equivalence(of absences: [Absence]) -> Finding {
+        let common = metrics.filter { absences[0].equivalences[$0.id] != nil }
         let factors = absences.map(\.factor)
         let subject = Phrase.list(factors.map(name(of:)), atMost: 3, of: "factor")
         let removals = factors.filter { $0.kind == .component }.compactMap { factor -> String? in
@@ -93,15 +92,22 @@ extension PageSuite {
             }
         }
         let scope = removals.isEmpty ? "" : " Tested: \(removals.joined(separator: "; "))."
+        let claims = absences.flatMap { absence in common.compactMap { absence.equivalences[$0.id] } }
+        // The samples that a variant lacks may be its worst.
+        let fewest = claims.compactMap(\.samples).min() ?? 0
+        let lacksSamples = content.stopping == nil && fewest < content.suite.samples
+        let samples = lacksSamples ? " over \(CountText.text(fewest, "shared sample"))" : ""
+        let others = metrics.filter { !common.contains($0) }
+        let rest = others.isEmpty ? "" : " That is not shown for \(names(others))."
 
-        var finding = Finding(
-            kind: .equivalent,
+        let isBroad = isMostOfTheMetrics(common.count)
+        let verb = factors.count == 1 ? "makes" : "make"
+        return Finding(
+            kind: isBroad ? .equivalent : .partlyEquivalent,
             title:
-                "\(factors[0].kind == .model ? subject.withCapital : subject) \(factors.count == 1 ? "makes" : "make") no practical difference",
-            text: "on average to \(names(common)) (within \(margin(of: common)))." + scope,
-            remark: largestGap(along: factors) ?? "")
-        finding.claims = absences.flatMap { absence in common.compactMap { absence.equivalences[$0.id] } }
-        return finding
+                "\(factors[0].kind == .model ? subject.withCapital : subject) \(verb) no practical difference to \(names(common))",
+            text: "(within \(margin(of: common)) on average\(samples))." + rest + scope,
+            remark: isBroad ? largestGap(along: factors) ?? "" : "", claims: claims)
     }
 
     /// Where to look first among the differences without a verdict; nil if none exceeds the metric's margin.

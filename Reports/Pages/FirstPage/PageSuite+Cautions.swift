@@ -61,14 +61,18 @@ extension PageSuite {
     private func unlike(beside effects: [Finding]) -> Finding? {
         let namesFormat = effects.max { $0.size < $1.size }?.claims.contains { $0.kind == .format } == true
         let said: [BasisDifference.Kind] = namesFormat ? [.size, .rate] : []
-        let all = context.report.unlike.filter { !$0.differences.map(\.kind).allSatisfy(said.contains) }
-        guard !all.isEmpty else { return nil }
-        let kinds = all.flatMap(\.differences).map(\.kind.rawValue).uniqued()
+        let all = context.report.unlike
+        let kinds = all.flatMap(\.differences).map(\.kind).uniqued().filter { !said.contains($0) }
+        guard let kind = kinds.first else { return nil }
+
+        let affected = all.filter { $0.differences.contains { $0.kind == kind } }
+        let values = BasisDifference.values(of: affected.flatMap(\.differences).filter { $0.kind == kind })
+        let others = kinds.dropFirst().map(\.title)
         return Finding(
-            kind: .unlike, title: "Different evaluation settings.",
-            text:
-                "The scores of \(names(all.map(\.metric).uniqued(by: \.id))) differ in their \(Phrase.list(kinds)), "
-                + "so their verdicts may mislead.")
+            kind: .unlike,
+            title: "The \(context.noun)s differ in \(kind.title)\(values.map { " (\($0))" } ?? "").",
+            text: "This may explain a difference in \(names(affected.map(\.metric).uniqued(by: \.id)))."
+                + (others.isEmpty ? "" : " They also differ in \(Phrase.list(others))."))
     }
 
     private var failures: Finding? {
@@ -160,7 +164,7 @@ extension PageSuite {
 
         return [
             fact(.format) { lead in
-                ColumnPair.formatText(lead.winner, lead.loser, in: content).map {
+                ColumnPair.formatText(lead.winner, lead.loser, in: content, affecting: lead.metric).map {
                     "The videos differ (\($0)), which may explain this."
                 }
             },
@@ -173,6 +177,7 @@ extension PageSuite {
                     "One sample (\(Phrase.abridged($0))) makes most of the difference in \(name(lead.metric))."
                 }
             },
+            fact(.fewCategories, oppositeCategories),
             fact(.weights) { lead in
                 guard unofficial.contains(lead.metric) else { return nil }
                 let kinds = unofficial.compactMap(\.weights).uniqued()
@@ -199,6 +204,38 @@ extension PageSuite {
             return nil
         }
         return sentence(loss.test.baselineMean / loss.test.mean, of: name(metric))
+    }
+
+    /// Every video has the same weight, so one large category can outvote all others.
+    private func oppositeCategories(behind lead: Lead) -> String? {
+        struct Category {
+            var name: String
+            var samples: Int
+            /// The sum of its differences; positive if they agree with the lead.
+            var gain: Double
+        }
+        guard content.suite.categories.count > 1 else { return nil }
+        let clusters = zip(lead.contrast.variants, lead.contrast.baselines).flatMap { variant, baseline in
+            PairedScores(
+                context.aggregates.all(variant, lead.metric.id),
+                context.aggregates.all(baseline, lead.metric.id)
+            ).clusters
+        }
+        let categories = clusters.grouped(by: \.category).map { members in
+            let sum = members.reduce(0) { $0 + $1.means.value - $1.means.baseline }
+            return Category(name: members[0].category, samples: members.count, gain: lead.metric.sign * sum)
+        }
+        let opposite = categories.count { $0.gain < 0 }
+        let gainWithEqualWeights = categories.reduce(0) { $0 + $1.gain / Double($1.samples) }
+        guard 2 * opposite > categories.count || gainWithEqualWeights < 0,
+            let largest = categories.max(by: { $0.gain < $1.gain })
+        else { return nil }
+
+        let share = NumberFormat.fixed(
+            Double(largest.samples) / Double(clusters.count), decimals: 0, scale: 100)
+        return
+            "In \(name(lead.metric)), the opposite holds in \(opposite) of \(categories.count) categories; "
+            + "the category \(Phrase.abridged(largest.name)) (\(share) % of the samples) contributes most to the lead."
     }
 
     private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {

@@ -96,8 +96,11 @@ extension PaperTable {
             [Table.Cell(rows[place].title)] + shown.map { cells[$0][place] }
         }
         let theirs = showsPublished ? table.rows.map(published) : []
+        // The title of a table without data of its own names what it measures, which a part of its columns may not.
+        let isPart = table.suites.isEmpty && !shown.isEmpty && shown.count < table.columns.count
+        let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
         var result = Table(
-            fileNames, title: [.strong(title + ".")],
+            fileNames, title: [.strong(caption + ".")],
             explanation: explanation(found, subject: "Rows", by: "column"),
             columns: Table.texts("Model") + shown.map { heading(table.columns[$0]) }, rows: ours + theirs,
             groupStarts: ours.isEmpty || theirs.isEmpty ? [] : [ours.count], note: rankingNote(found))

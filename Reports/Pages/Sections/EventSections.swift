@@ -80,15 +80,15 @@ struct WorstCaseSection: ReportSection {
     }
 
     private func figure(of worst: WorstCase) -> Block? {
-        guard let path = report.worstCasePictures[worst.video], let frame = worst.frame,
-            let earlier = worst.earlierFrame
-        else { return nil }
+        guard let path = report.worstCasePictures[worst.video], let frame = worst.frame else { return nil }
+        let frames =
+            worst.earlierFrame.map { "Frames \($0) and \(frame)" } ?? "The input image and frame \(frame)"
         let title =
             (content.systems.count > 1 ? content.title(of: worst.video.system) + ", " : "")
             + content.name(of: worst.video)
         let finding = worst.events.isEmpty ? "worst frame \(frame)" : worst.events.text
         return .figure(
-            path: path, alternative: "Frames \(earlier) and \(frame) of \(title), and their difference",
+            path: path, alternative: "\(frames) of \(title), and their difference",
             caption: [.strong(title + ":"), .text(" \(finding).")])
     }
 }

@@ -6,19 +6,40 @@ import Reports
 import Store
 import Tensor
 
-/// Draws the worst frame of each worst case, with the frame before it and their difference.
+/// Draws the worst frame of each worst case, with the frame before it or the input image, and their difference.
 struct WorstCasePictures {
+    /// What a frame is shown with.
+    private enum Companion: Sendable {
+        case frame(Int)
+        /// The report's copy, which is named after its hash.
+        case inputImage(URL)
+
+        var title: String {
+            switch self {
+            case .frame(let number): "frame \(number)"
+            case .inputImage: "input image"
+            }
+        }
+
+        var id: String {
+            switch self {
+            case .frame(let number): "\(number)"
+            case .inputImage(let file): file.lastPathComponent
+            }
+        }
+    }
+
     private struct Job: Sendable {
         var video: ReportContent.VideoKey
         var path: String
         var sha256: String
         var crop: FrameCrop?
-        var earlierFrame: Int
+        var companion: Companion
         var frame: Int
 
         /// Follows from what the picture shows, so one that exists is not drawn again.
         var name: String {
-            let content = "\(sha256) \(crop?.description ?? "") \(earlierFrame) \(frame)"
+            let content = "\(sha256) \(crop?.description ?? "") \(companion.id) \(frame)"
             return "assets/worst-\(SHA256.hex(of: content.utf8).prefix(12)).png"
         }
     }
@@ -34,7 +55,7 @@ struct WorstCasePictures {
     func write(_ cases: [WorstCase], note: (String) -> Void) throws -> [ReportContent.VideoKey: String] {
         var paths: [ReportContent.VideoKey: String] = [:]
         for (run, home) in runs {
-            let jobs = jobs(for: cases.filter { paths[$0.video] == nil }, in: run)
+            let jobs = jobs(for: cases.filter { paths[$0.video] == nil }, in: run, home: home)
             guard !jobs.isEmpty else { continue }
             try RunnerError.makeFolder(folder.appendingPathComponent("assets").path)
             let missing = jobs.uniqued(by: \.name).filter { !exists($0) && !copy($0, from: home) }
@@ -57,18 +78,29 @@ struct WorstCasePictures {
         return paths
     }
 
-    private func jobs(for cases: [WorstCase], in run: StoredRun) -> [Job] {
+    private func jobs(for cases: [WorstCase], in run: StoredRun, home: URL) -> [Job] {
         cases.compactMap { worst in
-            guard let frame = worst.frame, let earlier = worst.earlierFrame,
+            guard let frame = worst.frame,
                 let unit = run.units.first(where: {
                     $0.sample == worst.video.sample && run.key($0) == worst.video
                 }),
-                let file = unit.file
+                let file = unit.file,
+                let companion = worst.earlierFrame.map(Companion.frame)
+                    ?? inputImage(of: unit, in: run, home: home)
             else { return nil }
             return Job(
                 video: worst.video, path: run.store.absolute(file.path), sha256: file.sha256,
-                crop: run.plan.frameSelection(of: unit).crop, earlierFrame: earlier, frame: frame)
+                crop: run.plan.frameSelection(of: unit).crop, companion: companion, frame: frame)
         }
+    }
+
+    /// nil if the report has no copy of the image, as for a model with other images than those of the samples.
+    private func inputImage(of unit: RunUnit, in run: StoredRun, home: URL) -> Companion? {
+        guard let sample = run.samples.first(where: { $0.id == unit.sample }),
+            run.inputs(of: unit).values.image == sample.imageHash, let name = GalleryFiles.name(sample)
+        else { return nil }
+        let copies = [folder, home].map { $0.appendingPathComponent(name) }
+        return copies.first { FileManager.default.fileExists(atPath: $0.path) }.map(Companion.inputImage)
     }
 
     private func exists(_ job: Job) -> Bool {
@@ -84,16 +116,19 @@ struct WorstCasePictures {
 
     private static func draw(_ job: Job, in folder: URL) throws {
         let strip = try strip(job)
-        let image = strip.render(titles: ["frame \(job.earlierFrame)", "frame \(job.frame)"])
+        let image = strip.render(titles: [job.companion.title, "frame \(job.frame)"])
         try PNGWriter.write(image, to: folder.appendingPathComponent(job.name).path)
     }
 
     private static func strip(_ job: Job) throws -> FrameStrip {
         let reader = try VideoReader(path: job.path)
         var earlier: RGBImage?
+        if case .inputImage(let file) = job.companion { earlier = try VideoReader(path: file.path).next() }
         for number in 0...job.frame {
             guard let image = try reader.next() else { break }
-            if number == job.earlierFrame { earlier = try image.cropped(to: job.crop, of: job.path) }
+            if case .frame(let wanted) = job.companion, number == wanted {
+                earlier = try image.cropped(to: job.crop, of: job.path)
+            }
             if number == job.frame, let earlier {
                 return FrameStrip(earlier: earlier, later: try image.cropped(to: job.crop, of: job.path))
             }

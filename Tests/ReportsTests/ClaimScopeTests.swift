@@ -1,0 +1,103 @@
+import Reports
+import Statistics
+import Testing
+
+/// A sentence or a mark says no more than its numbers show.
+@Suite struct ClaimScopeTests {
+    /// With this noise, only margins of a point or more can be reached.
+    @Test func equivalenceInFewMetricsNamesThemAndComesLast() throws {
+        func findings(_ metrics: [String]) throws -> [Finding] {
+            try PlantedScores.page(PlantedScores.content(metrics: metrics, noise: 1)).findings
+        }
+        let few = try findings(["imaging_quality", "motion_smoothness", "background_consistency"])
+        #expect(few.map(\.kind) == [.undecided, .partlyEquivalent])
+        #expect(few.last?.claims.map(\.metrics) == [["imaging_quality"]])
+        let most = try findings(["imaging_quality", "aesthetic_quality", "motion_smoothness"])
+        #expect(most.map(\.kind) == [.equivalent])
+        #expect(most[0].plain.contains("not shown for MOTION_SMOOTHNESS"))
+    }
+
+    @Test(arguments: [-1.7, 0.5]) func aWinnerThatLosesInMostCategoriesIsQualified(elsewhere: Double) throws {
+        var content = PlantedScores.content(samples: 88) { system, _, sample in
+            guard system.id == "new" else { return 0 }
+            return sample < 64 ? 1.7 : elsewhere
+        }
+        for index in content.scores.indices {
+            let sample = try #require(Int(content.scores[index].video.sample.dropFirst()))
+            content.scores[index].video.category = "c\(max(7, sample / 8))"
+        }
+        content.suite.categories = (7...10).map { .init(name: "c\($0)", samples: $0 == 7 ? 64 : 8) }
+        let finding = try #require(try PlantedScores.page(content).findings.first { $0.kind == .effect })
+        #expect(finding.claims.map(\.kind) == (elsewhere < 0 ? [.better, .fewCategories] : [.better]))
+        #expect(finding.plain.contains(#/3 of 4 categories.* c7 \(73 %/#) == (elsewhere < 0))
+    }
+
+    /// `new` has failed on the nine hardest samples, which raises its mean by two points.
+    @Test(arguments: [0.0, -1, 3]) func aMarkAgreesWithTheNumbersBesideIt(gain: Double) throws {
+        let content = PlantedScores.content { system, _, sample in
+            guard system.id == "new" else { return sample < 9 ? -11 : 0 }
+            return sample < 9 ? nil : gain
+        }
+        let page = try PlantedScores.page(content)
+        #expect(page.marks() == [nil, gain > 0 ? .better : .otherSamples])
+        #expect(page.tableText.contains("on 39 shared samples") == (gain <= 0))
+        #expect(page.findings.contains { $0.plain.contains("39 shared samples") })
+    }
+
+    @Test(arguments: [56, 400]) func smallSetsNameTheirLimits(samples: Int) throws {
+        var content = PlantedScores.content(samples: samples)
+        VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
+        let id = "inception_score@c3d-ucf101"
+        content.metrics.append(
+            MetricInfo(id: id, version: 1, title: "IS", direction: .higher, source: "here"))
+        content.setValues += content.systems.map {
+            ReportContent.SetValue(
+                system: $0.id, metric: id, .init(value: 3, videos: samples, vectors: samples))
+        }
+        let page = try PlantedScores.page(content)
+        let isSmall = samples < 400
+        #expect(page.tableText.contains("IS cannot exceed 6.") == isSmall)
+        #expect(page.tableText.contains("FID can favour") == isSmall)
+        #expect(page.marks(inRow: 1) == [nil, .undecided])
+        #expect(
+            page.table.cell(page.table.measures[1], content.systems[1]).emphasis == (isSmall ? .none : .best))
+    }
+
+    @Test func aWarningAboutFrameRatesNamesThemAndWhatTheyAffect() throws {
+        func report(_ metrics: [String]) throws -> Report {
+            var content = PlantedScores.content(metrics: metrics)
+            for index in content.scores.indices {
+                let isNew = content.scores[index].video.system == "new"
+                content.scores[index].basis = ScoreBasis([.rate: isNew ? "6" : "8"])
+            }
+            return try PlantedScores.report(content)
+        }
+        let both = try report(["temporal_flickering", "isim_first"])
+        #expect(
+            FirstPage(both).findings[0].plain
+                == "The models differ in frame rate (8 and 6 fps). This may explain a difference in TEMPORAL_FLICKERING."
+        )
+        #expect(both.comparisons.all.map { $0.differences?.count } == [1, nil])
+
+        let unaffected = try report(["isim_first", "clipsim"])
+        #expect(unaffected.unlikeScores == [])
+        #expect(!FirstPage(unaffected).findings.contains { $0.kind == .unlike })
+    }
+
+    @Test(arguments: ["isim_first", "isim_average", "overall_consistency"])
+    func theWorstFrameIsOneThatTheMetricReads(metric: String) throws {
+        var content = PlantedScores.content(metrics: [metric], samples: 2, noise: 0) { system, _, sample in
+            system.id == "new" && sample == 0 ? -5 : 0
+        }
+        content.timelines = content.scores.map { score in
+            let values = score.video.system == "new" ? [0.7, 0.8, 0.1] : [0.8, 0.8, 0.8]
+            let name = metric.hasPrefix("isim") ? metric : FrameSeries.motionMetric
+            return .init(
+                video: score.video, frames: 3, framesPerSecond: 8, events: [],
+                series: [name: FrameSeries(part: "similarity", frames: [0, 1, 2], values: values)])
+        }
+        let worst = try #require(try PlantedScores.report(content).worstVideos.first)
+        #expect(worst.frame == ["isim_first": 0, "isim_average": 2][metric])
+        #expect(worst.earlierFrame == ["isim_average": 1][metric])
+    }
+}
