@@ -76,7 +76,7 @@ public struct Report: Sendable {
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.
     func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        ranking?.evidence.test(contrast, in: metric)
+        ranking?.evidence.test(contrast, in: metric.withNeutralMotion)
     }
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.

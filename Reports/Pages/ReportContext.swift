@@ -194,7 +194,7 @@ extension ReportContext {
     func variantsByRank(in metrics: [MetricInfo]) -> [String] {
         let systems = content.systems.filter(\.competes)
         var sums = [Double](repeating: 0, count: systems.count)
-        for metric in metrics where metric.direction != .neither {
+        for metric in metrics where metric.measuresQuality {
             let values = systems.map { group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity }
             sums = zip(sums, Correlation.ranks(values)).map(+)
         }
@@ -233,7 +233,8 @@ extension ReportContext {
 
     /// The best value of a small set often belongs to a worse model, so it takes a significant lead over all others.
     private func marksBest(in metric: MetricInfo) -> Bool {
-        !hasFewSamples(for: metric) || leaders[metric.id]?.systems.count == 1
+        guard metric.measuresQuality else { return false }
+        return !hasFewSamples(for: metric) || leaders[metric.id]?.systems.count == 1
     }
 
     private func printedMean(_ system: String, _ metric: MetricInfo, category: String? = nil) -> String {

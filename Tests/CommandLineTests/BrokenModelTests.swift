@@ -63,7 +63,7 @@ struct BrokenModelTests {
     @Test(arguments: [
         Model(name: "black", remark: "blank frames in 12 of 12 videos", contrast: 0),
         Model(name: "still", remark: "frozen for most of 12 of 12 videos", speed: 0),
-        Model(name: "slow", remark: "% of the baseline's motion", speed: 0.5),
+        Model(name: "slow", remark: "% as much between frames as the baseline", speed: 0.5),
         Model(name: "short", remark: "video length (5 against 12 frames", frames: 5),
     ])
     func aBrokenModelPassesOnlyIfThatIsAllowed(_ model: Model) throws {

@@ -164,7 +164,7 @@ import Testing
         }
         let finding = try page(content).findings[0]
         #expect(
-            finding.claims.map(\.kind) == [.better, .format, .lessMotion, .control, .oneSample, .weights])
+            finding.claims.map(\.kind) == [.better, .format, .lessChange, .control, .oneSample, .weights])
         for fact in ["16×16 against 64×64", "72 %", "(s3)", "custom weights"] {
             #expect(finding.plain.contains(fact))
         }

@@ -150,7 +150,7 @@ import Testing
         let page = try WrittenPage(content)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
         #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
-        #expect(page.findings[1].contains("“new” moves less (2 % of the pixel change)"))
+        #expect(page.findings[1].contains("“new” changes 2 % as much as “old”"))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {

@@ -253,8 +253,7 @@ import Testing
             return try Report(content).findingsText
         }
         #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("but A is significantly better in motion ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less (11 % of the motion)"))
+        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less than “A” (motion 90"))
         still.metrics[0].id = "clipsim"
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
         #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))

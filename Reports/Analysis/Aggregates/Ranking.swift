@@ -35,7 +35,7 @@ package struct Ranking: Sendable {
         }
         for metric in content.metrics {
             leaders[metric.id] = Leaders(metric, in: nil, content, aggregates) {
-                evidence.test(of: $0, against: $1, in: metric)
+                evidence.test(of: $0, against: $1, in: metric.withNeutralMotion)
             }
         }
         var few: [MetricInfo] = []

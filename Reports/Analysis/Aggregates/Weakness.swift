@@ -40,4 +40,18 @@ struct Weakness {
 extension MetricInfo {
     /// `fvd` of `fvd@i3d-tats`.
     var name: String { String(id.prefix { $0 != "@" }) }
+
+    /// Dynamic degree and flow magnitude. Both come from optical flow, which noise and blur hardly change.
+    var measuresMotion: Bool { name == Weakness.still.measure }
+
+    /// Whether a report may call one value better than another. VBench prefers more motion, but a broken model has more, too.
+    var measuresQuality: Bool { direction != .neither && !measuresMotion }
+
+    /// For the tests of the pages, whose verdicts on motion are “higher” and “lower”. Tables, files and the gate keep the direction.
+    var withNeutralMotion: MetricInfo {
+        guard measuresMotion else { return self }
+        var metric = self
+        metric.direction = .neither
+        return metric
+    }
 }

@@ -5,7 +5,7 @@ package struct VideoDefect: Sendable, Encodable {
     package enum Kind: String, Sendable, Encodable, CaseIterable {
         case blank, frozen, motion
 
-        var title: String { self == .motion ? "a loss of motion" : "\(rawValue) videos" }
+        var title: String { self == .motion ? "much less change between frames" : "\(rawValue) videos" }
     }
 
     package var kind: Kind
@@ -35,8 +35,8 @@ package struct VideoDefect: Sendable, Encodable {
         var text: String {
             let values = [own, theirs].map { NumberFormat.fixed($0, decimals: 2) }
             return
-                "has \(NumberFormat.fixed(own / theirs, decimals: 0, scale: 100)) % of the baseline's motion "
-                + "(pixels change by \(values[0]) instead of \(values[1]) of 255 per frame)"
+                "changes \(NumberFormat.fixed(own / theirs, decimals: 0, scale: 100)) % as much between frames as the baseline "
+                + "(\(values[0]) instead of \(values[1]) of 255), so it has less motion or fewer artefacts"
         }
     }
 
@@ -56,8 +56,10 @@ package struct VideoDefect: Sendable, Encodable {
         }
     }
 
-    /// A system's share of another one's motion; nil unless it is so small that the gate would object.
-    static func motionRatio(of system: String, against other: String, in content: ReportContent) -> Double? {
+    /// A system's share of another one's pixel change; nil unless it is so small that the gate would object.
+    static func pixelChangeRatio(of system: String, against other: String, in content: ReportContent)
+        -> Double?
+    {
         let loss = lossOfMotion(
             in: matches(timelines(of: system, in: content), timelines(of: other, in: content)))
         return loss.map { $0.own / $0.theirs }

@@ -48,7 +48,7 @@ struct WorstCases: Sendable {
         guard !content.timelines.isEmpty else { return }
         timelines = Dictionary(content.timelines.map { ($0.video, $0) }) { first, _ in first }
         let scores = Dictionary(grouping: baselines.isEmpty ? [] : content.scores, by: \.metric)
-        for metric in content.metrics where metric.direction != .neither {
+        for metric in content.metrics where metric.measuresQuality {
             addLosses(in: metric, scores[metric.id] ?? [])
         }
         cases = chosen(among: content.timelinesOfModels)

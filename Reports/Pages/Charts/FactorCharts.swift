@@ -158,7 +158,7 @@ struct FactorHeatMap {
                 }
             }
         }
-        let shade = metric.direction == .neither ? "higher" : "better"
+        let shade = metric.measuresQuality ? "better" : "higher"
         subtitle = "stronger colour is \(shade)" + (slice.title.isEmpty ? "" : "; \(slice.title)") + label
         guard values.joined().count(where: { $0 != nil }) > 1 else { return nil }
     }

@@ -171,8 +171,11 @@ struct CategoryResults {
             let subject =
                 change.step?.component.map { "Removing \($0)" } ?? suite.labels[change.variant]
             let isLoss = metric.sign * mean < 0
-            let verb =
-                change.step?.component == nil ? (isLoss ? "loses" : "gains") : (isLoss ? "costs" : "gains")
+            var verb = isLoss ? "lowers" : "raises"
+            if metric.measuresQuality {
+                let loss = change.step?.component == nil ? "loses" : "costs"
+                verb = isLoss ? loss : "gains"
+            }
             title =
                 abs(mean) > abs(overall) || mean * overall < 0
                 ? "\(subject) \(verb) \(name) especially in the category \(place):"

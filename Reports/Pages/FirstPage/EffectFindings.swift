@@ -32,7 +32,10 @@ struct EffectFindings {
     }
 
     private func finding(_ title: String, _ text: String, _ leads: [Lead], _ factor: Factor) -> Finding {
-        var finding = Finding(kind: .effect, size: leads.map(\.size).max() ?? 0, title: title, text: text)
+        // Motion does not make an effect more important.
+        let sizes = leads.filter { !$0.metric.measuresMotion }.map(\.size)
+        var finding = Finding(
+            kind: sizes.isEmpty ? .motion : .effect, size: sizes.max() ?? 0, title: title, text: text)
         finding.metric = leads.map(\.metric).first(where: suite.metrics.contains)
         finding.factor = factor
         finding.leads = leads
@@ -64,9 +67,11 @@ extension EffectFindings {
 
         let verdicts = clauses.map(\.verdict)
         let harms = verdicts.contains(.better)
-        let largest = harms ? nil : largestEffect(average, in: first.leads[0].metric)
+        let isAboutMotion = clauses.flatMap(\.leads).allSatisfy(\.metric.measuresMotion)
+        let largest = harms || isAboutMotion ? nil : largestEffect(average, in: first.leads[0].metric)
         var verb = harms ? "does harm" : "matters"
         if verdicts.contains(.worse) { verb = harms ? "helps, but also does harm" : "helps" }
+        if isAboutMotion { verb = "changes the amount of motion" }
         if largest != nil { verb = "matters most" }
 
         let sentences = clauses.grouped(by: \.removal).map { alike in
@@ -75,7 +80,8 @@ extension EffectFindings {
                 removal.isPair
                 ? suite.context(of: removal.baselines[0], besides: factor)
                 : " (on average over all combinations)"
-            return "Without it\(context), \(alike.map(words).joined(separator: ", but "))."
+            let rest = alike.dropFirst().map { ($0.verdict == .better ? ", but " : ", and ") + words($0) }
+            return "Without it\(context), \(words(alike[0]))\(rest.joined())."
         }
         var result = finding(
             "\(factor.name) \(verb).", sentences.joined(separator: " "), clauses.flatMap(\.leads), factor)
@@ -93,6 +99,11 @@ extension EffectFindings {
     }
 
     private func words(_ clause: Clause) -> String {
+        if clause.leads.allSatisfy(\.metric.measuresMotion) {
+            let metric = clause.leads[0].metric
+            return "the videos move significantly \(clause.verdict == .higher ? "more" : "less") "
+                + "(\(suite.name(metric)) \(suite.values(clause.removal, metric)))"
+        }
         let texts = clause.leads.map {
             "\(suite.name($0.metric)) (\(suite.values(clause.removal, $0.metric)))"
         }
@@ -140,7 +151,8 @@ extension EffectFindings {
     }
 
     private func winners(along factor: Factor) -> [Finding] {
-        var open = suite.metrics.compactMap { standing(in: $0, along: factor) }.sorted {
+        let metrics = suite.metrics.filter { !$0.measuresMotion }
+        var open = metrics.compactMap { standing(in: $0, along: factor) }.sorted {
             $0.lead.size > $1.lead.size
         }
         var findings: [Finding] = []
@@ -153,7 +165,28 @@ extension EffectFindings {
                         == suite.level(of: first.lead.winner, in: factor)
             }
         }
-        return findings
+        return findings + [motion(along: factor, beside: findings)].compactMap(\.self)
+    }
+
+    /// The largest difference in motion; nil if there is none, or if the caveat of a finding gives one.
+    private func motion(along factor: Factor, beside findings: [Finding]) -> Finding? {
+        let leads = suite.metrics.filter(\.measuresMotion).compactMap { largestLead(in: $0, along: factor) }
+        let isSaid = findings.flatMap(\.leads).contains { suite.lossOfMotion(behind: $0) != nil }
+        guard let lead = leads.first, !isSaid else { return nil }
+        let names = [lead.winner, lead.loser].map { suite.name(of: $0, along: factor) }
+        let values = suite.values(lead.contrast.reversed, lead.metric, separator: " against ")
+        return finding(
+            "\(names[0]) moves significantly more than \(names[1])",
+            "(\(suite.name(lead.metric)) \(values))\(suite.context(of: lead.winner, besides: factor)).",
+            [lead],
+            factor)
+    }
+
+    private func largestLead(in metric: MetricInfo, along factor: Factor) -> Lead? {
+        let leads = suite.pairs(along: factor).compactMap {
+            Lead($0, in: metric, test: suite.test($0, metric))
+        }
+        return leads.max { $0.size < $1.size }
     }
 
     private func standing(in metric: MetricInfo, along factor: Factor) -> Standing? {
@@ -174,16 +207,15 @@ extension EffectFindings {
                 return Standing(lead: quoted, rivals: rivals, wins: wins)
             }
         }
-        let leads = suite.pairs(along: factor).compactMap {
-            Lead($0, in: metric, test: suite.test($0, metric))
-        }
-        return leads.max { $0.size < $1.size }.map { Standing(lead: $0) }
+        return largestLead(in: metric, along: factor).map { Standing(lead: $0) }
     }
 
     private func describe(_ standing: Standing, beside all: [Standing], along factor: Factor) -> Finding {
         let lead = standing.lead
         let best = standing.isBest ? all.filter { $0.isBest && $0.lead.winner == lead.winner } : []
-        let alike = suite.leads(of: lead.contrast).filter { $0.test.verdict == lead.test.verdict }
+        let alike = suite.leads(of: lead.contrast).filter {
+            $0.test.verdict == lead.test.verdict && !$0.metric.measuresMotion
+        }
         let gains = best.isEmpty ? ([lead] + alike).uniqued(by: \.metric.id) : best.map(\.lead)
 
         let winner = suite.name(of: lead.winner, along: factor)
@@ -225,7 +257,7 @@ extension EffectFindings {
     /// In each metric, the largest lead of a rival over a winner.
     private func losses(of winner: String, along factor: Factor) -> [Lead] {
         let contrasts = suite.rivals(of: winner, along: factor).map { VariantContrast($0, against: winner) }
-        let losses = suite.context.scoredMetrics.filter { $0.direction != .neither }.compactMap { metric in
+        let losses = suite.context.scoredMetrics.filter(\.measuresQuality).compactMap { metric in
             contrasts.compactMap { suite.lead(of: $0, in: metric) }.max { $0.size < $1.size }
         }
         return losses.sorted { $0.size > $1.size }

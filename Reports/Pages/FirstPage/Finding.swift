@@ -15,6 +15,8 @@ package struct Finding {
         case events
         /// A factor or a model makes a significant difference.
         case effect
+        /// A factor or a model changes how much the videos move, which is neither good nor bad.
+        case motion
         /// A factor makes a difference only at one level of another.
         case condition
         /// The size of an effect depends on another factor.
@@ -86,6 +88,7 @@ package struct Finding {
         case .saving: 65
         case .identical: 70
         case .stillness: 38
+        case .motion: 36
         case .equivalent: 20
         case .uncheckedLead: 15
         case .undecided: 10

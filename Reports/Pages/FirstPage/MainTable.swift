@@ -137,6 +137,8 @@ extension MainTable {
     package enum Mark: String, CaseIterable {
         case better = "▲"
         case worse = "▼"
+        case movesMore = "△"
+        case movesLess = "▽"
         case different = "≠"
         case equivalent = "="
         case identical = "≡"
@@ -167,6 +169,7 @@ extension MainTable {
         case .identical: .identical
         case .equivalent: .equivalent
         case .better: claim.variants == [system.id] ? .better : .worse
+        case .higher where metric.measuresMotion: claim.variants == [system.id] ? .movesMore : .movesLess
         default: .different
         }
     }
@@ -292,8 +295,10 @@ extension MainTable {
 extension MainTable {
     private var directions: String {
         let metrics = measures.map(\.metric)
+        let higher = metrics.filter { $0.direction == .higher }
         let arrows = [
-            metrics.contains { $0.direction == .higher } ? "↑ higher is better" : nil,
+            higher.contains(where: \.measuresQuality) ? "↑ higher is better" : nil,
+            higher.contains(where: \.measuresMotion) ? "a higher dynamic degree only means more motion" : nil,
             metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
             scaling(of: metrics.uniqued(by: \.title)),
         ].compactMap(\.self)
@@ -347,6 +352,7 @@ extension MainTable {
         let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
+            .movesMore: "moves significantly more", .movesLess: "moves significantly less",
             .different: "significantly different",
             .equivalent: "equivalent within \(margin)", .identical: "identical videos",
             .undecided: "undecided",
@@ -360,7 +366,9 @@ extension MainTable {
                 case .previous: previous
                 case .baseline(let id):
                     labels.isAblation && labels[id] == "Full model" ? "the full model" : labels[id]
-                case .best: "the best value of each metric"
+                case .best:
+                    "the best value of each metric"
+                        + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
                 }
             let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
             return alike.count == compared.count ? text : "\(text) (\(names))"

@@ -142,7 +142,7 @@ extension PageSuite {
 
 extension PageSuite {
     private var dynamicDegree: MetricInfo? {
-        context.scoredMetrics.first { $0.name == Weakness.still.measure }
+        context.scoredMetrics.first(where: \.measuresMotion)
     }
 
     /// The facts to print beside some leads, one of each kind.
@@ -168,7 +168,7 @@ extension PageSuite {
                     "The videos differ (\($0)), which may explain this."
                 }
             },
-            fact(.lessMotion, lessMotion),
+            fact(.lessMotion) { lessMotion(behind: $0, among: leads) } ?? fact(.lessChange, lessChange),
             fact(.control) {
                 beaten.contains($0.metric) ? "A still image scores even better in \(names(beaten))." : nil
             },
@@ -190,20 +190,38 @@ extension PageSuite {
         ].compactMap(\.self)
     }
 
-    private func lessMotion(behind lead: Lead) -> String? {
+    /// The significant loss of motion that may explain a lead, seen from the side that moves more.
+    func lossOfMotion(behind lead: Lead) -> Lead? {
         guard Weakness.still.improves(lead.metric) else { return nil }
-        func sentence(_ ratio: Double, of measure: String) -> String {
-            let percent = NumberFormat.fixed(ratio, decimals: 0, scale: 100)
-            return
-                "“\(labels[lead.winner])” moves less (\(percent) % of the \(measure)), which flatters \(name(lead.metric))."
+        let measures = context.scoredMetrics.filter(\.measuresMotion)
+        return measures.compactMap { self.lead(of: lead.contrast.reversed, in: $0) }.first
+    }
+
+    /// - Parameter quoted: the leads whose values the finding has already.
+    private func lessMotion(behind lead: Lead, among quoted: [Lead]) -> String? {
+        guard let loss = lossOfMotion(behind: lead) else { return nil }
+        let subject =
+            lead.contrast.isPair
+            ? "“\(labels[lead.winner])” moves less than “\(labels[lead.loser])”"
+            : "The leading variants move less"
+        let isQuoted = quoted.contains { $0.metric == loss.metric && $0.contrast == loss.contrast }
+        let amounts = " (\(name(loss.metric)) \(values(loss.contrast, loss.metric, separator: " against ")))"
+        return "\(subject)\(isQuoted ? "" : amounts), which flatters \(name(lead.metric))."
+    }
+
+    /// Noise raises the change of the pixels as motion does, so this cannot say which of the two is lower.
+    private func lessChange(behind lead: Lead) -> String? {
+        guard Weakness.still.improves(lead.metric) else { return nil }
+        let movesAsMuch = context.scoredMetrics.filter(\.measuresMotion).contains { metric in
+            test(lead.contrast, metric)?.excludesChange(withSign: -1) == true
         }
-        if let ratio = VideoDefect.motionRatio(of: lead.winner, against: lead.loser, in: content) {
-            return sentence(ratio, of: "pixel change")
-        }
-        guard let metric = dynamicDegree, let loss = self.lead(of: lead.contrast.reversed, in: metric) else {
-            return nil
-        }
-        return sentence(loss.test.baselineMean / loss.test.mean, of: name(metric))
+        guard !movesAsMuch,
+            let ratio = VideoDefect.pixelChangeRatio(of: lead.winner, against: lead.loser, in: content)
+        else { return nil }
+        let percent = NumberFormat.fixed(ratio, decimals: 0, scale: 100)
+        return
+            "Between frames, “\(labels[lead.winner])” changes \(percent) % as much as “\(labels[lead.loser])”: "
+            + "it has less motion or fewer artefacts."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.
@@ -241,7 +259,7 @@ extension PageSuite {
     private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {
         guard let control = content.systems.first(where: { $0.isControl == true }),
             let own = mean(control.id, metric),
-            metric.direction != .neither, !context.report.isNoise(metric)
+            metric.measuresQuality, !context.report.isNoise(metric)
         else { return false }
         let means = variants.compactMap { mean($0, metric) }
         return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }

@@ -42,7 +42,7 @@ extension PageSuite {
 
         // Two ends say nothing about the levels between them.
         let isBinary = interaction.factor.levels.count == 2 && interaction.condition.levels.count == 2
-        if isBinary, metric.direction != .neither,
+        if isBinary, metric.measuresQuality,
             tests[1 - strong].excludesChange(withSign: tests[strong].difference > 0 ? 1 : -1)
         {
             reading.exclusive = Lead(interaction.effects[strong], in: metric, test: tests[strong])

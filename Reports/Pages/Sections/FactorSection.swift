@@ -98,7 +98,7 @@ struct FactorSection: ReportSection {
 
     /// nil unless a setting or the training step varies.
     private func bestTable(_ names: FactorNames) -> Table? {
-        let rows = scoredMetrics.compactMap { metric -> [Table.Cell]? in
+        let rows = scoredMetrics.filter(\.measuresQuality).compactMap { metric -> [Table.Cell]? in
             let order = context.bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
             guard order.count > 1, !design.variedSettings.isEmpty else { return nil }
             let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }

@@ -1,0 +1,67 @@
+import Reports
+import Statistics
+import Testing
+
+@Suite struct MotionTests {
+    private static let motion = "dynamic_degree"
+    private static let flicker = "temporal_flickering"
+
+    @Test(arguments: [2, 3]) func moreMotionAloneMakesNoWinner(models: Int) throws {
+        let systems = (PlantedScores.pair + [System(id: "third")]).prefix(models)
+        let content = PlantedScores.content(Array(systems), metrics: [Self.motion]) { system, _, _ in
+            system.id == "new" ? 12 : -30
+        }
+        let report = try PlantedScores.report(content)
+        let page = FirstPage(report)
+        #expect(page.findings.map(\.kind) == [.motion])
+        #expect(Set(page.claims.map(\.kind)) == [.higher])
+        #expect(page.marks() == (models == 2 ? [nil, .movesMore] : [.movesLess, nil, .movesLess]))
+        #expect(page.table.cell(page.table.measures[0], systems[1]).emphasis == .none)
+        #expect(page.tableText.contains("DYNAMIC_DEGREE ↑"))
+
+        // Files and the gate keep VBench's direction.
+        let comparison = JSONRenderer().summary(of: report).comparisons[0]
+        #expect(comparison.value.verdict == .better)
+        #expect(comparison.pageVerdict == .higher)
+        let pair = RunComparison.Pair(system: "old", baseline: "new")
+        #expect(RegressionGate(try RunComparison(report, with: report, pairs: [pair])).outcome == .failed)
+    }
+
+    @Test(arguments: [0.0, 6]) func aRemovalThatAddsMotionDoesNoHarm(loss: Double) throws {
+        let variants = VerdictContent.variants([Ablation(), Ablation(spatialConditioning: false)])
+        let content = PlantedScores.content(variants, metrics: [Self.flicker, Self.motion]) {
+            system, metric, _ in
+            guard system == variants[1] else { return 0 }
+            return metric == Self.motion ? 18 : -loss
+        }
+        let finding = try PlantedScores.page(content).findings[0]
+        #expect(finding.claims.map(\.kind) == (loss > 0 ? [.better, .higher, .lessMotion] : [.higher]))
+        #expect(
+            finding.plain.hasPrefix(loss > 0 ? "S.Cond helps. " : "S.Cond changes the amount of motion. "))
+        #expect(finding.plain.contains("move significantly more"))
+    }
+
+    /// `new` flickers less, and its pixels change a quarter as much.
+    ///
+    /// - Parameter motion: how its dynamic degree differs; nil if that was not measured.
+    @Test(arguments: [nil, 0.0, -40]) func onlyFlowSaysThatAModelMovesLess(motion: Double?) throws {
+        let metrics = [Self.flicker] + (motion == nil ? [] : [Self.motion])
+        var content = PlantedScores.content(metrics: metrics) { system, metric, _ in
+            guard system.id == "new" else { return 0 }
+            return metric == Self.flicker ? 5 : motion
+        }
+        content.timelines = content.scores.map(\.video).uniqued().map { video in
+            let change = FrameSeries(
+                part: FrameSeries.motionPart, frames: [1], values: [video.system == "new" ? 5 : 20])
+            return .init(
+                video: video, frames: 2, framesPerSecond: 8, events: [],
+                series: [FrameSeries.motionMetric: change])
+        }
+        let page = try PlantedScores.page(content)
+        let expected: [Double?: [Claim.Kind]] = [
+            nil: [.better, .lessChange], 0: [.better], -40: [.better, .lessMotion],
+        ]
+        #expect(page.statedKinds == expected[motion])
+        #expect(page.findings[0].plain.contains("moves less") == (motion == -40))
+    }
+}
