@@ -324,12 +324,6 @@ extension ReportContext {
         return table
     }
 
-    /// The page's test of a pair, with the uncorrected interval that charts and tables show.
-    func testWithInterval(_ pair: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        let own = comparisons.assessment(of: pair.variants[0], against: pair.baselines[0], in: metric.id)
-        return own.map { withPageVerdict($0, pair, metric) } ?? report.test(pair, metric)
-    }
-
     private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
         -> Assessment
     {

@@ -191,7 +191,7 @@ import Testing
         }
         #expect(try page(content).claims.map(\.kind) == [.better])
         for sample in 0..<48 { content.sampleGroups["s\(sample)"] = "g\(sample / 8)" }
-        #expect(try page(content).claims == [])
+        #expect(try page(content).claims.map(\.kind) == [.undecided])
     }
 
     @Test func suitesShareTheErrorRateAndTheFindingsThatTheyAgreeOn() throws {

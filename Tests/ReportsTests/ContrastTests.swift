@@ -31,11 +31,14 @@ import Testing
         #expect(contrasts.map(\.assessment.tests) == [4, 4, 4, 4])
         #expect(contrasts[2].assessment.adjustedPValue == 4.0 / 128)
         let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
+        #expect(paragraphs.count == 3)
         #expect(
-            paragraphs == [
+            paragraphs[2].hasPrefix(
+                "Not enough data to tell whether FrameInit makes a difference on average."))
+        #expect(
+            paragraphs.prefix(2) == [
                 "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse.",
                 "T.Cond makes no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
-                "Not enough data to tell whether FrameInit makes a difference on average.",
             ])
     }
 
@@ -53,7 +56,7 @@ import Testing
         #expect(
             report.findingsText.replacing(#/\.[0-9]+/#, with: "")
                 == "No difference was tested: 6 samples cannot show a significant difference; at least 8 are needed. "
-                + "Largest gap, possibly chance: QUALITY 88 → 65 without S.Cond."
+                + "Clearest gap, possibly chance: QUALITY 88 → 65 without S.Cond."
         )
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })

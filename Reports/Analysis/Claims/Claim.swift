@@ -14,6 +14,8 @@ package struct Claim: Sendable, Codable, Hashable {
         case equivalent
         /// The variants are not worse than the baselines by more than the margin.
         case noWorse = "no_worse"
+        /// Neither a difference nor equivalence was shown for the variants and baselines that differ in one factor.
+        case undecided
 
         // Facts, which need no test.
         case identical, control, format, weights
@@ -43,6 +45,9 @@ package struct Claim: Sendable, Codable, Hashable {
     package var samples: Int?
     /// If the claim needs several tests, the closest one.
     package var test: Test?
+    /// If it is undecided: the largest difference that is not ruled out, unscaled, and about how many samples would decide.
+    package var bound: Double?
+    package var samplesNeeded: Int?
     /// A fact in words.
     package var text: String?
     /// The number of the finding that states it, from 1; nil if only a mark does.

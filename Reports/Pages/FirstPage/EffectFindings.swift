@@ -7,14 +7,8 @@ struct EffectFindings {
 
     init(_ suite: PageSuite) {
         self.suite = suite
-        let design = suite.design
-        guard design.variants.count > 1 else { return }
-        var factors = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
-        // Factors say nothing about a variant that differs from every other in several of them.
-        if !design.covers(design.variants.map(\.id)), !factors.contains(where: { $0.kind == .model }) {
-            factors.append(.systems)
-        }
-
+        guard suite.design.variants.count > 1 else { return }
+        let factors = suite.testedFactors
         let interactions = suite.interactionFindings
         var idle: [Factor] = []
         for factor in factors {

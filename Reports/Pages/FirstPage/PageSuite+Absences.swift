@@ -32,14 +32,17 @@ extension PageSuite {
         return finding
     }
 
+    private func canPairAllLevels(of factor: Factor) -> Bool {
+        (factor == .systems ? design.variants.count : factor.levels.count) <= Self.mostPairedLevels
+    }
+
     /// Equivalence is not transitive, so it takes every pair of levels.
     private func absence(of factor: Factor) -> Absence? {
         let some = pairs(along: factor).filter { !isIdentical($0) }
         guard !some.isEmpty else { return nil }
         let isTested = metrics.contains { metric in some.contains { test($0, metric)?.isTested == true } }
         var absence = Absence(factor: factor, equivalences: [:], isTested: isTested)
-        guard (factor == .systems ? design.variants.count : factor.levels.count) <= Self.mostPairedLevels
-        else { return absence }
+        guard canPairAllLevels(of: factor) else { return absence }
 
         let all = pairs(along: factor, isComplete: true)
         let covered = VariantContrast(variants: all.flatMap(\.variants), baselines: all.flatMap(\.baselines))
@@ -56,14 +59,7 @@ extension PageSuite {
         var findings = equivalent.grouped { Set($0.equivalences.keys) }.map(equivalence)
 
         let open = all.filter { $0.isTested && !isMostOfTheMetrics($0.equivalences.count) }.map(\.factor)
-        if !open.isEmpty {
-            let subject = Phrase.list(open.map(name(of:)), last: "or")
-            findings.append(
-                Finding(
-                    kind: .undecided, title: "Not enough data",
-                    text: "to tell whether \(subject) makes a difference on average.",
-                    remark: largestGap(along: open) ?? ""))
-        }
+        if !open.isEmpty { findings.append(undecided(along: open)) }
 
         let untested = all.filter { !$0.isTested }.map(\.factor)
         if !untested.isEmpty, let metric = metrics.first(where: { $0.direction != .neither }) ?? metrics.first
@@ -72,9 +68,53 @@ extension PageSuite {
             findings.append(
                 Finding(
                     kind: .undecided, title: "No difference was tested\(scope):",
-                    text: reasonForNoTest(in: metric) + ".", remark: largestGap(along: untested) ?? ""))
+                    text: reasonForNoTest(in: metric) + ".", remark: clearestGap(along: untested) ?? ""))
         }
         return findings
+    }
+
+    /// One for each metric in which some comparison along these factors is undecided.
+    func openQuestions(along factors: [Factor]) -> [OpenQuestion] {
+        let all = factors.flatMap { pairs(along: $0, isComplete: canPairAllLevels(of: $0)) }
+        let compared = all.filter { !isIdentical($0) }
+        // The pairs that were left out may differ by more than these.
+        let omitted: [Assessment?] = factors.allSatisfy(canPairAllLevels) ? [] : [nil]
+        let ofMeans = context.videoMetrics
+        return metrics.compactMap { metric in
+            OpenQuestion(
+                compared.map { test($0, metric) } + omitted, in: metric, isOfMeans: ofMeans.contains(metric))
+        }
+    }
+
+    private func undecided(along factors: [Factor]) -> Finding {
+        let questions = openQuestions(along: factors)
+        let quoted = questions.prefix(2)
+        var sentences = [
+            "to tell whether \(Phrase.list(factors.map(name(of:)), last: "or")) makes a difference on average."
+        ]
+        let bounds = quoted.compactMap { question in
+            question.boundText.map { "\($0) in \(name(question.metric))" }
+        }
+        if !bounds.isEmpty { sentences.append("Differences above \(Phrase.list(bounds)) are ruled out.") }
+
+        let estimated = questions.filter { $0.samplesNeeded != nil }
+        if let most = estimated.compactMap(\.samplesNeeded).max() {
+            let others = questions.count - estimated.count
+            let scope = others == 0 ? "" : " \(names(estimated.map(\.metric)))"
+            sentences.append("About \(most) samples would decide\(scope), or fewer if differences are large.")
+        }
+
+        let all = factors.flatMap { pairs(along: $0) }
+        let claims = questions.map { question in
+            Claim(
+                kind: .undecided, metrics: [question.metric.id], variants: all.flatMap(\.variants).uniqued(),
+                baselines: all.flatMap(\.baselines).uniqued(), samples: question.samples,
+                bound: question.bound,
+                samplesNeeded: question.samplesNeeded)
+        }
+        return Finding(
+            kind: .undecided, title: "Not enough data", text: sentences.joined(separator: " "),
+            remark: clearestGap(along: factors) ?? "", claims: claims)
     }
 
     private func isMostOfTheMetrics(_ count: Int) -> Bool { 2 * count > metrics.count }
@@ -107,32 +147,41 @@ extension PageSuite {
             title:
                 "\(factors[0].kind == .model ? subject.withCapital : subject) \(verb) no practical difference to \(names(common))",
             text: "(within \(margin(of: common)) on average\(samples))." + rest + scope,
-            remark: isBroad ? largestGap(along: factors) ?? "" : "", claims: claims)
+            remark: isBroad ? clearestGap(along: factors) ?? "" : "", claims: claims)
     }
 
-    /// Where to look first among the differences without a verdict; nil if none exceeds the metric's margin.
-    private func largestGap(along factors: [Factor]) -> String? {
-        var text: String?
-        var largest = 1.0
+    /// Where to look first among the differences without a verdict; nil if all are small.
+    ///
+    /// Gaps are compared by their t value. By their size, the noisiest metric would nearly always have the largest.
+    private func clearestGap(along factors: [Factor]) -> String? {
+        struct Gap {
+            var factor: Factor
+            var pair: VariantContrast
+            var metric: MetricInfo
+            var test: Assessment
+        }
         let quotable = metrics.filter { !context.report.isNoise($0) }
+        var gaps: [Gap] = []
         for factor in factors {
             for pair in pairs(along: factor) where shows(pair) {
                 for metric in quotable {
-                    guard let test = test(pair, metric), test.verdict == .notEnoughData,
-                        metric.size(of: test) > largest
-                    else { continue }
-                    largest = metric.size(of: test)
-                    let ends = (pair.baselines + pair.variants).map { name(of: $0, along: factor) }
-                    let cause =
-                        factor.kind == .component ? "without \(factor.name)" : "from \(ends[0]) to \(ends[1])"
-                    let outlier =
-                        test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
-                    text =
-                        "Largest gap, possibly chance: \(name(metric)) \(values(pair, metric)) \(cause)"
-                        + "\(context(of: pair.baselines[0], besides: factor))\(outlier)."
+                    guard let test = test(pair, metric), test.verdict == .notEnoughData else { continue }
+                    gaps.append(Gap(factor: factor, pair: pair, metric: metric, test: test))
                 }
             }
         }
-        return text
+        func rank(_ gap: Gap) -> [Double] { [gap.test.clarity, gap.metric.size(of: gap.test)] }
+        // Half the margin is where equivalence becomes unlikely.
+        guard let gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }),
+            gap.metric.size(of: gap.test) > 0.5
+        else { return nil }
+
+        let ends = (gap.pair.baselines + gap.pair.variants).map { name(of: $0, along: gap.factor) }
+        let cause =
+            gap.factor.kind == .component ? "without \(gap.factor.name)" : "from \(ends[0]) to \(ends[1])"
+        let outlier =
+            gap.test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
+        return "Clearest gap, possibly chance: \(name(gap.metric)) \(values(gap.pair, gap.metric)) \(cause)"
+            + "\(context(of: gap.pair.baselines[0], besides: gap.factor))\(outlier)."
     }
 }

@@ -11,6 +11,14 @@ extension PageSuite {
     static let mostPairedLevels = 45
     private static let fewLevels = 8
 
+    /// Those that findings are about.
+    var testedFactors: [Factor] {
+        let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
+        // Factors say nothing about a variant that differs from every other in several of them.
+        let isCovered = design.covers(design.variants.map(\.id)) || planned.contains { $0.kind == .model }
+        return isCovered ? planned : planned + [.systems]
+    }
+
     func level(of id: String, in factor: Factor) -> String? {
         factor == .systems ? id : design.level(of: id, in: factor)
     }

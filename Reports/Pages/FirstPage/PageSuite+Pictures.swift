@@ -48,19 +48,24 @@ extension PageSuite {
         return IntervalChart(
             title: isRemoval
                 ? "Effect of removing each component" : "Difference from \(labels[changes[0].baseline])",
-            subtitle:
-                "\(context.report.confidence) intervals; coloured if better or worse; each row has its own scale"
+            subtitle: "intervals that hold together at 95 %; shaded: the margin; each row has its own scale"
                 + label,
-            rows: rows.map(\.titleWithArrow), panels: changes.map(title),
-            points: rows.map { metric in
-                changes.map { change in
-                    context.testWithInterval(change.contrast, metric).map {
-                        IntervalChart.Point(
-                            metric: metric, value: $0.difference, interval: $0.isTested ? $0.interval : nil,
-                            text: NumberFormat.signed($0.difference, of: metric), verdict: $0.verdict)
-                    }
-                }
-            }, showsDifferences: true)
+            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right: higher)" },
+            panels: changes.map(title),
+            points: rows.map { metric in changes.map { test($0, metric).map { point(of: $0, in: metric) } } },
+            showsDifferences: true)
+    }
+
+    private func point(of test: Assessment, in metric: MetricInfo) -> IntervalChart.Point {
+        var point = IntervalChart.Point(
+            metric: metric, value: test.difference, text: NumberFormat.signed(test.difference, of: metric),
+            verdict: test.verdict)
+        // A distribution metric is tested on another scale, so its own interval could contradict its mark.
+        if test.isTested, context.videoMetrics.contains(metric) {
+            point.interval = test.intervalOfVerdict
+            point.margin = test.margin
+        }
+        return point
     }
 
     private func meansChart(_ featured: [MetricInfo], _ label: String) -> IntervalChart? {
@@ -78,6 +83,26 @@ extension PageSuite {
                     }
                 }
             }, showsDifferences: false)
+    }
+}
+
+extension Assessment {
+    /// The corrected interval, which contains zero unless the difference is significant.
+    ///
+    /// The permutation test decides that. The interval only approximates the test, so near zero its end follows the test.
+    package var intervalOfVerdict: Interval? {
+        guard let interval = correctedInterval else { return nil }
+        var lower = interval.lower
+        var upper = interval.upper
+        if verdict == .notEnoughData {
+            lower = min(lower, 0)
+            upper = max(upper, 0)
+        } else if verdict.isDifference, difference > 0 {
+            lower = max(lower, 0)
+        } else if verdict.isDifference {
+            upper = min(upper, 0)
+        }
+        return Interval(lower: lower, upper: upper, level: interval.level)
     }
 }
 

@@ -44,7 +44,9 @@ struct DetailsPage {
             blocks(SummarySection.self, TotalsSection.self, SubjectSection.self) + settings.paragraph
             + blocks(WorstCaseSection.self) + people + blocks(SampleSection.self)
         let results = (isDriftMain ? drift.blocks : []) + published.blocks
-        let problems = blocks(MissingSection.self, FailureSection.self) + folded(ComparisonSection.self)
+        let problems =
+            blocks(MissingSection.self, FailureSection.self)
+            + folded(ComparisonSection.self, UndecidedSection.self)
         var details = Self.folded(means(after: overview + factors + results + problems))
         details += folded(DistributionSection.self, CategorySection.self)
         if !isDriftMain { details += Self.folded(drift.blocks) }

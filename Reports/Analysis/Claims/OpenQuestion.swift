@@ -1,0 +1,72 @@
+import Foundation
+import Statistics
+
+/// What the comparisons of one metric have shown although some are undecided, and what would decide them.
+struct OpenQuestion {
+    let metric: MetricInfo
+    /// Unscaled. No comparison has a larger difference in either direction; nil if some have no interval.
+    private(set) var bound: Double?
+    /// The fewest samples behind an undecided comparison.
+    let samples: Int?
+    /// nil if it cannot be estimated, or if no test set could be that large.
+    private(set) var samplesNeeded: Int?
+
+    /// - Parameters:
+    ///   - tests: nil for a comparison that was not made.
+    ///   - isOfMeans: false for a distribution metric, whose value and margin change with the number of samples.
+    /// - Returns: nil if none is undecided.
+    init?(_ tests: [Assessment?], in metric: MetricInfo, isOfMeans: Bool) {
+        let tested = tests.compactMap(\.self).filter(\.isTested)
+        let undecided = tested.filter { $0.verdict == .notEnoughData }
+        guard !undecided.isEmpty else { return nil }
+        self.metric = metric
+        samples = undecided.compactMap(\.samples).min()
+
+        let intervals = tested.compactMap(\.correctedInterval)
+        if intervals.count == tests.count {
+            bound = intervals.map { max(-$0.lower, $0.upper) }.max()
+        }
+        let estimates = undecided.compactMap(\.samplesForAnyVerdict)
+        if isOfMeans, estimates.count == undecided.count { samplesNeeded = estimates.max() }
+    }
+
+    /// In the units of the tables. Rounding down would rule out more than the interval does.
+    var boundText: String? {
+        guard let bound, bound > 0 else { return nil }
+        let shown = bound * metric.scale
+        return NumberFormat.fixed(shown.roundedUpToTwoDigits, decimals: 1 - Int(log10(shown).rounded(.down)))
+    }
+}
+
+extension Assessment {
+    /// The interval that holds together with all others of the report.
+    var correctedInterval: Interval? { method == .confidenceSequence ? interval : jointInterval }
+
+    /// The difference in multiples of half its corrected interval. It is significant from about 1 on.
+    var clarity: Double {
+        guard let interval = correctedInterval, interval.upper > interval.lower else { return 0 }
+        return abs(difference) / ((interval.upper - interval.lower) / 2)
+    }
+
+    /// The number of samples at which the interval is as wide as the margin. It then excludes zero or lies within ±margin, so
+    /// there is a verdict whatever the true difference is. nil for a sequential test.
+    fileprivate var samplesForAnyVerdict: Int? {
+        guard let interval = jointInterval, let samples, samples > 1, margin > 0 else { return nil }
+        // Besides shrinking with 1/√N, the interval loses the allowance of Student's t for few samples.
+        let tail = (1 - interval.level) / 2
+        let allowance =
+            StudentT.quantile(tail: tail, degreesOfFreedom: Double(samples - 1))
+            / StudentT.quantile(tail: tail, degreesOfFreedom: 1000)
+        let ratio = (interval.upper - interval.lower) / allowance / margin
+        let needed = max(Double(samples) * ratio * ratio, 1.5 * Double(samples))
+        return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
+    }
+}
+
+extension Double {
+    /// For a positive number.
+    fileprivate var roundedUpToTwoDigits: Double {
+        let step = pow(10, log10(self).rounded(.down) - 1)
+        return (self / step).rounded(.up) * step
+    }
+}

@@ -1,0 +1,87 @@
+import Reports
+import Statistics
+import TestSupport
+import Testing
+
+@Suite struct UndecidedTests {
+    private static let metrics = ["subject_consistency", "temporal_flickering"]
+    private static let margin = 0.4
+
+    private func content(samples: Int, difference: Double, seed: Int) -> ReportContent {
+        PlantedScores.content(metrics: Self.metrics, samples: samples, noise: 0.7, seed: seed) {
+            system, _, _ in
+            system.id == "new" ? difference : 0
+        }
+    }
+
+    /// Half the margin is the hardest difference to decide. A quarter of the estimate makes the interval as wide as ±margin.
+    @Test(.slow, arguments: [0, margin / 2]) func theEstimatedSamplesDecide(difference: Double) throws {
+        func undecidedMarks(samples: Int, seed: Int) throws -> Int {
+            let page = try PlantedScores.page(content(samples: samples, difference: difference, seed: seed))
+            return Self.metrics.indices.count { page.marks(inRow: $0)[1] == .undecided }
+        }
+        var pilots = 0
+        var missedBounds = 0
+        var undecided = 0
+        var undecidedWithAQuarter = 0
+        for seed in 0..<60 {
+            let pilot = try PlantedScores.page(content(samples: 16, difference: difference, seed: seed))
+            let claims = pilot.claims.filter { $0.kind == .undecided }
+            guard let needed = claims.compactMap(\.samplesNeeded).max() else { continue }
+            pilots += 1
+            if try claims.contains(where: { try 100 * #require($0.bound) < difference }) { missedBounds += 1 }
+            undecided += try undecidedMarks(samples: needed, seed: 1000 + seed)
+            undecidedWithAQuarter += try undecidedMarks(samples: needed / 4, seed: 1000 + seed)
+        }
+        print("SIM", difference, pilots, missedBounds, undecided, undecidedWithAQuarter)
+        let marks = pilots * Self.metrics.count
+        #expect(pilots >= 30)
+        #expect(missedBounds <= 2)
+        #expect(10 * undecided <= marks)
+        #expect(3 * undecidedWithAQuarter >= marks)
+    }
+
+    @Test func thePageAndTheDetailsGiveTheLimitsAndTheEstimate() throws {
+        let report = try PlantedScores.report(content(samples: 16, difference: 0, seed: 1))
+        let finding = try #require(FirstPage(report).findings.first { $0.kind == .undecided })
+        let rows = try #require(report.table(titled: "What is ruled out")).cellTexts
+        #expect(rows.count == 2)
+        for (row, claim) in zip(rows, finding.claims) {
+            let printed = try #require(Double(row[2]))
+            #expect((0..<0.1).contains(try printed - 100 * #require(claim.bound)))
+            #expect(Int(row[4]) == claim.samplesNeeded)
+            #expect(finding.plain.contains("\(row[2]) in "))
+        }
+    }
+
+    @Test func aNoisyMetricDoesNotAlwaysHaveTheClearestGap() throws {
+        let content = PlantedScores.content(
+            metrics: ["clipsim", "subject_consistency"], samples: 16, noise: 0
+        ) {
+            system, metric, sample in
+            let sign: Double = sample.isMultiple(of: 2) ? 1 : -1
+            guard system.id == "new" else { return 0 }
+            return metric == "clipsim" ? 2 + 15 * sign : 0.4 + sign
+        }
+        #expect(try PlantedScores.page(content).findings[0].plain.contains("chance: SUBJECT_CONSISTENCY"))
+    }
+
+    /// Differences near the limit of significance, where uncorrected intervals exclude zero.
+    @Test func theChartsIntervalsAgreeWithTheMarks() throws {
+        var verdicts: Set<Verdict> = []
+        for seed in 0..<30 {
+            let content = content(
+                samples: 16 + 32 * (seed % 2), difference: 0.1 * Double(seed % 5), seed: seed)
+            let evidence = try #require(try PlantedScores.report(content).ranking?.evidence)
+            let test = try #require(evidence.test(of: "new", against: "old", in: content.metrics[0]))
+            let interval = try #require(test.intervalOfVerdict)
+            verdicts.insert(test.verdict)
+            switch test.verdict {
+            case .equivalent: #expect(max(-interval.lower, interval.upper) <= test.margin)
+            case .notEnoughData: #expect((interval.lower...interval.upper).contains(0))
+            default: #expect(interval.lower * interval.upper >= 0)
+            }
+        }
+        #expect(verdicts.isSuperset(of: [.better, .equivalent, .notEnoughData]))
+    }
+}
