@@ -31,6 +31,8 @@ final class ReportContext {
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
     var design: Design { report.design }
+    /// Ids of the systems that share samples; empty unless there are several such blocks.
+    var sampleBlocks: [[String]] { report.ranking?.systems.blocks ?? [] }
     var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
     init(_ report: Report) {
@@ -118,7 +120,7 @@ extension ReportContext {
     func lacksVideos(_ system: System, _ metric: MetricInfo, category: String? = nil) -> Bool {
         guard let group = group(system, metric, category) else { return false }
         if let most = columnFacts[metric.id]?.mostVideos { return group.summary.count < most }
-        return category == nil && comparesCommonSamples(system)
+        return category == nil && (comparesCommonSamples(system) || !sampleBlocks.isEmpty)
             ? group.summary.count < videoCounts[system.id] ?? 0 : !group.isComplete
     }
 
@@ -292,6 +294,7 @@ extension ReportContext {
     ///   - explainsScope: whether it says which samples the numbers of systems are about that lack some.
     func rankingNote(_ rows: [System]? = nil, explainsScope: Bool = false) -> [Span] {
         guard let ranking = report.ranking?.systems else { return [] }
+        guard sampleBlocks.isEmpty else { return [.text(Self.blockRule)] }
         let shown = Set((rows ?? content.systems).map(\.id))
         let apart = ranking.apart.filter { shown.contains($0.system) }
         guard shown.count > 1, !apart.isEmpty else { return [] }
@@ -306,6 +309,8 @@ extension ReportContext {
             : ""
         return [.text(start + listed + "." + rule + scope)]
     }
+
+    static let blockRule = "Not ranked: only models that share samples are compared."
 
     static let rankingRule =
         "Only models with the same test set, protocol and kind of weights are ranked."

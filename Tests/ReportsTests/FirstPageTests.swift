@@ -46,7 +46,11 @@ import Testing
                 "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
             ])
         let table = page.tables[0]
-        #expect(table[0] == ["Metric", "Full model", "− FrameInit", "− T.Cond", "− S.Cond"])
+        #expect(
+            table[0] == [
+                "Metric", "Model", "w/o FrameInit", "w/o FrameInit & T.Cond.",
+                "w/o FrameInit, T.Cond. & S.Cond.",
+            ])
         #expect(table[1] == ["FrameInit, T.Cond, S.Cond", "✓ ✓ ✓", "✗ ✓ ✓", "✗ ✗ ✓", "✗ ✗ ✗"])
         #expect(table[2].dropFirst(2).map(\.last) == ["=", "=", "▼"])
         #expect(table[3][0] == "FID ↓ ° (mostly noise)")

@@ -23,6 +23,9 @@ public struct RankedSystems: Sendable, Codable, Equatable {
     public var apart: [Apart]
     /// Ids of the systems whose videos are used for correlations.
     public var pooled: [String]
+    /// Ids of the systems that share samples, if several such blocks have no sample in common. Systems are then compared within
+    /// their block, and none is ranked.
+    package private(set) var blocks: [[String]]?
 
     public init(_ content: ReportContent) {
         // Where several groups are as large, the systems that belong to all of them; never a single one.
@@ -35,16 +38,37 @@ public struct RankedSystems: Sendable, Codable, Equatable {
         let withSets = Set(content.setValues.map(\.system))
         let counted = alike.filter { scored[$0] != nil || !withSets.contains($0) }
         let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
-        let short = content.stopping == nil ? Shortage.all(samples) : [:]
-        let ranked = alike.filter { short[$0] == nil }
+        let blocks = Self.blocks(of: counted, samples)
+        let hasBlocks = blocks.count { $0.count > 1 } > 1
+        self.blocks = hasBlocks ? blocks : nil
+        let short = content.stopping == nil && !hasBlocks ? Shortage.all(samples) : [:]
+        let ranked = hasBlocks ? [] : alike.filter { short[$0] == nil }
         let example = content.systems.first { $0.id == ranked.first }
         self.ranked = ranked
         pooled = Self.largestGroups(content.systems).first ?? []
         let rankedIDs = Set(ranked)
-        apart = content.systems.filter { !rankedIDs.contains($0.id) }.map {
-            Apart(
-                system: $0.id, reason: short[$0.id]?.text ?? Self.reason(toExclude: $0, from: example),
-                isShort: short[$0.id] != nil)
+        let inBlocks = Set(hasBlocks ? counted : [])
+        apart = content.systems.filter { !rankedIDs.contains($0.id) }.map { system in
+            let reason =
+                inBlocks.contains(system.id)
+                ? "other samples than some models"
+                : short[system.id]?.text ?? Self.reason(toExclude: system, from: example)
+            return Apart(system: system.id, reason: reason, isShort: short[system.id] != nil)
+        }
+    }
+
+    /// Divides systems into the groups that are connected by shared samples, in the order of their first rows.
+    private static func blocks(of systems: [String], _ samples: [String: Set<String>]) -> [[String]] {
+        var blockSamples: [Set<String>] = []
+        for system in systems {
+            let own = samples[system] ?? []
+            let touched = blockSamples.filter { !$0.isDisjoint(with: own) }
+            blockSamples.removeAll { !$0.isDisjoint(with: own) }
+            blockSamples.append(touched.reduce(own) { $0.union($1) })
+        }
+        let scored = systems.filter { samples[$0]?.isEmpty == false }
+        return scored.grouped { system in
+            blockSamples.firstIndex { !$0.isDisjoint(with: samples[system] ?? []) }
         }
     }
 

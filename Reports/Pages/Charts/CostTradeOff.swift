@@ -58,6 +58,12 @@ struct CostTradeOff {
         cheapest = entries.first { $0.cost < baseline.cost && canReplaceBaseline($0.system, parts) }
     }
 
+    /// False if a model has no cost, as finished videos have none.
+    var hasEveryModel: Bool {
+        let models = Set(entries.map { report.design.variant($0.system.id)?.model })
+        return report.design.variants.allSatisfy { models.contains($0.model) }
+    }
+
     func isClearlyCheaper(_ entry: Entry) -> Bool { measure.isCheaper(entry.cost, than: baseline.cost) }
 
     /// That the cheapest variant is no worse, in each metric.

@@ -32,6 +32,7 @@ private struct Slice {
 }
 
 /// One metric over the levels of an ordered factor, with confidence intervals: a line for each combination of the others.
+/// A model without the factor is a horizontal line.
 struct FactorCurve {
     private struct Point {
         var level: String
@@ -45,10 +46,17 @@ struct FactorCurve {
         var points: [Point]
     }
 
+    /// A variant to which the factor does not apply.
+    private struct Constant {
+        var title: String
+        var value: Double
+    }
+
     private let metric: MetricInfo
     private let factor: Factor
     private let subtitle: String
     private let lines: [Line]
+    private let constants: [Constant]
 
     /// Returns nil if no line has two points.
     ///
@@ -56,7 +64,8 @@ struct FactorCurve {
     init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, label: String) {
         self.metric = metric
         self.factor = factor
-        let all = Slice.all(along: [factor], in: report.design).map { slice in
+        let slices = Slice.all(along: [factor], in: report.design)
+        let all = slices.map { slice in
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
             let points = factor.levels.compactMap { level -> Point? in
                 guard let id = ids[level.name],
@@ -66,13 +75,28 @@ struct FactorCurve {
                     level: level.name, position: level.number ?? 0, value: group.summary.mean * metric.scale,
                     interval: group.interval.map { $0.lower * metric.scale...$0.upper * metric.scale })
             }
-            return Line(title: slice.title, points: points)
-        }.filter { $0.points.count > 1 }
-        guard !all.isEmpty else { return nil }
-        lines = Array(all.prefix(ChartStyle.light.count))
-        let omitted = all.count > lines.count ? "; the first \(lines.count) of \(all.count) lines" : ""
-        subtitle = "with \(report.confidence) confidence intervals" + omitted + label
+            return Line(title: slices.count > 1 ? slice.title : slice.variants[0].model, points: points)
+        }.filter { !$0.points.isEmpty }
+        guard all.contains(where: { $0.points.count > 1 }) else { return nil }
+        let others = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap { variant in
+            report.aggregates.group(system: variant.id, metric: metric.id).map {
+                Constant(title: report.content.title(of: variant.id), value: $0.summary.mean * metric.scale)
+            }
+        }
+
+        // Each line needs a colour. Neither kind may take them all.
+        let colours = ChartStyle.light.count
+        let curves = all.filter { $0.points.count > 1 } + all.filter { $0.points.count == 1 }
+        lines = Array(curves.prefix(colours - min(others.count, colours / 2)))
+        constants = Array(others.prefix(colours - lines.count))
+        let shown = lines.count + constants.count
+        let total = all.count + others.count
+        let omitted = total > shown ? "; \(shown) of \(total) lines" : ""
+        let dashed = constants.isEmpty ? "" : "; dashed: without this setting"
+        subtitle = "with \(report.confidence) confidence intervals" + dashed + omitted + label
     }
+
+    private var hasLegend: Bool { lines.count + constants.count > 1 }
 
     private var title: String { "\(metric.title) by \(factor.name)" }
 
@@ -81,18 +105,21 @@ struct FactorCurve {
             let values = line.points.map {
                 "\(NumberFormat.fixed($0.value, decimals: metric.decimals)) at \($0.level)"
             }
-            return (line.title.isEmpty ? "" : "\(line.title): ") + SettingsSummary.list(values)
+            return (hasLegend ? "\(line.title): " : "") + SettingsSummary.list(values)
         }
-        return "\(title): \(texts.joined(separator: "; "))."
+        let others = constants.map {
+            "\($0.title): \(NumberFormat.fixed($0.value, decimals: metric.decimals))"
+        }
+        return "\(title): \((texts + others).joined(separator: "; "))."
     }
 
     var svg: String {
-        var plot = LinePlot(
-            title, subtitle, description, lines.count > 1 ? [Legend(lines.map(\.title), .point)] : [])
+        let legend = Legend(lines.map(\.title) + constants.map(\.title), .point)
+        var plot = LinePlot(title, subtitle, description, hasLegend ? [legend] : [])
         let points = lines.flatMap(\.points)
         let ends = points.compactMap(\.interval).flatMap { [$0.lowerBound, $0.upperBound] }
         let vertical = plot.drawVerticalAxis(
-            metric.titleWithUnit, covering: points.map(\.value) + ends)
+            metric.titleWithUnit, covering: points.map(\.value) + ends + constants.map(\.value))
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
         func x(_ point: Point) -> Double {
@@ -107,6 +134,12 @@ struct FactorCurve {
             if hasRoom { labelEnd = x(point) + half }
         }
         plot.drawHorizontalTitle(factor.kind == .checkpoint ? factor.name.withCapital : factor.name)
+        for (index, constant) in zip(lines.count..., constants) {
+            let y = vertical.position(constant.value)
+            plot.canvas.path(
+                [(LinePlot.left, y), (LinePlot.right, y)], style: "line d1 " + ChartStyle.stroke(index))
+            plot.canvas.marker(index, x: LinePlot.right, y: y, radius: 4, style: ChartStyle.series(index))
+        }
         for (index, line) in lines.enumerated() {
             // Lines are shifted a little, so that their intervals do not cover each other.
             let shift = 6 * (Double(index) - Double(lines.count - 1) / 2)

@@ -24,6 +24,9 @@ struct CategoryResults {
         /// By category, after the correction; missing for those that were not tested.
         var pValues: [String: Double] = [:]
 
+        /// Whether the change is an improvement on average, or a rise in a metric without a better direction.
+        var isGain: Bool { change != nil && metric.sign * (mean(in: nil) ?? 0) > 0 }
+
         func mean(in category: String?) -> Double? {
             Summary(samples.filter { category == nil || $0.category == category }.map(\.value))?.mean
         }
@@ -35,7 +38,9 @@ struct CategoryResults {
     /// With fewer samples, a category cannot be told from the rest.
     private static let fewestSamples = 3
     private static let mostRows = 8
-    private static let mostColumns = 4
+    private static let mostColumns = 6
+    /// Further columns only go to further models.
+    private static let usualChanges = 4
     private static let mark = "◆"
 
     init(_ suite: PageSuite) {
@@ -217,22 +222,25 @@ struct CategoryResults {
 extension CategoryResults {
     private var isOfOneModel: Bool { suite.variants.count == 1 }
 
-    /// The leading column and those of its kind, in the order of the main table.
+    /// The leading column, those of its kind and one for each other model, in the order of the main table.
     private func shownColumns(beside leading: Column) -> [Column] {
-        let alike = columns.indices.filter { index in
-            let column = columns[index]
-            return isOfOneModel
-                || column.metric == leading.metric
-                    && (column.change?.step == nil) == (leading.change?.step == nil)
+        // A row has one N, so all columns need the same samples.
+        let alike = columns.filter {
+            isOfOneModel || $0.metric == leading.metric && suite.haveSameBlock($0.system, leading.system)
         }
-        func priority(_ column: Column) -> Double {
-            let isLeading =
-                column.metric == leading.metric && column.change == leading.change
-                && column.system == leading.system
-            return isLeading ? .infinity : overallSize(column)
+        guard let first = leading.change else {
+            let others = alike.filter { $0.metric != leading.metric || $0.system != leading.system }
+            let omitted = others.dropFirst(Self.mostColumns - 1)
+            return alike.filter { column in
+                !omitted.contains { $0.metric == column.metric && $0.system == column.system }
+            }
         }
-        let chosen = alike.sorted { priority(columns[$0]) > priority(columns[$1]) }
-        return chosen.prefix(Self.mostColumns + (isOfOneModel ? 2 : 0)).sorted().map { columns[$0] }
+        let ofItsKind = alike.filter { ($0.change?.step == nil) == (first.step == nil) }
+        let preferred = [first] + ofItsKind.sorted { overallSize($0) > overallSize($1) }.compactMap(\.change)
+        let chosen = suite.selection(
+            of: alike.compactMap(\.change), preferring: preferred, room: Self.usualChanges)
+        let fitting = ([first] + chosen).uniqued().prefix(Self.mostColumns)
+        return alike.filter { $0.change.map(fitting.contains) == true }
     }
 
     /// Empty without categories, or without scores of single videos.
@@ -251,7 +259,8 @@ extension CategoryResults {
         let ends = leading.distinct.prefix(2) + ordered.suffix(Self.mostRows / 3) + ordered
         let rows = ordered.filter(Set(ends.uniqued().prefix(Self.mostRows)).contains)
         let shown = shownColumns(beside: leading)
-        let baselines = shown.compactMap(\.change?.baseline)
+        let changes = shown.compactMap(\.change)
+        let baselines = changes.map(\.baseline)
         let base =
             (suite.reference == .previous
             ? suite.variants.first : Set(baselines).count == 1 ? baselines[0] : nil)
@@ -274,7 +283,8 @@ extension CategoryResults {
         ]
         let table = Table(
             Table.Names("main-categories"), title: [],
-            columns: Table.texts("Category") + Table.numbers(["N"] + all.map(title)),
+            columns: Table.texts("Category")
+                + Table.numbers(["N"] + all.map { title(of: $0, beside: changes) }),
             rows: rows.map(row) + [row(nil)],
             groupStarts: [rows.count],
             note: [
@@ -287,30 +297,28 @@ extension CategoryResults {
         return [.paragraph([.text("\(subject(leading, base: base)) \(conclusion)")]), .table(table)]
     }
 
-    private func title(of column: Column) -> String {
+    private func title(of column: Column, beside changes: [PageSuite.Change]) -> String {
         if isOfOneModel { return column.metric.shortTitle + column.metric.direction.arrow }
-        return column.change.map(suite.title) ?? suite.labels[column.system]
+        return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.system]
     }
 
     private func subject(_ leading: Column, base: Column?) -> String {
         let name = suite.name(leading.metric).withCapital
-        guard let change = leading.change else {
+        guard leading.change != nil else {
             return isOfOneModel ? "Means by category." : "\(name) by category."
         }
-        guard let base else { return "Change in \(suite.name(leading.metric)) with each removal." }
+        guard let base else { return "Differences in \(suite.name(leading.metric))." }
         let others =
-            change.step?.component == nil ? "how far the others are from it" : "its change with each removal"
-        let owner = suite.labels[base.system] == "Full model" ? "the full model" : suite.labels[base.system]
-        return "\(name) of \(owner), and \(others)."
+            suite.reference == .previous ? "its change with each removal" : "how far the others are from it"
+        return "\(name) of \(suite.labels[base.system]), and \(others)."
     }
 
     private func conclusion(_ leading: Column, ordered: [String]) -> String {
-        let isGain = leading.change != nil && leading.metric.sign * (leading.mean(in: nil) ?? 0) > 0
-        let category = isGain ? ordered[ordered.count - 1] : ordered[0]
+        let category = leading.isGain ? ordered[ordered.count - 1] : ordered[0]
         let extreme =
-            leading.change.map { "The largest \(isGain ? "gain" : "loss") of “\(suite.title(of: $0))” is in" }
-            ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest") in"
-        let start = "\(extreme) \(Phrase.abridged(category))"
+            suite.largestChange(in: leading)
+            ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
+        let start = "\(extreme) in the category \(Phrase.abridged(category))"
         if leading.distinct.contains(category) {
             return "\(start), which differs significantly from the other categories."
         }
@@ -320,5 +328,21 @@ extension CategoryResults {
         return leading.pValues.isEmpty
             ? "\(start), but this may be noise: the categories could not be tested."
             : "\(start), but this may be noise: no category differs significantly from the others."
+    }
+}
+
+extension PageSuite {
+    /// `Removing S.Cond hurts most`, to be followed by a place; nil for a column of scores.
+    func largestChange(in column: CategoryResults.Column) -> String? {
+        guard let change = column.change else { return nil }
+        let isQuality = column.metric.measuresQuality
+        guard let component = change.step?.component else {
+            let side = isQuality ? (gain: "ahead of", loss: "behind") : (gain: "above", loss: "below")
+            return
+                "\(labels[change.variant]) is furthest \(column.isGain ? side.gain : side.loss) \(labels[change.baseline])"
+        }
+        let verb =
+            isQuality ? (gain: "helps", loss: "hurts") : (gain: "raises the value", loss: "lowers the value")
+        return "Removing \(component) \(column.isGain ? verb.gain : verb.loss) most"
     }
 }

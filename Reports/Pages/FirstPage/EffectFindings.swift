@@ -9,7 +9,7 @@ struct EffectFindings {
         self.suite = suite
         guard suite.design.variants.count > 1 else { return }
         let factors = suite.testedFactors
-        let interactions = suite.interactionFindings
+        let interactions = suite.isBlock ? [] : suite.interactionFindings
         var idle: [Factor] = []
         for factor in factors {
             let effects = factor.kind == .component ? removal(of: factor) : winners(along: factor)
@@ -184,7 +184,7 @@ extension EffectFindings {
     }
 
     private func standing(in metric: MetricInfo, along factor: Factor) -> Standing? {
-        let order = suite.context.bestFirst(in: metric).filter { suite.level(of: $0, in: factor) != nil }
+        let order = suite.bestFirst(in: metric).filter { suite.level(of: $0, in: factor) != nil }
         if let winner = order.first {
             // Another model competes with its best variant.
             let rivals = order.filter(Set(suite.rivals(of: winner, along: factor)).contains).uniqued {

@@ -198,7 +198,7 @@ extension Finding {
 extension PageSuite {
     /// Everything that this suite offers, except for its categories.
     var findings: [Finding] {
-        var effects = EffectFindings(self).findings
+        var effects = comparableParts.flatMap { EffectFindings($0).findings }
         for index in effects.indices { effects[index].claims += caveats(about: effects[index].leads) }
         return circumstances(beside: effects) + effects + doubts(beside: effects) + preference + saving
     }

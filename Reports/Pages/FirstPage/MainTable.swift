@@ -225,14 +225,7 @@ extension MainTable {
             + (isNoise(measure) ? " (mostly noise)" : "")
     }
 
-    /// In a chain of removals, what each variant lacks besides the earlier ones.
-    package func heading(of system: System) -> String {
-        let chain = suites.first { $0.reference == .previous && $0.variants.contains(system.id) }
-        guard labels.isAblation, let chain, let metric = chain.metrics.first,
-            let change = chain.change(to: system.id, in: metric)
-        else { return labels[system.id] }
-        return chain.title(of: change)
-    }
+    package func heading(of system: System) -> String { labels[system.id] }
 
     /// The levels of a system, one for each key. One without any has its name in place of the first.
     package func levels(of system: System) -> [String] {
@@ -366,6 +359,7 @@ extension MainTable {
                 case .previous: previous
                 case .baseline(let id):
                     labels.isAblation && labels[id] == "Full model" ? "the full model" : labels[id]
+                case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
                         + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
@@ -426,14 +420,17 @@ extension MainTable {
     private var unranked: [String] {
         let apart = suites.flatMap { suite in
             let all = suite.variants.count > 1 ? suite.context.report.ranking?.systems.apart ?? [] : []
-            return all.filter { suite.hasVariant($0.system) }.map {
+            let inBlocks = Set(suite.context.sampleBlocks.joined())
+            return all.filter { suite.hasVariant($0.system) && !inBlocks.contains($0.system) }.map {
                 "\(labels[$0.system]) (\($0.reason))"
             }
         }.uniqued()
         let isPartial = measures.contains {
             report(of: $0).aggregates.common[$0.metric.id]?.isPartial == true
         }
-        return (apart.isEmpty ? [] : ["Not ranked: \(Phrase.list(apart, atMost: 3, of: "model"))."])
+        let hasBlocks = suites.contains { $0.reference == .withinBlock }
+        return (hasBlocks ? [ReportContext.blockRule] : [])
+            + (apart.isEmpty ? [] : ["Not ranked: \(Phrase.list(apart, atMost: 3, of: "model"))."])
             + (isPartial ? ["Means are over the samples that all ranked models have."] : [])
     }
 }

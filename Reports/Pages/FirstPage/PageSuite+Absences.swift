@@ -64,7 +64,7 @@ extension PageSuite {
         let untested = all.filter { !$0.isTested }.map(\.factor)
         if !untested.isEmpty, let metric = metrics.first(where: { $0.direction != .neither }) ?? metrics.first
         {
-            let scope = hasTests ? " for \(Phrase.list(untested.map(name(of:))))" : ""
+            let scope = hasTests || isBlock ? " for \(Phrase.list(untested.map(name(of:))))" : ""
             findings.append(
                 Finding(
                     kind: .undecided, title: "No difference was tested\(scope):",

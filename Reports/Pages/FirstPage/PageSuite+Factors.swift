@@ -13,6 +13,8 @@ extension PageSuite {
 
     /// Those that findings are about.
     var testedFactors: [Factor] {
+        // The averages and interactions within a block are not among the report's tests.
+        guard !isBlock else { return [.systems] }
         let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
         // Factors say nothing about a variant that differs from every other in several of them.
         let isCovered = design.covers(design.variants.map(\.id)) || planned.contains { $0.kind == .model }
@@ -80,7 +82,11 @@ extension PageSuite {
         factor.kind == .model ? labels[id] : labels.level(level(of: id, in: factor) ?? "", of: factor)
     }
 
-    func name(of factor: Factor) -> String { factor.kind == .model ? "the model" : labels.name(of: factor) }
+    func name(of factor: Factor) -> String {
+        guard factor.kind == .model else { return labels.name(of: factor) }
+        let names = Phrase.list(design.variants.map { labels[$0.id] }, atMost: 2, of: context.noun)
+        return isBlock ? "the choice between \(names)" : "the model"
+    }
 
     /// ` (with FrameInit already off)`, or nothing.
     func context(of variant: String, besides factor: Factor) -> String {

@@ -16,8 +16,10 @@ extension PageSuite {
         }
         let weights = ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
         let label = (name.map { " · " + $0 } ?? "") + weights
-        let ordered = design.variedSettings.filter(\.isOrdered)
-        if let tradeOff = context.costTradeOff,
+        // A curve or a front would join values of different samples.
+        let hasBlocks = reference == .withinBlock
+        let ordered = hasBlocks ? [] : design.variedSettings.filter(\.isOrdered)
+        if let tradeOff = context.costTradeOff, tradeOff.hasEveryModel, !hasBlocks,
             findings.first?.kind == .saving || ordered.isEmpty && !labels.isAblation,
             let metric = featured.first(where: tradeOff.metrics.contains)
         {
@@ -40,18 +42,21 @@ extension PageSuite {
         guard reference != .best, let first = metrics.first else { return nil }
         let all = changes(in: first)
         let planned = all.filter { $0.step != nil }
-        let changes = (planned.isEmpty ? all : planned).prefix(Self.mostPanels)
+        let changes = selection(of: all, preferring: planned.isEmpty ? all : planned, room: Self.mostPanels)
+        // The chart of the means has room for more models.
+        guard changes.count <= Self.mostPanels else { return nil }
         let rows = metrics.filter { metric in changes.contains { test($0, metric)?.isTested == true } }
             .prefix(Self.mostChartRows)
         guard !rows.isEmpty else { return nil }
         let isRemoval = changes.allSatisfy { $0.step?.component != nil }
+        let baselines = changes.map(\.baseline).uniqued()
+        let differences = baselines.count == 1 ? "Difference from \(labels[baselines[0]])" : "Differences"
         return IntervalChart(
-            title: isRemoval
-                ? "Effect of removing each component" : "Difference from \(labels[changes[0].baseline])",
+            title: isRemoval ? "Effect of removing each component" : differences,
             subtitle: "intervals that hold together at 95 %; shaded: the margin; each row has its own scale"
                 + label,
             rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right: higher)" },
-            panels: changes.map(title),
+            panels: changes.map { title(of: $0, beside: changes) },
             points: rows.map { metric in changes.map { test($0, metric).map { point(of: $0, in: metric) } } },
             showsDifferences: true)
     }
@@ -139,7 +144,10 @@ extension PageSuite {
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
         let videos = Dictionary(grouping: content.timelines.map(\.video), by: \.system)
             .mapValues { Dictionary($0.map { ($0.sample, $0) }, uniquingKeysWith: min) }
-        let available = systems.filter { videos[$0.id] != nil }
+        let available = systems.filter { system in
+            videos[system.id] != nil
+                && (!system.competes || haveSameBlock(system.id, leading?.system ?? system.id))
+        }
         let compared: [String?] = [content.baseline(), leading?.change?.baseline, leading?.system]
         var wanted: [String] = compared.compactMap(\.self)
         wanted += available.filter { $0.isReal == true }.map(\.id)
@@ -149,7 +157,7 @@ extension PageSuite {
         let columns = available.map(\.id).filter(
             wanted.uniqued().filter { videos[$0] != nil }.prefix(Self.mostVideos).contains)
         guard let first = columns.first else { return nil }
-        let isGain = leading.map { $0.change != nil && $0.metric.sign * ($0.mean(in: nil) ?? 0) > 0 } ?? false
+        let isGain = leading?.isGain ?? false
         let sign = (leading?.metric.sign ?? 1) * (isGain ? -1 : 1)
         let ordered =
             leading?.samples.sorted { sign * $0.value < sign * $1.value }.map(\.name) ?? videos[first]?.keys
@@ -161,18 +169,22 @@ extension PageSuite {
         guard columns.count > 1 else {
             return singleModel(videos[first] ?? [:], samples: samples, by: leading?.metric, remark: remark)
         }
-        let extreme = leading?.change == nil ? "worst" : isGain ? "largest gain" : "largest loss"
+        var extreme = isGain ? "largest gain" : "largest loss"
+        if leading?.metric.measuresQuality == false { extreme = isGain ? "largest rise" : "largest fall" }
+        if leading?.change == nil { extreme = leading?.metric.measuresQuality == false ? "lowest" : "worst" }
         let chosen = [samples[samples.count / 2], samples[0]].uniqued()
         let rows = zip(chosen, ["typical", extreme]).map { sample, role in
             SideBySide.Row(
                 title: Phrase.abridged(sample, to: 60) + (leading == nil ? "" : " (\(role))"),
                 videos: columns.map { videos[$0]?[sample] })
         }
-        let caption = leading.map { leading in
-            let subject =
-                leading.change.map { "with the \(extreme) of “\(title(of: $0))”" } ?? "that is worst"
-            return chosen.count == 1
-                ? "One sample." : "A typical sample, and the one \(subject) in \(name(leading.metric))."
+        let caption = leading.map { leading -> String in
+            guard chosen.count > 1 else { return "One sample." }
+            let metric = name(leading.metric)
+            guard let change = largestChange(in: leading) else {
+                return "A typical sample, and the one that is \(extreme) in \(metric)."
+            }
+            return "The first sample is typical. \(change) in \(metric) on the second."
         }
         return SideBySide(
             columns: columns.map { labels[$0] }, rows: rows, remark: remark,

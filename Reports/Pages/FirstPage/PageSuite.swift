@@ -9,6 +9,8 @@ struct PageSuite {
         case baseline(String)
         /// The variant with the best value of the metric.
         case best
+        /// The baseline among the variants that share its samples.
+        case withinBlock
     }
 
     /// Two variants that are compared.
@@ -39,16 +41,23 @@ struct PageSuite {
     let reference: Reference
     /// Ids of the systems that compete.
     let variants: [String]
-    /// Their positions, by id.
+    let design: Design
+    /// Whether it is limited to one of the report's blocks of variants that share samples.
+    let isBlock: Bool
+    /// The positions of `variants`, by id.
     private let places: [String: Int]
     /// By metric: the id of the variant with the best mean.
     private let bestVariants: [String: String]
 
-    /// - Parameter columns: the systems of the main table, some of which may belong to other suites.
+    /// - Parameters:
+    ///   - columns: the systems of the main table, some of which may belong to other suites.
+    ///   - block: ids of the variants that it is limited to.
     init(
         _ name: String?, _ context: ReportContext, metrics: [MetricInfo], columns: [System],
-        labels: VariantLabels
+        labels: VariantLabels, block: [String]? = nil
     ) {
+        design = block.map { Design($0.compactMap { context.systemsByID[$0] }) } ?? context.design
+        isBlock = block != nil
         self.name = name
         self.context = context
         self.metrics = metrics
@@ -67,7 +76,9 @@ struct PageSuite {
             zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
         let isSequential = metrics.contains { context.content.isSequential($0.id) }
-        if let stated = context.content.statedBaseline, variants.contains(stated) {
+        if !context.sampleBlocks.isEmpty {
+            reference = .withinBlock
+        } else if let stated = context.content.statedBaseline, variants.contains(stated) {
             reference = .baseline(stated)
         } else if isChain, variants.count > 2 {
             reference = .previous
@@ -88,7 +99,36 @@ struct PageSuite {
     }
 
     var content: ReportContent { context.content }
-    var design: Design { context.design }
+
+    /// The parts in which variants can be compared: its blocks of shared samples, or else the whole.
+    var comparableParts: [PageSuite] {
+        guard reference == .withinBlock else { return [self] }
+        return context.sampleBlocks.filter { $0.count > 1 }.map { block in
+            let columns = systems.filter { block.contains($0.id) }
+            return PageSuite(name, context, metrics: metrics, columns: columns, labels: labels, block: block)
+        }
+    }
+
+    /// Ids of the variants that can be ranked, whether or not their order is significant.
+    func bestFirst(in metric: MetricInfo) -> [String] {
+        guard isBlock, metric.direction != .neither else { return context.bestFirst(in: metric) }
+        let groups = design.variants.compactMap { context.aggregates.group(system: $0.id, metric: metric.id) }
+        return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(\.system)
+    }
+
+    func haveSameBlock(_ variant: String, _ other: String) -> Bool {
+        context.sampleBlocks.allSatisfy { $0.contains(variant) == $0.contains(other) }
+    }
+
+    /// The report's baseline, or else a variant of the same model, or else the first.
+    private func baseline(inBlockOf variant: String) -> String? {
+        let block = variants.filter { haveSameBlock($0, variant) }
+        let overall = content.baseline() ?? ""
+        return block.first { $0 == overall } ?? block.first { model(of: $0) == model(of: overall) }
+            ?? block.first
+    }
+
+    private func model(of variant: String) -> String? { context.design.variant(variant)?.model }
 
     func mean(_ system: String, _ metric: MetricInfo) -> Double? {
         context.aggregates.group(system: system, metric: metric.id)?.summary.mean
@@ -107,7 +147,10 @@ struct PageSuite {
 
     /// Whether any comparison of the page could be tested.
     var hasTests: Bool {
-        metrics.contains { metric in changes(in: metric).contains { test($0, metric)?.isTested == true } }
+        let planned = design.steps.map(Change.init)
+        return metrics.contains { metric in
+            (changes(in: metric) + planned).contains { test($0, metric)?.isTested == true }
+        }
     }
 
     func hasVariant(_ id: String) -> Bool { places[id] != nil }
@@ -128,6 +171,7 @@ struct PageSuite {
             case .previous: position > 0 ? variants[position - 1] : nil
             case .baseline(let id): id
             case .best: bestVariants[metric.id]
+            case .withinBlock: baseline(inBlockOf: variant)
             }
         guard let baseline, baseline != variant else { return nil }
         let step = design.step(from: baseline, to: variant)
@@ -144,12 +188,45 @@ struct PageSuite {
                 design.level(of: change.baseline, in: $0) != design.level(of: change.variant, in: $0)
             } <= 1
         }
-        return removals.filter(shows) + (reference == .best && !simple.isEmpty ? simple : marked)
+        let chosen = removals.filter(shows) + (reference == .best && !simple.isEmpty ? simple : marked)
+        let bestFirst = marked.sorted {
+            metric.sign * (mean($0.variant, metric) ?? .nan) > metric.sign
+                * (mean($1.variant, metric) ?? .nan)
+        }
+        return chosen + changes(addingModelsTo: chosen, among: bestFirst)
     }
 
-    /// `− S.Cond` for a removal, otherwise the name of the variant.
-    func title(of change: Change) -> String {
-        guard let component = change.step?.component else { return labels[change.variant] }
-        return "−\u{A0}\(component)" + (labels.isAblation ? "" : " (\(labels[change.baseline]))")
+    /// For each model that some changes lack, the first candidate that has it.
+    func changes(addingModelsTo shown: [Change], among candidates: [Change]) -> [Change] {
+        func models(_ change: Change) -> [String?] {
+            [model(of: change.baseline), model(of: change.variant)]
+        }
+        var known = Set(shown.flatMap(models))
+        var added: [Change] = []
+        for change in candidates where !known.isSuperset(of: models(change)) {
+            known.formUnion(models(change))
+            added.append(change)
+        }
+        return added
+    }
+
+    /// The changes that a chart or a table has room for, in their order. It shows every model, even if that takes more.
+    ///
+    /// - Parameter preferred: some of all changes, the most important first.
+    func selection(of all: [Change], preferring preferred: [Change], room: Int) -> [Change] {
+        let needed = changes(addingModelsTo: [], among: preferred + all)
+        let chosen = (needed + preferred).uniqued().prefix(max(room, needed.count))
+        return all.uniqued().filter(chosen.contains)
+    }
+
+    /// `Removing S.Cond`, or the name of the variant.
+    ///
+    /// - Parameter others: the changes beside it. Unless they share a baseline, the title names its own.
+    func title(of change: Change, beside others: [Change]) -> String {
+        if let component = change.step?.component {
+            return "Removing \(component)" + (labels.isAblation ? "" : " from \(labels[change.baseline])")
+        }
+        let sharesBaseline = others.allSatisfy { $0.baseline == change.baseline }
+        return labels[change.variant] + (sharesBaseline ? "" : " against \(labels[change.baseline])")
     }
 }

@@ -3,7 +3,7 @@ struct UndecidedSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
-        let rows = rows(of: PageSuite(whole: context))
+        let rows = PageSuite(whole: context).comparableParts.flatMap(rows(of:))
         guard !rows.isEmpty else { return [] }
         let table = Table(
             Table.Names("undecided"), "What is ruled out, and what would decide.",

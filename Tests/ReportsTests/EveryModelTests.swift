@@ -1,0 +1,57 @@
+import Reports
+import Statistics
+import Testing
+
+@Suite struct EveryModelTests {
+    private static let designs = [
+        FirstPageTests.grid(guidance: [1, 2], steps: [1]),
+        FirstPageTests.grid(guidance: [1, 2, 3], steps: [1, 2, 3]),
+        VerdictContent.variants(Ablation.paperRows), VerdictContent.variants(Ablation.factorialRows),
+    ]
+
+    /// - Parameter standing: of the added model, in points.
+    @Test(arguments: 0..<8, [-5.0, 5]) func anAddedModelIsInTheChartAndTheCategories(
+        design: Int, standing: Double
+    )
+        throws
+    {
+        var own = Self.designs[design % 4]
+        own[0].isBaseline = design >= 4 ? true : nil
+        let content = PlantedScores.content(own + [System(id: "rival")], samples: 16, categories: 2) {
+            system, _, _ in
+            own.firstIndex(of: system).map { -0.5 * Double($0) } ?? standing
+        }
+        let page = try WrittenPage(content)
+        #expect(page.files["assets/first-page.svg"]?.contains(#/>[^<]*rival[^<]*</text>/#) == true)
+        #expect(page.tables[1][0].contains { $0.contains("rival") }, "\(page.text)")
+    }
+
+    /// Each backbone has samples of its own.
+    @Test(arguments: [0.0, 3]) func variantsAreComparedWithinEachBlock(secondGain: Double) throws {
+        let systems = ["wan", "cog"].flatMap { backbone in
+            ["base", "ours"].map { model in
+                var system = System(id: "\(model) (backbone \(backbone))")
+                system.model = model
+                system.settings = [VariantSetting("backbone", backbone, level: backbone)]
+                return system
+            }
+        }
+        let content = PlantedScores.content(systems, metrics: ["clipsim"], samples: 24) { system, _, sample in
+            let isFirstBlock = system.id.contains("wan")
+            guard isFirstBlock == (sample < 12) else { return nil }
+            guard system.model == "ours" else { return 0 }
+            return isFirstBlock ? 4 : secondGain
+        }
+        let report = try PlantedScores.report(content)
+        let page = FirstPage(report)
+        let ids = systems.map(\.id)
+        #expect(report.ranking?.systems.blocks == [[ids[0], ids[1]], [ids[2], ids[3]]])
+        #expect(page.marks() == [nil, .better, nil, secondGain > 0 ? .better : .equivalent])
+        #expect(page.findings.map(\.kind) == [.effect, secondGain > 0 ? .effect : .equivalent])
+        #expect(
+            page.findings.flatMap(\.claims).map { $0.variants + $0.baselines } == [
+                [ids[1], ids[0]], [ids[3], ids[2]],
+            ])
+        #expect(!page.tableText.contains("Not tested"))
+    }
+}
