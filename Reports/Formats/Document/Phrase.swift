@@ -54,5 +54,8 @@ enum Phrase {
 }
 
 extension String {
+    /// A sentence may end with a name that has a full stop of its own, such as `w/o S.Cond.`
+    var withSingleFullStops: String { replacing(#/([A-Za-z])\.\.(\s|$)/#) { "\($0.1).\($0.2)" } }
+
     var withCapital: String { prefix(1).uppercased() + dropFirst() }
 }

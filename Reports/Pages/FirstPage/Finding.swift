@@ -64,7 +64,8 @@ package struct Finding {
         let place = suite.map { [Span.text(Phrase.abridged($0, to: 24) + ": ")] } ?? []
         let rest = ([text, remark] + claims.compactMap(\.text)).filter { !$0.isEmpty }.joined(
             separator: " ")
-        return place + [.strong(title)] + (rest.isEmpty ? [] : [.text(" " + rest)])
+        return place + [.strong(title.withSingleFullStops)]
+            + (rest.isEmpty ? [] : [.text(" " + rest.withSingleFullStops)])
     }
 
     package var plain: String { spans.map(\.plain).joined() }

@@ -357,8 +357,7 @@ extension MainTable {
             let text =
                 switch alike[0].reference {
                 case .previous: previous
-                case .baseline(let id):
-                    labels.isAblation && labels[id] == "Full model" ? "the full model" : labels[id]
+                case .baseline(let id): labels[id]
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"

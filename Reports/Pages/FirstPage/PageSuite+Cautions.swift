@@ -121,20 +121,38 @@ extension PageSuite {
 
     private var events: Finding? {
         guard let most = eventCounts.first, let affected = most.affected else { return nil }
-        let kinds = (context.report.events?.found ?? []).filter { $0.video.system == most.variant }
-            .grouped(by: \.kind).sorted { $0.count > $1.count }.map(\.[0].kind.title)
+        let found = (context.report.events?.found ?? []).filter { $0.video.system == most.variant }
+        let kinds = found.grouped(by: \.kind).sorted { $0.count > $1.count }.map(\.[0].kind)
+        guard let example = found.first(where: { $0.kind == kinds.first }) else { return nil }
+
         let isAlone = design.variants.count == 1
         // Among many models, one has a few events by chance.
         let fraction = Double(isAlone ? affected : affected - 1) / Double(most.inspected)
+        let owner = isAlone ? "" : " of \(labels[most.variant])"
+        let faults = Phrase.list(kinds.map(\.phrase), last: affected == 1 ? "and" : "or")
+        let place = "\(Phrase.abridged(content.name(of: example.video))) at frame \(example.frame)"
+        let others = eventCounts.dropFirst().reduce(0) { $0 + ($1.affected ?? 0) }
         return Finding(
             kind: .events, size: fraction,
             title:
-                "\(affected) of \(CountText.text(most.inspected, "video"))\(isAlone ? "" : " of \(labels[most.variant])") "
-                + "\(affected == 1 ? "looks" : "look") faulty:",
-            text: "\(Phrase.list(kinds, atMost: 4, of: "kind")).",
-            remark: eventCounts.count > 1
-                ? "Other \(context.noun)s have such videos, too."
-                : "The means include \(affected == 1 ? "it" : "them").")
+                "\(affected) of \(CountText.text(most.inspected, "video"))\(owner) \(affected == 1 ? "has" : "have") \(faults)",
+            text: found.count == 1 ? "(\(place))." : "(for example, \(place)).",
+            remark: others > 0
+                ? "The other \(context.noun)s have \(CountText.text(others, "faulty video")) in all."
+                : "Faulty videos still count in the means.")
+    }
+}
+
+extension VideoEvent.Kind {
+    /// What a video has.
+    fileprivate var phrase: String {
+        switch self {
+        case .freeze: "a freeze"
+        case .cut: "a scene cut"
+        case .glitch: "a glitch"
+        case .blank: "blank frames"
+        case .colourDrift: "a colour drift"
+        }
     }
 }
 

@@ -26,13 +26,14 @@ struct SetUp {
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
             "Videos": videos, "Faulty videos": events, "Cost": costs, "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
-            "Notes": notes,
         ]
-        let items = facts.filter { !$1.isEmpty }.map { [Span.strong($0 + ":"), .text(" \($1).")] }
+        let items = facts.filter { !$1.isEmpty }.map {
+            [Span.strong($0 + ":"), .text(" \($1).".withSingleFullStops)]
+        }
         let files =
             [Span.reference("Intervals, tests, costs and provenance", to: links.details)]
             + links.files.flatMap { [Span.text(" · "), $0] }
-        return [.heading(2, "Set-up"), .list([data(links)] + items)]
+        return [.heading(2, "Set-up"), .list([data(links)] + items)] + notes
             + (command.isEmpty || command.count > Self.longestCommand ? [] : [.literal(command)])
             + [.paragraph(files)]
     }
@@ -124,13 +125,16 @@ struct SetUp {
             "\(method) by sample and seed, with one error rate of \(NumberFormat.short(100 * Comparison.level)) % for all \(scope)"
     }
 
-    private var notes: String {
-        let lacksConditioning = suites.flatMap(\.content.systems).contains(where: \.lacksConditioning)
+    private var notes: [Block] {
         let all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
-        let rest = all.count > Self.mostNotes ? ["The details have \(all.count - Self.mostNotes) more"] : []
-        let ablation =
-            lacksConditioning ? ["Components are switched off at inference, without retraining"] : []
-        return (ablation + all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) } + rest).joined(
-            separator: ". ")
+        var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
+        if suites.flatMap(\.content.systems).contains(where: \.lacksConditioning) {
+            texts.insert("Components are switched off at inference, without retraining", at: 0)
+        }
+        if all.count > Self.mostNotes {
+            texts.append("The details have \(CountText.text(all.count - Self.mostNotes, "more note"))")
+        }
+        guard !texts.isEmpty else { return [] }
+        return [.paragraph([.strong("Notes:")]), .list(texts.map { [.text("\($0).".withSingleFullStops)] })]
     }
 }

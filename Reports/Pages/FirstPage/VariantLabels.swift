@@ -1,4 +1,4 @@
-/// Short names for variants, made of the levels in which they differ.
+/// The names of variants, and the levels in which they differ. A variant has the same name on every page and in every table.
 package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.
     package struct Key {
@@ -16,7 +16,7 @@ package struct VariantLabels {
 
     /// - Parameters:
     ///   - systems: with the names that tables show.
-    ///   - comparesModels: false for a sweep in which each suite has one model. Only the further models are then named.
+    ///   - comparesModels: false for a sweep in which each suite has one model.
     init(_ systems: [System], _ design: Design, comparesModels: Bool = true) {
         names = FactorNames(systems, design)
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
@@ -39,19 +39,9 @@ package struct VariantLabels {
             keys.append(Key(title: components.map(\.name).joined(separator: ", "), texts: texts))
         }
         for system in systems {
-            var parts: [String] = []
-            if let variant = design.variant(system.id), !varied.isEmpty {
-                parts = others.compactMap { factor in
-                    design.level(of: system.id, in: factor).map { level($0, of: factor) }
-                }
-                let removed = components.filter { variant.lacks($0.name) }.map(\.name)
-                if !removed.isEmpty { parts.append("w/o " + removed.joined(separator: ", ")) }
-                if !comparesModels, variant.model != design.variants[0].model {
-                    parts.insert(Phrase.abridged(variant.model), at: 0)
-                }
-                if isAblation, parts.isEmpty { parts.append("Full model") }
-            }
-            labels[system.id] = parts.isEmpty ? Phrase.abridged(system.title) : parts.joined(separator: ", ")
+            // The middle of a name with levels says what sets it apart.
+            let hasLevels = design.variant(system.id)?.levels.isEmpty == false
+            labels[system.id] = Phrase.abridged(system.title, to: hasLevels ? 64 : 32)
         }
         // Names that differ only in their middle keep it.
         for alike in systems.grouped(by: { labels[$0.id] }) where alike.count > 1 {
