@@ -33,12 +33,35 @@ import Testing
             undecided += try undecidedMarks(samples: needed, seed: 1000 + seed)
             undecidedWithAQuarter += try undecidedMarks(samples: needed / 4, seed: 1000 + seed)
         }
-        print("SIM", difference, pilots, missedBounds, undecided, undecidedWithAQuarter)
         let marks = pilots * Self.metrics.count
         #expect(pilots >= 30)
         #expect(missedBounds <= 2)
         #expect(10 * undecided <= marks)
         #expect(3 * undecidedWithAQuarter >= marks)
+    }
+
+    @Test(.slow) func theEstimatedSamplesShowAGapThatIsReal() throws {
+        func content(samples: Int, difference: Double, seed: Int) -> ReportContent {
+            PlantedScores.content(metrics: Self.metrics, samples: samples, noise: 3, seed: seed) {
+                system, metric, _ in
+                system.id == "new" && metric == Self.metrics[0] ? difference : 0
+            }
+        }
+        let advice = #/chance: SUBJECT_CONSISTENCY .* about (\d+) samples would show/#
+        var pilots = 0
+        var shown = 0
+        for seed in 0..<80 {
+            let pilot = try PlantedScores.report(content(samples: 16, difference: 1.2, seed: seed))
+            guard let needed = pilot.findingsText.firstMatch(of: advice).flatMap({ Int($0.1) }) else {
+                continue
+            }
+            let gap = 100 * abs(pilot.comparisons.all[0].difference)
+            let page = try PlantedScores.page(content(samples: needed, difference: gap, seed: 1000 + seed))
+            pilots += 1
+            if page.marks()[1] == .better { shown += 1 }
+        }
+        #expect(pilots >= 30)
+        #expect((0.65...0.95).contains(Double(shown) / Double(pilots)))
     }
 
     @Test func thePageAndTheDetailsGiveTheLimitsAndTheEstimate() throws {

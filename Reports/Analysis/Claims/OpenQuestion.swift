@@ -50,14 +50,24 @@ extension Assessment {
 
     /// The number of samples at which the interval is as wide as the margin. It then excludes zero or lies within ±margin, so
     /// there is a verdict whatever the true difference is. nil for a sequential test.
-    fileprivate var samplesForAnyVerdict: Int? {
-        guard let interval = jointInterval, let samples, samples > 1, margin > 0 else { return nil }
+    fileprivate var samplesForAnyVerdict: Int? { samples(forHalfWidth: margin / 2) }
+
+    /// The number of samples that would show this difference in about four of five experiments, if it is the true one. nil if it
+    /// is within the margin, so that it would not matter.
+    var samplesToConfirm: Int? {
+        // That takes 0.84 standard errors more than the critical value, which is about 2.4: (2.4 + 0.84) / 2.4 = 1.35.
+        abs(difference) > margin ? samples(forHalfWidth: abs(difference) / 1.35) : nil
+    }
+
+    private func samples(forHalfWidth wanted: Double) -> Int? {
+        guard isTested, let interval = jointInterval, let samples, samples > 1, wanted > 0 else { return nil }
         // Besides shrinking with 1/√N, the interval loses the allowance of Student's t for few samples.
         let tail = (1 - interval.level) / 2
         let allowance =
             StudentT.quantile(tail: tail, degreesOfFreedom: Double(samples - 1))
             / StudentT.quantile(tail: tail, degreesOfFreedom: 1000)
-        let ratio = (interval.upper - interval.lower) / allowance / margin
+        let ratio = (interval.upper - interval.lower) / 2 / allowance / wanted
+        // Hardly more samples than were undecided are not worth another experiment.
         let needed = max(Double(samples) * ratio * ratio, 1.5 * Double(samples))
         return needed < Double(Limits.videos) ? Int(needed.roundedUpToTwoDigits.rounded(.up)) : nil
     }

@@ -6,7 +6,11 @@ extension PageSuite {
         var factor: Factor
         /// By the id of the metric.
         var equivalences: [String: Claim]
-        var isTested: Bool
+        var testedMetrics: Int
+
+        var isTested: Bool { testedMetrics > 0 }
+        /// Otherwise the main news is that too much is undecided.
+        var isMostlyEquivalent: Bool { 2 * equivalences.count > testedMetrics }
     }
 
     private func isIdentical(_ pair: VariantContrast) -> Bool {
@@ -40,8 +44,8 @@ extension PageSuite {
     private func absence(of factor: Factor) -> Absence? {
         let some = pairs(along: factor).filter { !isIdentical($0) }
         guard !some.isEmpty else { return nil }
-        let isTested = metrics.contains { metric in some.contains { test($0, metric)?.isTested == true } }
-        var absence = Absence(factor: factor, equivalences: [:], isTested: isTested)
+        let tested = metrics.count { metric in some.contains { test($0, metric)?.isTested == true } }
+        var absence = Absence(factor: factor, equivalences: [:], testedMetrics: tested)
         guard canPairAllLevels(of: factor) else { return absence }
 
         let all = pairs(along: factor, isComplete: true)
@@ -58,7 +62,7 @@ extension PageSuite {
         let equivalent = all.filter { !$0.equivalences.isEmpty }
         var findings = equivalent.grouped { Set($0.equivalences.keys) }.map(equivalence)
 
-        let open = all.filter { $0.isTested && !isMostOfTheMetrics($0.equivalences.count) }.map(\.factor)
+        let open = all.filter { $0.isTested && !$0.isMostlyEquivalent }.map(\.factor)
         if !open.isEmpty { findings.append(undecided(along: open)) }
 
         let untested = all.filter { !$0.isTested }.map(\.factor)
@@ -117,8 +121,6 @@ extension PageSuite {
             remark: clearestGap(along: factors) ?? "", claims: claims)
     }
 
-    private func isMostOfTheMetrics(_ count: Int) -> Bool { 2 * count > metrics.count }
-
     /// - Parameter absences: of factors that are equivalent in the same metrics.
     private func equivalence(of absences: [Absence]) -> Finding {
         let common = metrics.filter { absences[0].equivalences[$0.id] != nil }
@@ -140,7 +142,7 @@ extension PageSuite {
         let others = metrics.filter { !common.contains($0) }
         let rest = others.isEmpty ? "" : " That is not shown for \(names(others))."
 
-        let isBroad = isMostOfTheMetrics(common.count)
+        let isBroad = absences.allSatisfy(\.isMostlyEquivalent)
         let verb = factors.count == 1 ? "makes" : "make"
         return Finding(
             kind: isBroad ? .equivalent : .partlyEquivalent,
@@ -181,7 +183,9 @@ extension PageSuite {
             gap.factor.kind == .component ? "without \(gap.factor.name)" : "from \(ends[0]) to \(ends[1])"
         let outlier =
             gap.test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
+        let needed = context.videoMetrics.contains(gap.metric) ? gap.test.samplesToConfirm : nil
+        let advice = needed.map { " If it is real, about \($0) samples would show it." } ?? ""
         return "Clearest gap, possibly chance: \(name(gap.metric)) \(values(gap.pair, gap.metric)) \(cause)"
-            + "\(context(of: gap.pair.baselines[0], besides: gap.factor))\(outlier)."
+            + "\(context(of: gap.pair.baselines[0], besides: gap.factor))\(outlier).\(advice)"
     }
 }
