@@ -240,7 +240,7 @@ import Testing
         let unchecked = try Report(still).findingsText
         #expect(unchecked.hasPrefix("B is significantly better than A in CLIPSIM ("))
         #expect(
-            unchecked.hasSuffix("CLIPSIM can favour blurry or static videos. Measure dynamic_degree, too."))
+            unchecked.hasSuffix("CLIPSIM can favour static videos. Measure dynamic_degree, too."))
         func add(motion: (one: Double, other: Double)) throws -> String {
             var content = still
             content.metrics.append(SampleContent.metric("dynamic_degree", "Motion", .higher, weights: nil))
@@ -253,7 +253,7 @@ import Testing
             return try Report(content).findingsText
         }
         #expect(try add(motion: (0.5, 0.5)).hasPrefix("B is significantly better than A in CLIPSIM ("))
-        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less than “A” (motion 90"))
+        #expect(try add(motion: (0.9, 0.1)).contains("“B” moves less than “A” (motion 10"))
         still.metrics[0].id = "clipsim"
         for place in still.scores.indices { still.scores[place].metric = "clipsim" }
         #expect(try Report(still).findingsText.hasPrefix("B is significantly better than A in CLIPSIM ("))

@@ -2,6 +2,7 @@
 ///
 /// Source: `i2vbench demo validate`; the metrics' cards have the values.
 struct Weakness {
+    /// What sentences call such videos.
     let name: String
     /// Names of the metrics that it improves, without their variants.
     private let improved: Set<String>
@@ -13,7 +14,7 @@ struct Weakness {
     static let all = [blurred, still]
 
     static let blurred = Weakness(
-        name: "blurred",
+        name: "blurry",
         improved: [
             "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
             "psnr", "ssim",
@@ -23,17 +24,17 @@ struct Weakness {
         ], measure: "imaging_quality")
 
     static let still = Weakness(
-        name: "still",
+        name: "static",
         improved: [
             "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
-            "i2v_subject", "i2v_background", "isim_first", "isim_average",
+            "i2v_subject", "i2v_background", "isim_average",
         ], counterweights: ["dynamic_degree", "fvd", "kvd"], measure: "dynamic_degree")
 
     func improves(_ metric: MetricInfo) -> Bool { improved.contains(metric.name) }
 
     /// Whether a metric that finds no such loss is evidence that there is none. FVD of a small set rewards still videos.
     func isRuledOut(by metric: MetricInfo) -> Bool {
-        counterweights.contains(metric.name) && (name != "still" || metric.name == measure)
+        counterweights.contains(metric.name) && (name != "static" || metric.name == measure)
     }
 }
 

@@ -131,6 +131,9 @@ extension PageSuite {
         let owner = isAlone ? "" : " of \(labels[most.variant])"
         let faults = Phrase.list(kinds.map(\.phrase), last: affected == 1 ? "and" : "or")
         let place = "\(Phrase.abridged(content.name(of: example.video))) at frame \(example.frame)"
+        let owners =
+            eventCounts.count == 2
+            ? "\(labels[eventCounts[1].variant]) has" : "Together, the other \(context.noun)s have"
         let others = eventCounts.dropFirst().reduce(0) { $0 + ($1.affected ?? 0) }
         return Finding(
             kind: .events, size: fraction,
@@ -138,7 +141,7 @@ extension PageSuite {
                 "\(affected) of \(CountText.text(most.inspected, "video"))\(owner) \(affected == 1 ? "has" : "have") \(faults)",
             text: found.count == 1 ? "(\(place))." : "(for example, \(place)).",
             remark: others > 0
-                ? "The other \(context.noun)s have \(CountText.text(others, "faulty video")) in all."
+                ? "\(owners) \(CountText.text(others, "faulty video"))."
                 : "Faulty videos still count in the means.")
     }
 }
@@ -304,7 +307,9 @@ extension PageSuite {
             unmeasured.contains { $0.improves(metric) }
         }
         return Finding(
-            kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour blurry or static videos.",
+            kind: .uncheckedLead,
+            title:
+                "\(names(favoured).withCapital) can favour \(Phrase.list(unmeasured.map(\.name), last: "or")) videos.",
             text: "Measure \(Phrase.list(unmeasured.map(\.measure))), too.")
     }
 
