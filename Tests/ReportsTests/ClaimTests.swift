@@ -179,7 +179,7 @@ import Testing
         let page = try page(content)
         #expect(
             page.findings.map(\.plain) == [
-                "guidance had no effect: guidance 0.5 and guidance 1 have identical videos."
+                "guidance had no effect: Model (guidance 0.5, steps 1) and Model (guidance 1, steps 1) have identical videos."
             ])
         #expect(page.claims.map(\.kind) == [.identical])
         #expect(page.tableText.contains("≡"))

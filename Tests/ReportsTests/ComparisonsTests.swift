@@ -155,7 +155,8 @@ import Testing
         several.systems[1].toggles = Ablation(frameInit: false, temporalConditioning: false)
         #expect(
             try Report(several).findingsText.hasPrefix(
-                "Full model is significantly better than w/o FrameInit, T.Cond in subject consistency ("))
+                "\(several.systems[0].title) is significantly better than \(several.systems[1].title) in subject"
+            ))
     }
 
     /// Titles of the systems with bold numbers in the summary table.

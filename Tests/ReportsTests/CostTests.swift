@@ -35,7 +35,9 @@ import Testing
     {
         let page = try page(countsOperations: countsOperations) { $0 < 20 ? 0.1 : 0 }
         let finding = try #require(page.findings.first { $0.contains("is enough") })
-        #expect(finding.hasPrefix("steps 20 is enough: it is no worse than steps 50"))
+        #expect(
+            finding.hasPrefix(
+                "Model (guidance 2, steps 20) is enough: it is no worse than Model (guidance 2, steps 50)"))
         #expect(finding.hasSuffix(countsOperations ? "TFLOP per video." : "seconds per video."))
         #expect(page.files["assets/cost-quality.svg"]?.contains("against cost") == true)
         #expect(page.files["details.md"]?.contains("assets/cost-quality.svg") == true)
@@ -45,19 +47,20 @@ import Testing
         let page = try page { $0 < 50 ? 0.1 : 0 }
         #expect(
             page.text.contains(
-                "no cheaper variant is shown to be as good in every metric as the most expensive, steps 50"))
+                "no cheaper variant is shown to be as good in every metric as the most expensive, Model (guidance 2, steps 50)"
+            ))
         #expect(!page.text.contains("is enough"))
     }
 
     /// The default margin of the gate would let this loss pass.
     @Test func aLossBeyondTheMetricsOwnMarginIsNotEnough() throws {
         #expect(try !page(metric: "motion_smoothness") { $0 < 50 ? 0.007 : 0 }.text.contains("is enough"))
-        #expect(try page(metric: "motion_smoothness") { _ in 0 }.text.contains("steps 50 (within ±0.2)"))
+        #expect(try page(metric: "motion_smoothness") { _ in 0 }.text.contains("steps 50) (within ±0.2)"))
     }
 
     @Test func aSmallSavingIsNamedButIsNoFinding() throws {
         let page = try page(cost: { $0 == 20 ? 45 : Double($0) }, loss: { $0 < 20 ? 0.1 : 0 })
-        #expect(page.text.contains(#/\*\*Cost:\*\* steps 20 \(45.* is the cheapest variant/#))
+        #expect(page.text.contains(#/\*\*Cost:\*\* .*steps 20\) \(45.* is the cheapest variant/#))
         #expect(!page.text.contains("is enough"))
     }
 

@@ -104,7 +104,7 @@ struct FactorGuessTests {
         let folders = try report(names.reversed().map { System(id: $0) }, rows: rows.reversed())
 
         #expect(folders.content.systems.map(\.id) == names)
-        #expect(FirstPage(folders).tableText == FirstPage(generated).tableText)
+        #expect(FirstPage(folders).marks() == FirstPage(generated).marks())
         #expect(folders.allFindings == generated.allFindings)
         #expect(folders.allFindings.first?.hasPrefix("S.Cond matters most") == true)
         #expect(FirstPage(folders).claims.map(\.test) == FirstPage(generated).claims.map(\.test))

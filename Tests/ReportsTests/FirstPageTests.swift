@@ -43,7 +43,7 @@ import Testing
         #expect(
             page.findings.map(rounded) == [
                 "S.Cond matters most. Without it (with FrameInit and T.Cond already off), QUALITY (90 → 70) is significantly worse.",
-                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
+                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 % on average). That is not shown for FID. Tested: T.Cond with FrameInit already off.",
             ])
         let table = page.tables[0]
         #expect(
@@ -99,7 +99,7 @@ import Testing
         }
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
-            findings[0].contains(
+            findings.joined().contains(
                 #/possibly chance: QUALITY 90 → 80 without .\.Cond \(with .*\.Cond already off\)/#),
             "\(findings)"
         )

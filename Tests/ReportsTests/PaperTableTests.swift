@@ -51,6 +51,13 @@ import Testing
             })
     }
 
+    @Test func aCaptionNamesNoMetricThatItsTableLacks() throws {
+        let run = try Self.run("mine", metric: "clipsim", values: [("Pet", 0.3, 0.2)])
+        let captions = PaperDocument([run], withPublished: false).tables.compactMap(\.caption.first?.plain)
+        #expect(captions.contains("CLIPSIM (×100)."))
+        #expect(!captions.joined().contains("ISIM"))
+    }
+
     @Test func categoriesStandInThePapersOrderAndRounding() throws {
         let run = try Self.run(
             "i2v-bench",

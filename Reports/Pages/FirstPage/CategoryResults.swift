@@ -316,7 +316,7 @@ extension CategoryResults {
     private func conclusion(_ leading: Column, ordered: [String]) -> String {
         let category = leading.isGain ? ordered[ordered.count - 1] : ordered[0]
         let extreme =
-            suite.largestChange(in: leading)
+            suite.largestChange(in: leading, startsSentence: true)
             ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
         let start = "\(extreme) in the category \(Phrase.abridged(category))"
         if leading.distinct.contains(category) {
@@ -332,8 +332,8 @@ extension CategoryResults {
 }
 
 extension PageSuite {
-    /// `Removing S.Cond hurts most`, to be followed by a place; nil for a column of scores.
-    func largestChange(in column: CategoryResults.Column) -> String? {
+    /// `Removing S.Cond hurts most`; nil for a column of scores.
+    func largestChange(in column: CategoryResults.Column, startsSentence: Bool) -> String? {
         guard let change = column.change else { return nil }
         let isQuality = column.metric.measuresQuality
         guard let component = change.step?.component else {
@@ -343,6 +343,7 @@ extension PageSuite {
         }
         let verb =
             isQuality ? (gain: "helps", loss: "hurts") : (gain: "raises the value", loss: "lowers the value")
-        return "Removing \(component) \(column.isGain ? verb.gain : verb.loss) most"
+        return
+            "\(startsSentence ? "Removing" : "removing") \(component) \(column.isGain ? verb.gain : verb.loss) most"
     }
 }

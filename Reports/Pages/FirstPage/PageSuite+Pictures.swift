@@ -49,13 +49,15 @@ extension PageSuite {
             .prefix(Self.mostChartRows)
         guard !rows.isEmpty else { return nil }
         let isRemoval = changes.allSatisfy { $0.step?.component != nil }
+        let level = NumberFormat.short(100 - 100 * Comparison.level)
         let baselines = changes.map(\.baseline).uniqued()
         let differences = baselines.count == 1 ? "Difference from \(labels[baselines[0]])" : "Differences"
         return IntervalChart(
             title: isRemoval ? "Effect of removing each component" : differences,
-            subtitle: "intervals that hold together at 95 %; shaded: the margin; each row has its own scale"
+            subtitle:
+                "intervals that hold together at \(level) %; shaded: the margin; each row has its own scale"
                 + label,
-            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right: higher)" },
+            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (→ higher)" },
             panels: changes.map { title(of: $0, beside: changes) },
             points: rows.map { metric in changes.map { test($0, metric).map { point(of: $0, in: metric) } } },
             showsDifferences: true)
@@ -181,10 +183,10 @@ extension PageSuite {
         let caption = leading.map { leading -> String in
             guard chosen.count > 1 else { return "One sample." }
             let metric = name(leading.metric)
-            guard let change = largestChange(in: leading) else {
+            guard let change = largestChange(in: leading, startsSentence: false) else {
                 return "A typical sample, and the one that is \(extreme) in \(metric)."
             }
-            return "The first sample is typical. \(change) in \(metric) on the second."
+            return "A typical sample, and the one on which \(change) in \(metric)."
         }
         return SideBySide(
             columns: columns.map { labels[$0] }, rows: rows, remark: remark,
