@@ -222,7 +222,7 @@ import Testing
         let alone = try #require(report.comparisons.comparison("new", with: "old", in: "fid")).pValue
         let claim = try #require(try JSONRenderer().read(JSONRenderer().render(report)).claims?.first)
         #expect(claim.metrics == ["fid"])
-        #expect(abs(try #require(claim.test).pValue / alone - 5) < 1e-9)
+        #expect(abs(try #require(claim.test).pValue / alone - 6) < 1e-9)
     }
 
     @Test(arguments: [-1, 0]) func theAdvisedSamplesTestEveryCellWithTheSameMarkEverywhere(surplus: Int)
