@@ -96,13 +96,12 @@ struct RunReference: ExpressibleByArgument, Hashable {
                     "experiment", expected: "a number from 1 to \(all.count)", found: "\(experiment)",
                     advice: "`i2vbench runs` lists the experiments of a folder.")
             }
-            var results = try ExperimentResults(in: store, folder: folder, experiment: found)
+            let results = try ExperimentResults(in: store, folder: folder, experiment: found)
             guard let number else { return results }
             guard results.runs.contains(where: { $0.id == number }) else {
                 throw StoreError.noSuchRun(path: store.path, run: "\(number)", known: results.runs.map(\.id))
             }
-            results.suites.removeAll { $0.run?.id != number }
-            return results
+            return try ExperimentResults(in: Store(store, asOf: found.id), folder: folder, run: number)
         }
         if isResultsFolder, number == nil { return try ExperimentResults(in: store, folder: folder) }
 

@@ -119,7 +119,8 @@ package struct ExperimentResults: Sendable {
     private func run(_ id: Int64, status: SuiteStatus?, in experiment: ExperimentRecord? = nil) throws -> Run
     {
         let statusToday = last?.status(of: id)
-        let shown = experiment ?? (statusToday == nil ? nil : last)
+        let isOfLast = statusToday != nil && self.store.shownExperiment == nil
+        let shown = experiment ?? (isOfLast ? last : nil)
         let store = shown.map { Store(self.store, asOf: $0.id) } ?? self.store
         let record = try store.run(id)
         let plan = try record.decodedPlan()
