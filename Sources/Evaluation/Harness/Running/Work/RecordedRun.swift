@@ -3,6 +3,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Statistics
 import Store
 import Tensor
 
@@ -116,7 +117,23 @@ extension [RunUnit] {
         let areApart = Set(finished.map(\.system)).count > 1 && samples.values.allSatisfy { $0 == 1 }
         if areApart { return filter { !$0.isAbsent } }
         let few = samplesWithFewerSeeds
-        return few.isEmpty ? self : filter { few[$0.sample]?.contains($0.seed) ?? true }
+        return withinBlocks.filter { few[$0.sample]?.contains($0.seed) ?? true }
+    }
+
+    /// If blocks of systems share no sample, as for one method on two base models, a system lacks only the samples of its own block.
+    private var withinBlocks: [RunUnit] {
+        guard contains(where: \.isAbsent) else { return self }
+        let present = filter { !$0.isAbsent }
+        let labellings = present.grouped(by: \.sample).map { units in
+            Dictionary(units.map { ("\($0.system)", $0.sample) }) { first, _ in first }
+        }
+        let blocks = RelatedSamples.groups(labellings)
+        guard Set(blocks.values).count > 1 else { return self }
+
+        let blockOfSample = Dictionary(present.map { ($0.sample, blocks["\($0.system)"]) }) { first, _ in
+            first
+        }
+        return filter { !$0.isAbsent || blockOfSample[$0.sample] == blocks["\($0.system)"] }
     }
 
     /// The seeds of the samples that have at most half of all seeds, in all systems together. VBench asks for 25 videos of some
