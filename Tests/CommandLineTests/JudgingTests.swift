@@ -93,7 +93,11 @@ struct JudgingTests {
         #expect(try lab.judgement(of: "b") == lab.written(in: "b"))
         #expect(try lab.judgement(of: "a/store.sqlite") == lab.written(in: "b"))
         #expect(try script.column("SELECT folder FROM experiments", in: "a") == [".", "../b"])
-        try script.run("prune a --delete")
+        try script.run(
+            "run A --generator model.py --vary level=v,w --metrics flicker --out b --store a/store.sqlite")
+        for folder in ["a", "b"] { try script.run("prune \(folder) --delete") }
+        let kept = try FileManager.default.contentsOfDirectory(atPath: script.project.path("b/videos"))
+        #expect(kept.map { $0.prefix("Model-level-v".count) }.sorted() == ["Model-level-v", "Model-level-w"])
         #expect(try script.run("run A \(Lab.models) --out a").calls == 0)
     }
 

@@ -34,7 +34,8 @@ extension Schema {
 
         CREATE VIEW IF NOT EXISTS experiment_suites AS
         SELECT experiment, position, coalesce(entry.name, suite.name) AS suite, entry.run, status AS suite_status,
-            json_extract(analysis, '$.baseline') AS baseline, json_extract(analysis, '$.margins') AS margins
+            CASE WHEN status <> 'outdated' THEN json_extract(analysis, '$.baseline') END AS baseline,
+            CASE WHEN status <> 'outdated' THEN json_extract(analysis, '$.margins') END AS margins
         FROM (\(suitesWithStatus)) AS entry
         LEFT JOIN run ON run.id = entry.run
         LEFT JOIN suite ON suite.id = run.suite;

@@ -2,16 +2,22 @@ internal import GRDB
 
 // What decides whether the file of a video can be removed.
 extension Store {
-    /// A file that i2vbench has written below the store's folder.
+    /// A file that i2vbench has written below a results folder.
     package struct OwnVideo: Sendable, Hashable {
-        /// Relative to the store's folder.
+        /// Relative to that folder.
         package var path: String
         package var sha256: String
         /// Whether the last experiment of any results folder needs it, or a run has read it as a reference or as one of the user's videos.
         package var isUsed: Bool
     }
 
-    package func ownVideos() throws -> [OwnVideo] {
+    /// What the recorded paths of a results folder's videos begin with, before `videos/`.
+    private func prefix(of results: String?) -> String {
+        results.map { String(recorded($0 + "/videos").dropLast("videos".count)) } ?? ""
+    }
+
+    /// - Parameter results: a results folder that uses this store; nil for the store's own.
+    package func ownVideos(in results: String? = nil) throws -> [OwnVideo] {
         try fetch(
             """
             WITH entry AS MATERIALIZED (
@@ -30,22 +36,26 @@ extension Store {
                 -- What identifies the reference of a paired metric begins with the hash of its file.
                 SELECT path FROM video WHERE sha256 IN (SELECT substr(clip, 1, 64) FROM run_video)
             )
-            SELECT DISTINCT path, sha256, coalesce(path IN used, 0) AS is_used
+            SELECT DISTINCT substr(path, length(:prefix) + 1) AS path, sha256, coalesce(video.path IN used
+                -- After a move, a file outside of the store's folder may be recorded under two paths.
+                OR :prefix <> '' AND sha256 IN (SELECT sha256 FROM video WHERE path IN used), 0) AS is_used
             FROM video JOIN generator ON generator.id = video.generator
-            WHERE generator.name <> 'external' AND path GLOB 'videos/*' AND path NOT GLOB '*/../*' ORDER BY path
-            """
+            WHERE generator.name <> 'external' AND instr(video.path, :prefix || 'videos/') = 1
+                AND video.path NOT GLOB '*/../*'
+            ORDER BY 1
+            """, arguments: ["prefix": prefix(of: results)]
         ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
     }
 
     /// The numbers of the experiments that have any of some videos.
     ///
     /// - Parameter paths: as `OwnVideo` has them.
-    package func experiments(withVideosAt paths: [String]) throws -> [Int64] {
+    package func experiments(withVideosAt paths: [String], in results: String? = nil) throws -> [Int64] {
         try fetch(
             """
             SELECT DISTINCT experiment FROM recorded_suite JOIN run_video USING (run) JOIN video ON video.id = run_video.video
             WHERE coverage <> 'outdated' AND path IN (SELECT value FROM json_each(?)) ORDER BY experiment
-            """, arguments: [try CanonicalJSON.text(paths)]
+            """, arguments: [try CanonicalJSON.text(paths.map { prefix(of: results) + $0 })]
         ) { $0[0] }
     }
 

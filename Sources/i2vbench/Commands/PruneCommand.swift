@@ -42,7 +42,12 @@ struct PruneCommand: ExampleCommand {
     }
 
     func run() throws {
-        let unused = try UnusedFiles(ofStoreAt: storePath, followsLink: followLink)
+        // The report of a folder without a database names the one that it shares.
+        let shared = PathKind(at: storePath) == nil ? try StoreLocation(of: folder) : nil
+        let results = shared?.reportFolder == nil ? nil : folder
+        let unused = try UnusedFiles(
+            ofStoreAt: results == nil ? storePath : shared?.file ?? storePath, in: results,
+            followsLink: followLink)
         if delete { try unused.remove() }
 
         let bytes = unused.items.map(\.bytes).reduce(0, +)

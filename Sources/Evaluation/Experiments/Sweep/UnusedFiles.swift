@@ -27,13 +27,15 @@ package struct UnusedFiles {
     package private(set) var experiments: [Int64] = []
     private let root: SweepFolder
     private let storePath: String
+    private let results: String?
 
     /// - Parameters:
-    ///   - storePath: the database, in the results folder.
+    ///   - results: the results folder, if the database lies in another one.
     ///   - followsLink: whether to look into `videos` if that is a link. Copies of the results folder then share it.
     /// - Throws: `RunnerError.shards` while shards are not merged, because they may need any video.
-    package init(ofStoreAt storePath: String, followsLink: Bool) throws {
-        let path = storePath.parentFolder.isEmpty ? "." : storePath.parentFolder
+    package init(ofStoreAt storePath: String, in results: String? = nil, followsLink: Bool) throws {
+        let path = results ?? (storePath.parentFolder.isEmpty ? "." : storePath.parentFolder)
+        self.results = results
         root = SweepFolder(path)
         self.storePath = storePath
         guard try UnmergedShards(in: path) == nil else {
@@ -43,7 +45,14 @@ package struct UnusedFiles {
         let store = try Store(path: storePath, access: .readOnly)
         defer { try? store.close() }
 
-        let videos = try store.ownVideos()
+        let others = try store.experiments().compactMap(\.folder).uniqued().filter { $0 != "." }
+        if results == nil, !others.isEmpty {
+            notes.append(
+                "other results folders share this database; prune each by its name: \(others.joined(separator: ", "))"
+            )
+        }
+
+        let videos = try store.ownVideos(in: results)
         if !followsLink, let target = try? FileManager.default.destinationOfSymbolicLink(atPath: root.videos)
         {
             notes.append(
@@ -53,13 +62,13 @@ package struct UnusedFiles {
             try addVideos(videos.filter { !$0.isUsed }, of: store)
             try addDeliveries(of: store)
         }
-        try addShards(mergedInto: store, used: videos.filter(\.isUsed))
+        if results == nil { try addShards(mergedInto: store, used: videos.filter(\.isUsed)) }
         measure()
     }
 
     private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
         let unused = intact(videos, in: root)
-        experiments = try store.experiments(withVideosAt: unused)
+        experiments = try store.experiments(withVideosAt: unused, in: results)
         for group in unused.grouped(by: { $0.split(separator: "/").prefix(2) }) {
             let folder = group[0].split(separator: "/").prefix(2).joined(separator: "/")
             items.append(

@@ -152,6 +152,11 @@ package struct StoredRun {
         let overwritten = try OverwrittenVideos(among: units, of: plan, in: store)
         let videos = Set(overwritten.units.map(\.video))
         for index in units.indices where videos.contains(units[index].video) { units[index].file = nil }
+        if !videos.isEmpty, try store.isSuperseded(run: record.id) {
+            return
+                "\(CountText.text(videos.count, "video")) of run \(record.id) cannot be shown: they were deleted, and a later "
+                + "run generated them again with other bytes"
+        }
         return overwritten.warning(consequence: "cannot be shown until the experiment's command is repeated")
     }
 

@@ -245,7 +245,8 @@ package struct EvaluationDriver: Sendable {
         let run = try StoredRun(
             store: results.runs[0].store, run: outcome.run, status: results.runs[0].statusToday)
         let folder = results.runs[0].destination
-        if run.status == nil {
+        // A run of some variants is no part of an experiment that has one of all.
+        if run.status == nil, case .suite(_, hasAllVariants: true) = plan.role {
             observer.note(
                 "warning: another command has started a newer experiment in \(home.relativePath) meanwhile. These results are "
                     + "\(home.relativePath):\(outcome.run), and their report is in \(folder.relativePath).")
