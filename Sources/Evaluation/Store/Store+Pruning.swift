@@ -1,3 +1,4 @@
+internal import Foundation
 internal import GRDB
 
 // What decides whether the file of a video can be removed.
@@ -11,13 +12,30 @@ extension Store {
         package var isUsed: Bool
     }
 
-    /// What the recorded paths of a results folder's videos begin with, before `videos/`.
-    private func prefix(of results: String?) -> String {
-        results.map { String(recorded($0 + "/videos").dropLast("videos".count)) } ?? ""
-    }
-
     /// - Parameter results: a results folder that uses this store; nil for the store's own.
     package func ownVideos(in results: String? = nil) throws -> [OwnVideo] {
+        var videos: [OwnVideo] = []
+        for var video in try generatedVideos() {
+            guard let path = ownPath(of: video.path, in: results) else { continue }
+            video.path = path
+            videos.append(video)
+        }
+        // After a move, a file outside of the store's folder may be recorded under two paths.
+        let used = Set(videos.filter(\.isUsed).map(\.path))
+        for index in videos.indices { videos[index].isUsed = used.contains(videos[index].path) }
+        return videos
+    }
+
+    /// A recorded path, from a results folder; nil unless it is in that folder's `videos`.
+    private func ownPath(of video: String, in results: String?) -> String? {
+        guard let results else { return video.hasPrefix("videos/") ? video : nil }
+        let root = URL(fileURLWithPath: results).standardizedFileURL.path + "/"
+        let file = absolute(video)
+        return file.hasPrefix(root + "videos/") ? String(file.dropFirst(root.count)) : nil
+    }
+
+    /// With their recorded paths.
+    private func generatedVideos() throws -> [OwnVideo] {
         try fetch(
             """
             WITH entry AS MATERIALIZED (
@@ -36,14 +54,10 @@ extension Store {
                 -- What identifies the reference of a paired metric begins with the hash of its file.
                 SELECT path FROM video WHERE sha256 IN (SELECT substr(clip, 1, 64) FROM run_video)
             )
-            SELECT DISTINCT substr(path, length(:prefix) + 1) AS path, sha256, coalesce(video.path IN used
-                -- After a move, a file outside of the store's folder may be recorded under two paths.
-                OR :prefix <> '' AND sha256 IN (SELECT sha256 FROM video WHERE path IN used), 0) AS is_used
+            SELECT DISTINCT path, sha256, coalesce(path IN used, 0) AS is_used
             FROM video JOIN generator ON generator.id = video.generator
-            WHERE generator.name <> 'external' AND instr(video.path, :prefix || 'videos/') = 1
-                AND video.path NOT GLOB '*/../*'
-            ORDER BY 1
-            """, arguments: ["prefix": prefix(of: results)]
+            WHERE generator.name <> 'external' AND path NOT GLOB '*/../*' ORDER BY path
+            """
         ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
     }
 
@@ -51,11 +65,15 @@ extension Store {
     ///
     /// - Parameter paths: as `OwnVideo` has them.
     package func experiments(withVideosAt paths: [String], in results: String? = nil) throws -> [Int64] {
-        try fetch(
+        let wanted = Set(paths)
+        let recorded = try generatedVideos().map(\.path).filter { video in
+            ownPath(of: video, in: results).map(wanted.contains) == true
+        }
+        return try fetch(
             """
             SELECT DISTINCT experiment FROM recorded_suite JOIN run_video USING (run) JOIN video ON video.id = run_video.video
             WHERE coverage <> 'outdated' AND path IN (SELECT value FROM json_each(?)) ORDER BY experiment
-            """, arguments: [try CanonicalJSON.text(paths.map { prefix(of: results) + $0 })]
+            """, arguments: [try CanonicalJSON.text(recorded)]
         ) { $0[0] }
     }
 
