@@ -165,7 +165,7 @@ private struct Job {
         var arguments = try last.arguments(out: folder, home: home)
         // Importing a table takes no longer than checking it.
         guard arguments[0] != "import-scores" else { return }
-        let experiment = last.store.shownExperiment.map { "@\($0)" } ?? ""
+        let experiment = try last.store.experiment(with: last.run).map { "@\($0.id)" } ?? ""
         arguments.insert(contentsOf: ["--check-inputs", "\(last.storePath)\(experiment):\(last.run)"], at: 1)
         let status = try Self.launch(arguments, in: last.directory)
         if status != 0 { throw ExitCode(status) }
