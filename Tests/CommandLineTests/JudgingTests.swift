@@ -32,6 +32,22 @@ struct JudgingTests {
         try script.run("reproduce out@1 --execute")
     }
 
+    /// Groups say how scores are judged, so they are no input of the run.
+    @Test func aRunCanBeReproducedAfterGroupsWereAdded() throws {
+        let rows = (0..<Lab.samples).map { "\($0),A/\($0).png,scene \($0)" }
+        let command = "run samples.csv --generator model.py --metrics flicker --out out"
+        try script.project.write((["id,image,prompt"] + rows).joined(separator: "\n"), to: "samples.csv")
+        try script.run(command)
+
+        let grouped = rows.enumerated().map { "\($1),g\($0 / 2)" }
+        try script.project.write(
+            (["id,image,prompt,group"] + grouped).joined(separator: "\n"), to: "samples.csv")
+        #expect(try script.run("reproduce out --execute").calls == Lab.samples)
+        #expect(try script.run(command).calls == 0)
+        #expect(try script.column("SELECT run FROM experiment_suites ORDER BY experiment") == [1, 1])
+        #expect(try script.project.run(["runs", "out"]).output.contains("groups"))
+    }
+
     @Test func repeatingACommandWritesNothing() throws {
         try script.run("run A \(Lab.models) --out out")
         func date() throws -> Date? {

@@ -59,6 +59,10 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             && sampleGroups == other.sampleGroups
     }
 
+    package func hasOtherGroups(than other: AnalysisSettings) -> Bool {
+        sampleGroups ?? [:] != other.sampleGroups ?? [:]
+    }
+
     /// Whether a variant that both have has other factors or levels.
     package func hasOtherFactors(than other: AnalysisSettings) -> Bool {
         guard let variants, let others = other.variants else { return false }

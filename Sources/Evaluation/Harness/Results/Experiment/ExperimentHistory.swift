@@ -69,6 +69,9 @@ extension ExperimentResults.Run {
         let after = try AnalysisSettings(plan: record.plan)
         changes += RunInputs.change(.settings, "baseline", before.baseline, after.baseline)
         changes += RunInputs.change(.settings, "margin", before.margins, after.margins)
+        if changes.allSatisfy({ $0.kind != .samples }), after.hasOtherGroups(than: before) {
+            changes.append(PlanChange(.settings, "other groups of samples"))
+        }
         if changes.isEmpty, after.hasOtherFactors(than: before) {
             changes.append(PlanChange(.settings, "other factors"))
         }

@@ -239,7 +239,6 @@ extension RunInputs {
         compare("prompt") { $0.prompt != $1.prompt }
         compare("input image") { bothDiffer($0.imageHash, $1.imageHash) }
         compare("category") { $0.category != $1.category }
-        compare("group") { old.plan.declaredGroups?[$0.id] != plan.declaredGroups?[$1.id] }
         compare("label") { $0.objects != $1.objects || $0.scene != $1.scene }
         compare("reference video") {
             bothDiffer(old.plan.realClips?[$0.id], plan.realClips?[$1.id])
