@@ -29,11 +29,11 @@ final class WorkerProcess {
             done
             while [ "$family" != "${known-}" ]; do
                 known=$family
-                for file in /proc/[0-9]*/stat; do
-                    read -r line <"$file" || continue
-                    set -- "${line%% *}" ${line##*) }
-                    case "$family$guard " in *" $1 "*) continue;; esac
-                    case $family in *" $3 "*) family="$family$1 ";; esac
+                set -- $(grep -sH ^PPid: /proc/[0-9]*/status)
+                while [ $# -gt 1 ]; do
+                    process=${1#/proc/}; process=${process%%/*}; parent=$2; shift 2
+                    case "$family$guard " in *" $process "*) continue;; esac
+                    case $family in *" $parent "*) family="$family$process ";; esac
                 done
             done
             kill -KILL $family
