@@ -2,7 +2,7 @@
 // It converts them to settings without storing those in the system, because `report.json` would then list them.
 extension System {
     /// The settings that may be factors. Those without a level are factors only if they vary within a model.
-    var factorSettings: [VariantSetting] {
+    package var factorSettings: [VariantSetting] {
         var grid: [VariantSetting] = []
         if let steps = gridPoint?.steps, let stop = gridPoint?.stopFrequency.map(NumberFormat.short) {
             grid.append(VariantSetting(VariantSetting.noiseStep, "\(steps)", level: "\(steps)"))
@@ -24,7 +24,7 @@ extension System {
     /// The row of the ConsistI2V paper's ablation, for published results and released names; nil for other models.
     package var paperRow: Ablation? { toggles }
 
-    var isGridPoint: Bool { gridPoint != nil }
+    package var isGridPoint: Bool { gridPoint != nil }
 
     /// What its variants have in common.
     var modelName: String { model ?? (isGridPoint ? "FrameInit grid" : title) }

@@ -178,8 +178,7 @@ extension ContactSheets {
     /// One sheet for each of the first samples of a grid: a row for every number of noise steps, a column for every
     /// stop frequency, the middle and the last frame in each cell.
     func gridSheets(in folder: URL) throws -> [ReportContent.Picture] {
-        let points = report.plan.systems.compactMap(\.gridPoint)
-        guard points.count > 1 else { return [] }
+        guard report.plan.systems.count(where: \.isGridPoint) > 1 else { return [] }
         let samples = report.samples.uniqued(by: \.category).prefix(Self.gridSamples)
         return try samples.enumerated().compactMap { place, sample in
             try gridSheet(sample.id, number: place + 1, in: folder)
@@ -187,13 +186,13 @@ extension ContactSheets {
     }
 
     private func gridSheet(_ sample: String, number: Int, in folder: URL) throws -> ReportContent.Picture? {
-        let units = finished.filter {
-            $0.sample == sample && report.plan.systems[$0.system].gridPoint != nil
-        }
+        let units = finished.filter { $0.sample == sample && report.plan.systems[$0.system].isGridPoint }
         guard let first = units.first, let length = first.file?.frames else { return nil }
-        let points = units.compactMap { report.plan.systems[$0.system].gridPoint }
-        let steps = points.map(\.steps).uniqued()
-        let stops = points.compactMap(\.stopFrequency).uniqued()
+        func level(of name: String, _ unit: RunUnit) -> String? {
+            report.plan.systems[unit.system].factorSettings.first { $0.name == name }?.level
+        }
+        let steps = units.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
+        let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
         let path = try draw("grid\(number)", units, { "\($0.system)" }, in: folder) {
             var rows: [ContactSheet.Row] = []
             if let input = member(first).flatMap({
@@ -204,15 +203,17 @@ extension ContactSheets {
             rows += steps.map { step -> ContactSheet.Row in
                 let columns = step == nil ? [nil] : stops.map(Optional.some)
                 let images = columns.flatMap { stop in
-                    let point = GridPoint(steps: step, stopFrequency: stop)
-                    let unit = units.first { report.plan.systems[$0.system].gridPoint == point }
+                    let unit = units.first {
+                        level(of: VariantSetting.noiseStep, $0) == step
+                            && level(of: VariantSetting.stopFrequency, $0) == stop
+                    }
                     return unit.flatMap(cell) ?? [Self.blank, Self.blank]
                 }
                 return ContactSheet.Row(
                     label: named(step.map { "τ = \($0)" } ?? "no FrameInit", first), images: images)
             }
             return ContactSheet(
-                rows: rows, columnTitles: stops.flatMap { ["D₀ = \(NumberFormat.short($0))", ""] })
+                rows: rows, columnTitles: stops.flatMap { ["D₀ = \($0)", ""] })
         }
         let frames = Self.gridFrames(length).map { "\($0)" }.joined(separator: " and ")
         let weights = report.plan.systems[first.system].weightsLabel.map { "; \($0)" } ?? ""
