@@ -115,7 +115,7 @@ extension System {
 }
 
 /// How many of the samples a system has that lacks more than a tenth of them.
-struct Shortage: Hashable, Sendable {
+package struct Shortage: Hashable, Sendable {
     var samples: Int
     var expected: Int
 
@@ -123,9 +123,12 @@ struct Shortage: Hashable, Sendable {
         samples == 0 ? "other samples" : "\(samples) of \(CountText.text(expected, "sample"))"
     }
 
+    /// Whether a system that lacks this many is still ranked.
+    package static func tolerates(_ lacking: Int, of expected: Int) -> Bool { 10 * lacking <= expected }
+
     /// nil for a system that has enough.
     private init?(_ samples: Int, of expected: Int) {
-        guard 10 * (expected - samples) > expected else { return nil }
+        guard !Self.tolerates(expected - samples, of: expected) else { return nil }
         (self.samples, self.expected) = (samples, expected)
     }
 

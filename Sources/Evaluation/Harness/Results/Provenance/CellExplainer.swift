@@ -133,11 +133,11 @@ public struct CellExplainer {
         value: Double?, text: String
     )? {
         guard let shown = report.content.set(system, metric) else { return nil }
-        var contents = [try run.ownContent()]
-        guard contents[0].set(system, metric)?.videos != shown.videos else { return nil }
+        let own = try run.ownContent()
+        guard own.set(system, metric)?.videos != shown.videos else { return nil }
 
-        try contents.shareSets(of: [[run]], usesCache: false)
-        guard let value = contents[0].set(system, metric), value.videos == shown.videos else {
+        let shared = try own.sharingSets(of: [run], usesCache: false)
+        guard let value = shared.set(system, metric), value.videos == shown.videos else {
             return (nil, "not possible: the cached features were pruned")
         }
         return (

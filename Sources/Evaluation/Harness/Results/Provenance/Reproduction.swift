@@ -11,14 +11,14 @@ package struct Reproduction: Sendable {
     package let planHash: String
     /// Reads the run with the settings of its experiment.
     package let store: Store
-    /// Full path of the run's store.
-    package let storePath: String
     private let project: ProjectFolder?
     /// Reasons why numbers may differ, such as another program version or machine.
     package private(set) var notices: [String]
     /// The only metrics and the only system to repeat; nil for all.
     package var metrics: [String]?
     package var row: String?
+
+    package var storePath: String { URL(fileURLWithPath: store.path).standardizedFileURL.path }
 
     package init(
         store: Store, run: Int64, codeVersion: String = I2VBenchVersion.text,
@@ -28,7 +28,6 @@ package struct Reproduction: Sendable {
         plan = try record.decodedPlan()
         (self.run, planHash) = (run, record.planHash)
         self.store = store
-        storePath = URL(fileURLWithPath: store.path).standardizedFileURL.path
         project = ProjectFolder(of: plan, in: store)
         var notices: [String] = []
         if let project, let recorded = plan.directory, project.path != recorded {

@@ -59,9 +59,7 @@ package struct JoinedReport {
             reports[run].plan.systems[place].rename(name)
         }
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
-        guard var joined = try ReportContent.joined(contents).map({ [$0] }) else { return nil }
-        try joined.shareSets(of: [reports])
-        var content = joined[0]
+        guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
         content.notes += trials
         if let matching { content.notes.append("Samples of the experiments were matched \(matching)") }
         // Commands take the names that a run has given itself.

@@ -107,7 +107,7 @@ package struct SharedSets {
         let sizes = ranked.map { columns[$0].videos.count }.sorted()
         guard sizes.count > 1 else { return [] }
         let usual = sizes[sizes.count / 2]
-        let alike = ranked.filter { 10 * abs(columns[$0].videos.count - usual) <= usual }
+        let alike = ranked.filter { Shortage.tolerates(abs(columns[$0].videos.count - usual), of: usual) }
 
         let shared = common(alike.map { columns[$0] })
         let loses = alike.contains { columns[$0].videos.count > shared.count }

@@ -5,6 +5,15 @@ import Statistics
 import Store
 import Tensor
 
+extension ReportContent {
+    /// The same as for several contents, among the models of this one.
+    func sharingSets(of runs: [StoredRun], usesCache: Bool = true) throws -> ReportContent {
+        var contents = [self]
+        try contents.shareSets(of: [runs], usesCache: usesCache)
+        return contents[0]
+    }
+}
+
 extension [ReportContent] {
     /// Replaces the values of distribution metrics with those of `SharedSets`, which compares all of them with each other.
     ///

@@ -194,10 +194,9 @@ package struct StoredRun {
     package func content(
         pictures: [ReportContent.Picture] = [], withPublished: Bool = false, withPeople: Bool = false
     ) throws -> ReportContent {
-        var contents = [try ownContent(pictures: pictures, withPublished: withPublished)]
-        try contents.shareSets(of: [[self]])
-        if withPeople { contents[0].people = try Self.people([self], in: contents[0]) }
-        return contents[0]
+        var content = try ownContent(pictures: pictures, withPublished: withPublished).sharingSets(of: [self])
+        if withPeople { content.people = try Self.people([self], in: content) }
+        return content
     }
 
     /// The same with each model's distribution metrics over all its own videos, as they are stored.

@@ -1,0 +1,53 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Models are compared on the samples that they share.
+@Suite(.slow) struct SharedSampleTests {
+    private let project: Project
+
+    init() throws { project = try Project() }
+
+    /// Two grey frames; the second is brighter by `step`.
+    private func put(_ file: String, grey: Int, step: Int = 1) throws {
+        let pixels = [grey, grey + step].flatMap { [UInt8](repeating: UInt8($0), count: 16 * 16 * 3) }
+        try project.write(Project.arrayHeader(shape: "2, 16, 16, 3") + pixels, to: file)
+    }
+
+    private func comparisons(in folder: String) throws -> [[String: Any]] {
+        let report = try JSONSerialization.jsonObject(with: Data(project.text("\(folder)/report.json").utf8))
+        return try #require((report as? [String: Any])?["comparisons"] as? [[String: Any]])
+    }
+
+    @Test func aFailedVideoLeavesTheVerdictOfADistributionMetric() throws {
+        for sample in 0..<52 {
+            try project.put("real/v\(sample).npy", sample, frames: 2)
+            try project.put("good/v\(sample).npy", 100 + sample, frames: 2)
+            try put("poor/v\(sample).npy", grey: 150 + sample)
+        }
+        try project.write("broken", to: "poor/v7.npy")
+        let options = "--reference real --metrics kid@inception-2015 --weights demo --out out"
+        try project.run(["score", "good", "poor"] + options.components(separatedBy: " "), status: 2)
+
+        let comparison = try #require(comparisons(in: "out").first)
+        #expect(comparison["page_verdict"] as? String == "worse")
+        #expect((comparison["kernel"] as? [String: Any])?["samples"] as? Int == 51)
+    }
+
+    /// Each backbone has its own prompts, so no model lacks those of the other.
+    @Test func blocksWithTheirOwnSamplesAreComplete() throws {
+        for backbone in ["ltx", "wan"] {
+            for sample in 0..<2 {
+                try put("two/\(backbone)\(sample)_base_\(backbone).npy", grey: 50 + sample, step: 9)
+                try put("two/\(backbone)\(sample)_ours_\(backbone).npy", grey: 50 + sample)
+            }
+        }
+        let command = [
+            "score", "two/{sample}_{model}_{backbone}.npy", "--metrics", "flicker", "--out", "out",
+        ]
+        try project.run(command, status: 0)
+
+        try FileManager.default.removeItem(atPath: project.path("two/wan0_ours_wan.npy"))
+        try project.run(command, status: 2)
+    }
+}
