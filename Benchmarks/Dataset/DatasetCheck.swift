@@ -216,13 +216,7 @@ extension DatasetSurvey {
                     "the test set needs \(dataset.count ?? 0) samples, the annotations have \(entries.count) entries"
                 ))
         }
-        let counts = Dictionary(grouping: entries, by: \.category).mapValues(\.count)
-        for category in definition.categories {
-            let count = counts[category.id] ?? 0
-            guard let clips = category.clips, clips != count else { continue }
-            found.append(
-                .init(.miscount, category.id, "the release has \(clips) entries, the annotations \(count)"))
-        }
+        found += categoryMiscounts
         // Metrics of labels that would be skipped for all samples.
         for (metric, label, names, isThere) in [
             ("object_consistency", "object", dataset.objects, entries.contains { !$0.objects.isEmpty }),
@@ -235,5 +229,26 @@ extension DatasetSurvey {
                 ))
         }
         return found
+    }
+}
+
+extension DatasetSurvey {
+    /// The categories with another number of entries than the release has.
+    var categoryMiscounts: [DatasetFinding] {
+        let released = files.definition.categories.filter { $0.clips != nil }
+        guard !released.isEmpty else { return [] }
+        let counts = Dictionary(grouping: entries, by: \.category).mapValues(\.count)
+        if Array(counts.keys) == [Manifest.defaultCategory] {
+            let detail = "the release has \(released.count), but neither folders nor a column name any"
+            return [DatasetFinding(.miscount, "categories", detail)]
+        }
+
+        let ids = files.definition.categories.map(\.id)
+        let others = counts.keys.filter { !ids.contains($0) }.sorted()
+        let expected = released.map { (id: $0.id, clips: $0.clips ?? 0) } + others.map { (id: $0, clips: 0) }
+        return expected.filter { $0.clips != counts[$0.id, default: 0] }.map { id, clips in
+            DatasetFinding(
+                .miscount, id, "the release has \(clips) entries, the annotations \(counts[id, default: 0])")
+        }
     }
 }

@@ -163,6 +163,9 @@ struct DatasetFiles: Sendable {
         return .missing
     }
 
+    /// The files with the name of this one, in any folder.
+    func files(named path: String) -> [String] { byFileName[path.fileName.lowercased()] ?? [] }
+
     var caseDuplicates: [[String]] {
         byFoldedName.values.filter { $0.count > 1 }.sorted { $0[0] < $1[0] }
     }
@@ -232,11 +235,13 @@ struct DatasetFiles: Sendable {
                 reason: "expected one annotation table, found \(tables.count): "
                     + "\(SuiteError.list(Array(tables.prefix(12)))); name the right one with --annotations")
         }
-        throw lacks("the annotations in one table (CSV, JSON or YAML) (or a file named with --annotations)")
+        throw lacks(
+            "captions in a table (CSV, JSON or YAML), beside the videos, or in a file named with --annotations"
+        )
     }
 
     /// The tables that are neither label files nor sample lists. Those at the top level hide those in subfolders.
-    private var otherTables: [String] {
+    var otherTables: [String] {
         let labels = Set(((dataset.objects ?? []) + (dataset.scenes ?? [])).map { $0.lowercased() })
         let tables = files.filter {
             ManifestText.extensions.contains($0.fileEnding) && !labels.contains($0.lowercased())
@@ -255,6 +260,11 @@ struct DatasetFiles: Sendable {
                 + (names.count > 12 ? " and \(names.count - 12) more" : "")
                 + "; give the folder of the unpacked release (\(dataset.homepage))"
                 + (release.advice(for: definition).map { ". \($0)" } ?? ""))
+    }
+
+    /// The category that a part of a path is named after, the innermost first.
+    func knownCategory(in path: String) -> String? {
+        path.split(separator: "/").reversed().lazy.compactMap { categoryIDs[Self.plain(String($0))] }.first
     }
 
     /// A category by the name in an annotation. Throws: `SuiteError.unknownName` with the nearest names.

@@ -165,7 +165,9 @@ package struct DatasetSurvey: Sendable {
         let found = CountText.text(entries.count, "entry", "entries")
         let drawing = isShort ? " The protocol draws \(files.dataset.count ?? 0)." : ""
         guard let release = files.dataset.release, release != entries.count else {
-            return isShort ? "The annotations have only \(found).\(drawing) \(consequence)" : nil
+            if isShort { return "The annotations have only \(found).\(drawing) \(consequence)" }
+            guard !categoryMiscounts.isEmpty else { return nil }
+            return "The categories differ from those of the release; `i2vbench suite check` lists them."
         }
         return
             "This is not the full release of \(files.definition.title): the annotations have \(found), the "

@@ -81,10 +81,16 @@ struct PaperSweepTests {
     func missingDatasets() throws {
         let result = try sweep(["paper"])
         #expect(result.status == 65)
-        for suite in ["ucf-101", "msr-vtt", "i2v-bench"] {
-            #expect(
-                result.errors.components(separatedBy: "suite fetch \(suite)").count == 2, "\(result.errors)")
+        for advice in ["suite fetch ucf-101", "suite fetch msr-vtt", "drive.google.com"] {
+            #expect(result.errors.components(separatedBy: advice).count == 2, "\(result.errors)")
         }
+        #expect(!result.errors.contains("--table"))
+
+        for suite in ["ucf-101", "msr-vtt"] {
+            try FileManager.default.createDirectory(
+                atPath: workspace.path("data/\(suite)"), withIntermediateDirectories: true)
+        }
+        #expect(try sweep(["paper"]).errors.contains("--table 1,3,5"))
         #expect(try sweep(["paper", "--table", "4"]).status == 64)
     }
 

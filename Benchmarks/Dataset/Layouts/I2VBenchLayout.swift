@@ -1,8 +1,8 @@
 import Files
 import Foundation
 
-/// I2V-Bench as we expect it to be released: videos in a folder a category, and an annotation table (CSV, JSON and their like) whose
-/// columns are found under any of the names in `Columns`. This layout is unverified: we have not seen the authors' files.
+/// I2V-Bench in any ordinary layout, because we have not seen the authors' files. Captions come from one table, from a table for
+/// each category, or from wherever a custom test set may have them. Columns are found under any of the names in `Columns`.
 ///
 /// The object and scene words of the two 100-video subsets stand in columns of the table or in files of their own
 /// (`dataset.objects`, `dataset.scenes`). The paper does not print them.
@@ -28,13 +28,7 @@ struct I2VBenchLayout: DatasetLayout {
     }
 
     func entries(in data: DatasetFiles) throws -> [DatasetEntry] {
-        let file = try data.annotationTable(acceptsAnyName: true)
-        let media = try data.mediaFolder()
-        let rows = try AnnotationRows.flattened(
-            file, columns: [Columns.file, Columns.caption], holders: Columns.holders, text: "caption")
-        guard !rows.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one video") }
-        var entries = try rows.map { try entry($0, media: media, data) }
-        try entries.requireUnique(file: file)
+        var entries = try captionedEntries(in: data)
         if let objects = data.dataset.objects.flatMap({ data.match(anyOf: $0).path }) {
             try addLabels(data.absolute(objects), Columns.objects, to: &entries) { $0.objects = $1 }
         }
@@ -46,30 +40,101 @@ struct I2VBenchLayout: DatasetLayout {
         return entries
     }
 
-    private func entry(_ row: ManifestRecord, media: String, _ data: DatasetFiles) throws -> DatasetEntry {
-        let name = try row.require(Columns.file).text
-        let caption = try row.require(Columns.caption).text
-        let written = try row.text(Columns.category)
-        let group = written?.text ?? name.parentFolder.fileName
-        guard !group.isEmpty else {
-            throw row.lacks(
-                "a column \(Columns.category.joined(separator: ", ")), or files with their category's folder"
-                    + ManifestColumns.nearest(Columns.category, in: row.fields.map(\.name)), among: row.fields
-            )
+    private func captionedEntries(in data: DatasetFiles) throws -> [DatasetEntry] {
+        let hasUsualTable = data.match(anyOf: data.dataset.annotations).path != nil
+        if data.givenAnnotations != nil || hasUsualTable {
+            return try entries(inTable: data.annotationTable(), data)
         }
-        let category = try data.category(group, file: row.file, line: written?.line ?? row.line)
+
+        // A table of another name may be about something else, such as the licence.
+        let inTables = Result { try entriesOfOtherTables(data) }
+        if let entries = try? inTables.get(), entries.contains(where: { $0.match != .missing }) {
+            return entries
+        }
+
+        // If this finds no captions either, the error says which table was tried, or how to name one.
+        guard let entries = try? entriesOfTestSet(data), !entries.isEmpty else { return try inTables.get() }
+        try entries.requireUnique(file: data.root)
+        return entries
+    }
+
+    /// Reads a table for each category, such as `Pet/captions.csv` or `text/Pet.json`, or else the only table.
+    private func entriesOfOtherTables(_ data: DatasetFiles) throws -> [DatasetEntry] {
+        // Records beside the videos are in the categories' folders too, but they are named like the videos.
+        let videos = Set(data.files.filter { FileKind(path: $0) == .video }.map(\.withoutEnding))
+        let tables = data.otherTables.filter { !videos.contains($0.withoutEnding) }
+        guard tables.contains(where: { data.knownCategory(in: $0.withoutEnding) != nil }) else {
+            return try entries(inTable: data.annotationTable(acceptsAnyName: true), data)
+        }
+        let entries = try tables.flatMap { table in
+            let category = data.knownCategory(in: table.withoutEnding)
+            return try self.entries(inTable: data.absolute(table), of: category, data)
+        }
+        try entries.requireUnique(file: data.root)
+        return entries
+    }
+
+    /// Reads the folder like a custom test set. As with a table, a video without a caption is no sample; `suite check` lists it.
+    private func entriesOfTestSet(_ data: DatasetFiles) throws -> [DatasetEntry] {
+        let samples = try TestSet(at: data.root, options: InputOptions()).samples
+        let root = data.root.standardizedPath + "/"
+        return samples.enumerated().compactMap { index, sample in
+            guard let video = sample.reference ?? sample.video, let caption = sample.prompt else {
+                return nil
+            }
+            let file = String(video.standardizedPath.trimmingPrefix(root))
+            let category = data.knownCategory(in: sample.category) ?? data.category(ofFile: file)
+            return DatasetEntry(
+                id: "\(category)/\(Self.stem(file).fileName)", category: category, file: file,
+                match: data.match(file), prompts: [caption], objects: sample.objects, scene: sample.scene,
+                line: index + 1)
+        }
+    }
+
+    /// - Parameter category: of rows that name none.
+    private func entries(inTable file: String, of category: String? = nil, _ data: DatasetFiles) throws
+        -> [DatasetEntry]
+    {
+        let rows = try AnnotationRows.flattened(
+            file, columns: [Columns.file, Columns.caption], holders: Columns.holders, text: "caption")
+        guard !rows.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one video") }
+        let media = try data.mediaFolder()
+        let entries = try rows.map { try entry($0, of: category, media: media, data) }
+        try entries.requireUnique(file: file)
+        return entries
+    }
+
+    private func entry(_ row: ManifestRecord, of usual: String?, media: String, _ data: DatasetFiles) throws
+        -> DatasetEntry
+    {
+        let name = try row.require(Columns.file).text
+        let written = try row.text(Columns.category)
+        let stated =
+            try written.map { try data.category($0.text, file: row.file, line: $0.line) }
+            ?? data.knownCategory(in: name.parentFolder) ?? usual
+
         // In its category's folder or beside the others, with the extension where none is written. A name that brings its
         // folder is first looked for there.
         let files =
             FileKind(path: name) == .video
             ? [name] : DatasetFiles.videoEndings.map { "\(name).\($0)" }
         let inside = media == "." ? "" : "\(media)/"
-        let folders = [category, group].map { "\(inside)\($0)/" }
+        let folders = [stated, written?.text].compactMap(\.self).map { "\(inside)\($0)/" }
         let places = (name.contains("/") ? [inside] + folders : folders + [inside]) + [""]
         let paths = files.flatMap { file in places.map { $0 + file } }
+
+        var match = data.match(anyOf: paths)
+        if match == .missing {
+            // Another category may have a video of the same name.
+            let elsewhere = files.flatMap(data.files(named:)).filter { file in
+                stated == nil || [stated, nil].contains(data.knownCategory(in: file.parentFolder))
+            }
+            if elsewhere.count == 1 { match = .exact(elsewhere[0]) }
+        }
+        let category = stated ?? data.category(ofFile: match.path ?? name)
         return DatasetEntry(
-            id: "\(category)/\(Self.stem(name).fileName)", category: category, file: paths[0],
-            match: data.match(anyOf: paths), prompts: [caption], objects: try row.labels(Columns.objects),
+            id: "\(category)/\(Self.stem(name).fileName)", category: category, file: paths[0], match: match,
+            prompts: [try row.require(Columns.caption).text], objects: try row.labels(Columns.objects),
             scene: try row.scene(Columns.scene), line: row.line)
     }
 
@@ -104,5 +169,15 @@ struct I2VBenchLayout: DatasetLayout {
             }
             set(&entries[found[0]], words)
         }
+    }
+}
+
+extension DatasetFiles {
+    /// A folder that is not named like a category of the paper is a category of its own, and its count is then reported.
+    fileprivate func category(ofFile path: String) -> String {
+        let folders = path.parentFolder.split(separator: "/").map(String.init)
+        let media = dataset.media.map { $0.lowercased() }
+        let own = folders.last { !media.contains($0.lowercased()) }
+        return knownCategory(in: path.parentFolder) ?? own ?? Manifest.defaultCategory
     }
 }

@@ -16,6 +16,13 @@ struct I2VBenchTests {
         try SuiteRegistry().suite("i2v-bench", files: folder.path)
     }
 
+    private func check(_ folder: TemporaryFolder) throws -> DatasetCheck.Report {
+        let registry = try SuiteRegistry()
+        let definition = try registry.definition("i2v-bench")
+        return try DatasetCheck(definition: definition, suiteFolder: registry.folder(of: definition))
+            .report(on: folder.path)
+    }
+
     private static let expected = ["Scenery-Nature/lake", "Pet/cat one", "Animation-Hard/robot"]
 
     @Test(arguments: [
@@ -79,6 +86,70 @@ struct I2VBenchTests {
         #expect(try suite.firstFrame(of: suite.samples[0]).pixels[0] == 50)
     }
 
+    @Test(arguments: [
+        [
+            "videos/Pet/cat one.txt": "a cat", "videos/Scenery-Nature/lake.txt": "a lake",
+            "videos/Animation-Hard/robot.txt": "a robot", "info.json": #"{"licence": "MIT"}"#,
+        ],
+        [
+            "videos/Pet/cat one.json": #"{"caption": "a cat"}"#,
+            "videos/Scenery-Nature/lake.json": #"{"caption": "a lake"}"#,
+            "videos/Animation-Hard/robot.json": #"{"caption": "a robot"}"#,
+        ],
+        [
+            "videos/Pet/annotation.csv": "video,caption\ncat one.mp4,a cat\n",
+            "videos/Scenery-Nature/annotation.csv": "video,caption\nlake.mp4,a lake\n",
+            "videos/Animation-Hard/annotation.csv": "video,caption\nrobot.mp4,a robot\n",
+        ],
+        [
+            "text/pet.json": #"{"cat one": "a cat"}"#, "text/S-N.json": #"{"lake": "a lake"}"#,
+            "text/animation_hard.json": #"{"robot": "a robot"}"#,
+        ],
+        [
+            "videos/Pet/prompts.txt": "a cat\n", "videos/Scenery-Nature/prompts.txt": "a lake\n",
+            "videos/Animation-Hard/prompts.txt": "a robot\n",
+        ],
+        ["annotation.csv": "video,caption\ncat one.mp4,a cat\nlake.mp4,a lake\nrobot,a robot\n"],
+    ])
+    func otherLayoutsGiveTheSameSamples(files: [String: String]) throws {
+        let folder = try tree()
+        for (file, text) in files { try folder.write(text, to: file) }
+        let samples = try open(folder).samples
+        #expect(samples.map(\.id) == Self.expected)
+        #expect(samples.map(\.prompt) == ["a lake", "a cat", "a robot"])
+        #expect(samples.map { $0.reference?.hasSuffix("videos/\($0.id).mp4") } == [true, true, true])
+    }
+
+    @Test(arguments: [
+        ["videos/a.txt": "a cat", "videos/b.txt": "a lake"],
+        ["annotation.csv": "video,caption\na.mp4,a cat\nb.mp4,a lake\n"],
+    ])
+    func aFlatFolderHasOneCategory(files: [String: String]) throws {
+        let folder = try TemporaryFolder()
+        for name in ["a", "b", "uncaptioned"] { try folder.video("videos/\(name).mp4", greys: [50]) }
+        for (file, text) in files { try folder.write(text, to: file) }
+        #expect(try open(folder).samples.map(\.id) == ["all/a", "all/b"])
+        let report = try check(folder)
+        #expect(report.findings(.miscount).map(\.path) == ["all", "categories"])
+        #expect(report.findings(.extra).map(\.path) == ["videos/uncaptioned.mp4"])
+    }
+
+    @Test func aFolderThatThePaperLacksIsCounted() throws {
+        let folder = try TemporaryFolder()
+        for name in ["Pets/a", "food/a"] {
+            try folder.video("\(name).mp4", greys: [50])
+            try folder.write("a caption", to: "\(name).txt")
+        }
+        #expect(try open(folder).samples.map(\.id) == ["Food/a", "Pets/a"])
+        #expect(try check(folder).findings(.miscount).last?.path == "Pets")
+    }
+
+    @Test func aVideoIsNotTakenFromAnotherCategory() throws {
+        let folder = try tree()
+        try folder.write("video,category,caption\nlake.mp4,Pet,a cat\n", to: "annotation.csv")
+        #expect(try check(folder).findings(.missing).map(\.path) == ["videos/Pet/lake.mp4"])
+    }
+
     @Test func labelsComeFromColumnsOrFilesOfTheirOwn() throws {
         let folder = try tree()
         let rows =
@@ -100,7 +171,6 @@ struct I2VBenchTests {
         ("video,category\ncat one.mp4,Pet\n", "annotation.csv:1: expected a column caption, prompt"),
         ("video,category,captoin\ncat one.mp4,Pet,a cat\n", "(did you mean “captoin”?)"),
         ("video,category,caption\ncat one.mp4,Pets,a cat\n", "unknown category “Pets”; did you mean “Pet”?"),
-        ("video,caption\ncat one.mp4,a cat\n", "or files with their category's folder"),
         ("video,category,caption\ncat one.mp4,Pet\n", "annotation.csv:2: expected 3 fields"),
         (
             "video,category,caption\ncat one.mp4,Pet,a\ncat one.mp4,Pet,b\n",
@@ -119,10 +189,7 @@ struct I2VBenchTests {
     @Test func theCheckSpeaksOfLabelsAndStrangers() throws {
         let folder = try tree()
         try folder.write("video,category,caption\nlake.mp4,S-N,a lake\n", to: "annotation.csv")
-        let registry = try SuiteRegistry()
-        let definition = try registry.definition("i2v-bench")
-        let report = try DatasetCheck(definition: definition, suiteFolder: registry.folder(of: definition))
-            .report(on: folder.path)
+        let report = try check(folder)
         #expect(
             report.findings(.extra).map(\.path) == [
                 "videos/Animation-Hard/robot.mp4", "videos/Pet/cat one.mp4",

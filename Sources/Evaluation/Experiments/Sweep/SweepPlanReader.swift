@@ -46,6 +46,7 @@ struct SweepPlanReader {
         run.folders = systems.folders
         run.baseline = fields.text("baseline")?.value
         var entries = suiteEntries(fields, systems, common: run)
+        nameTablesThatCanRun(entries)
         assign(systems.imported, to: &entries, comparison: comparison)
         if let comparison, comparison != SweepPlan.nativeProtocol, !systems.folders.isEmpty {
             problems.add(
@@ -236,9 +237,22 @@ extension SweepPlanReader {
             return problems.add(
                 "data: \(path(data.value)) does not exist (paths are relative to the plan)", at: data.line)
         }
+        let advice = (try? DatasetRelease(suiteFolder: suites.folder(of: suite)))?.advice(for: suite)
         problems.add(
-            "the dataset \(suite.title) is not at \(path(data.value)); name its place with --data, or see "
-                + "`i2vbench suite fetch \(suite.id)`", at: PlanProblem.commandLine)
+            "the dataset \(suite.title) is not at \(path(data.value)); name its place with --data."
+                + (advice.map { " \($0)" } ?? ""), at: PlanProblem.commandLine)
+    }
+
+    /// If datasets of the paper are missing, says which of its tables can do without them.
+    private func nameTablesThatCanRun(_ entries: [SweepPlan.SuiteEntry]) {
+        let lacking = entries.filter { entry in entry.data.map { PathKind(at: $0) == nil } ?? false }
+        let blocked = Set(lacking.compactMap(\.table))
+        let ready = entries.compactMap(\.table).uniqued().filter { !blocked.contains($0) }
+        guard !allowsMissingDatasets, !blocked.isEmpty, !ready.isEmpty else { return }
+        let list = ready.map(String.init).joined(separator: ",")
+        problems.add(
+            "To fill only the tables whose datasets are there, add --table \(list)",
+            at: PlanProblem.commandLine)
     }
 }
 

@@ -10,7 +10,7 @@ package struct Manifest: Sendable {
     private(set) var missing: [SuiteError.MissingFile] = []
 
     /// The category of samples that name none.
-    static let defaultCategory = "all"
+    package static let defaultCategory = "all"
 
     /// - Parameter isComplete: whether every file that it names has to be there. `missing` lists the others.
     /// - Throws: `SuiteError` naming the file and line; every missing file is listed in one error.
