@@ -64,6 +64,49 @@ import Testing
         #expect((0.65...0.95).contains(Double(shown) / Double(pilots)))
     }
 
+    /// FVD with a score for each sample, whose differences have a standard deviation of 1.
+    private func distances(samples: Int, difference: Double, seed: Int) -> ReportContent {
+        var content = PlantedScores.content(samples: samples, noise: 100, seed: seed)
+        let noise = Dictionary(grouping: content.scores, by: \.video.system)
+        content.scores = []
+        content.metrics = [
+            MetricInfo(id: "fvd", version: 1, title: "FVD", direction: .lower, scale: 1, source: "planted")
+        ]
+        content.setValues = PlantedScores.pair.map { system in
+            let shift = system.id == "new" ? difference : 0
+            var scores: [String: Double] = [:]
+            for score in noise[system.id] ?? [] { scores[score.video.sample] = (score.value ?? 0) + shift }
+            let mean = scores.values.sorted().reduce(0, +) / Double(samples)
+            var result = SetValue(value: 100 * mean, videos: samples, vectors: samples)
+            let spread: Double = 10 * (shift + 1)
+            let without: [Double] = [
+                result.value - spread, result.value + spread, result.value, result.value,
+            ]
+            result.blocks = [BlockValues(value: result.value, without: without, sizes: [14, 14, 14, 14])]
+            var value = ReportContent.SetValue(system: system.id, metric: "fvd", result, pairing: "same")
+            value.sampleScores = SampleScores(.energyDistance, values: scores, groups: [:])
+            return value
+        }
+        return content
+    }
+
+    @Test(.slow) func theEstimatedSamplesShowARealGapInADistributionMetric() throws {
+        var pilots = 0
+        var shown = 0
+        for seed in 0..<60 {
+            let content = distances(samples: 56, difference: 0.22, seed: seed)
+            let advice = try PlantedScores.report(content).findingsText.firstMatch(
+                of: #/about (\d+) samples/#)
+            guard let needed = advice.flatMap({ Int($0.1) }), needed < 600 else { continue }
+            let gap = (content.setValues[1].result.value - content.setValues[0].result.value) / 100
+            let page = try PlantedScores.page(distances(samples: needed, difference: gap, seed: 1000 + seed))
+            pilots += 1
+            if page.marks()[1] == (gap > 0 ? .worse : .better) { shown += 1 }
+        }
+        #expect(pilots >= 20)
+        #expect((0.65...0.97).contains(Double(shown) / Double(pilots)), "\(shown) of \(pilots)")
+    }
+
     @Test func thePageAndTheDetailsGiveTheLimitsAndTheEstimate() throws {
         let report = try PlantedScores.report(content(samples: 16, difference: 0, seed: 1))
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .undecided })

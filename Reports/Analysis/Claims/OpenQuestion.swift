@@ -50,17 +50,29 @@ extension Assessment {
 
     /// The number of samples at which the interval is as wide as the margin. It then excludes zero or lies within ±margin, so
     /// there is a verdict whatever the true difference is. nil for a sequential test.
-    fileprivate var samplesForAnyVerdict: Int? { samples(forHalfWidth: margin / 2) }
+    fileprivate var samplesForAnyVerdict: Int? { samples(toNarrow: jointInterval, toHalfWidth: margin / 2) }
 
     /// The number of samples that would show this difference in about four of five experiments, if it is the true one. nil if it
     /// is within the margin, so that it would not matter.
     var samplesToConfirm: Int? {
-        // That takes 0.84 standard errors more than the critical value, which is about 2.4: (2.4 + 0.84) / 2.4 = 1.35.
-        abs(difference) > margin ? samples(forHalfWidth: abs(difference) / 1.35) : nil
+        guard abs(difference) > margin else { return nil }
+        return samples(toNarrow: jointInterval, toHalfWidth: abs(difference) / Self.clarityForPower)
     }
 
-    private func samples(forHalfWidth wanted: Double) -> Int? {
-        guard isTested, let interval = jointInterval, let samples, samples > 1, wanted > 0 else { return nil }
+    /// The same for a distribution metric, from its tested statistic, which does not change with the number of samples. nil if
+    /// that leans the other way.
+    var samplesToConfirmSets: Int? {
+        guard let kernel, method == .maxT, abs(difference) > margin, kernel.difference * difference > 0 else {
+            return nil
+        }
+        return samples(toNarrow: kernel.interval, toHalfWidth: abs(kernel.difference) / Self.clarityForPower)
+    }
+
+    /// Four of five take 0.84 standard errors more than the critical value, which is about 2.4: (2.4 + 0.84) / 2.4.
+    private static let clarityForPower = 1.35
+
+    private func samples(toNarrow interval: Interval?, toHalfWidth wanted: Double) -> Int? {
+        guard isTested, let interval, let samples, samples > 1, wanted > 0 else { return nil }
         // Besides shrinking with 1/√N, the interval loses the allowance of Student's t for few samples.
         let tail = (1 - interval.level) / 2
         let allowance =

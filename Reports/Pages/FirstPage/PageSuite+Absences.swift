@@ -183,7 +183,9 @@ extension PageSuite {
             gap.factor.kind == .component ? "without \(gap.factor.name)" : "from \(ends[0]) to \(ends[1])"
         let outlier =
             gap.test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
-        let needed = context.videoMetrics.contains(gap.metric) ? gap.test.samplesToConfirm : nil
+        let needed =
+            context.videoMetrics.contains(gap.metric)
+            ? gap.test.samplesToConfirm : gap.test.samplesToConfirmSets
         let advice = needed.map { " If it is real, about \($0) samples would show it." } ?? ""
         return "Clearest gap, possibly chance: \(name(gap.metric)) \(values(gap.pair, gap.metric)) \(cause)"
             + "\(context(of: gap.pair.baselines[0], besides: gap.factor))\(outlier).\(advice)"

@@ -8,8 +8,8 @@ struct UndecidedSection: ReportSection {
         let table = Table(
             Table.Names("undecided"), "What is ruled out, and what would decide.",
             "The limits hold together, for all pairs that differ in the factor. About so many samples give a verdict "
-                + "whatever the true difference is; a large difference needs fewer. There is no estimate for "
-                + "distribution metrics, or after stopping early.",
+                + "whatever the true difference is; a large difference needs fewer. Distribution metrics and "
+                + "comparisons that stopped early have no such number.",
             Table.texts("Factor", "Metric") + Table.numbers("Ruled out above", "Samples", "Samples needed"),
             rows)
         return [.heading(2, "Undecided comparisons"), .table(table)]
