@@ -95,6 +95,8 @@ extension ReportContent {
         provenance.suiteStatus = contents.compactMap(\.provenance.suiteStatus).first { $0 != .current }
         sequences = Self.sequences(of: contents)
         for content in contents { storedVideos.merge(content.storedVideos) { first, _ in first } }
+        let allCrops = contents.flatMap { $0.crops ?? [] }.uniqued(by: \.video)
+        crops = allCrops.isEmpty ? nil : allCrops
         sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
         groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
         systems = contents.flatMap(\.systems).uniqued(by: \.id)

@@ -5,7 +5,7 @@ extension ReportContent {
         var seed: UInt64?
         /// The hash of the file, with the options that select a part of it.
         var contents: String
-        /// Its frame size and frame rate, as far as they are known.
+        /// Its frame size, bars and frame rate, as far as they are known.
         var format: ScoreBasis
 
         package init(sample: String, seed: UInt64? = nil, contents: String, format: ScoreBasis = ScoreBasis())
@@ -14,6 +14,23 @@ extension ReportContent {
             self.seed = seed
             self.contents = contents
             self.format = format
+        }
+    }
+
+    /// What `--crop auto` has kept of a video with bars.
+    package struct Crop: Sendable, Codable, Equatable {
+        package var video: VideoKey
+        /// As `--crop` takes it: `WIDTHxHEIGHT+X+Y`.
+        package var area: String
+        /// Of the file's frames.
+        package var width: Int
+        package var height: Int
+
+        package init(video: VideoKey, area: String, width: Int, height: Int) {
+            self.video = video
+            self.area = area
+            self.width = width
+            self.height = height
         }
     }
 

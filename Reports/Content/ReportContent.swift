@@ -51,6 +51,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var videoForms: [String] = []
     /// By the id of their system.
     package var storedVideos: [String: [StoredVideo]] = [:]
+    /// The videos from which `--crop auto` has removed bars; nil for none.
+    package var crops: [Crop]?
     /// The group of each sample that shares its source with others. Intervals and tests keep a group together.
     package var sampleGroups: [String: String] = [:]
     /// Those of the notes that say how samples were grouped, or why they were not.
@@ -94,7 +96,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
         case title, suite, systems = "variants", metrics, scores, setValues, setGaps, files, reference,
             referenceHash,
             curves, costs, scoringStages, published, pictures, failures, notes, provenance,
-            sources, people, margins
+            sources, people, margins, crops
     }
 
     public init(

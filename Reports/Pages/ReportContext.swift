@@ -8,6 +8,8 @@ final class ReportContext {
     /// Drawn on first use; the terminal needs none.
     private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
     private(set) lazy var costTradeOff = CostTradeOff(report, metrics: pageMetrics)
+    /// Finding them reads every score, and many tables ask.
+    private lazy var unlike = report.unlike
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
@@ -287,12 +289,26 @@ extension ReportContext {
         return "\(source.run):\(table):\(source.title)/\(metric.id)\(place)"
     }
 
-    /// Why some of the rows are not ranked with the others; nothing where all are, or where there is but one.
+    /// Why some of the rows are not ranked with the others, and which differ in frame size or bars; nothing if neither applies.
     ///
     /// - Parameters:
     ///   - rows: the systems that the table shows; nil for all.
     ///   - explainsScope: whether it says which samples the numbers of systems are about that lack some.
     func rankingNote(_ rows: [System]? = nil, explainsScope: Bool = false) -> [Span] {
+        let sentences =
+            unrankedNote(rows, explainsScope: explainsScope).map(\.plain)
+            + notes(on: [.size, .bars], among: rows)
+        return sentences.isEmpty ? [] : [.text(sentences.joined(separator: " "))]
+    }
+
+    /// A table is copied into a paper without the page around it, so it has to name some differences itself.
+    func notes(on kinds: Set<BasisDifference.Kind>, among rows: [System]?) -> [String] {
+        let shown = Set((rows ?? content.systems).map(\.title))
+        let pairs = unlike.filter { shown.contains($0.system) && shown.contains($0.baseline) }
+        return UnlikeScores.sentences(pairs.map { $0.keeping(kinds) }, among: content.metrics)
+    }
+
+    private func unrankedNote(_ rows: [System]?, explainsScope: Bool) -> [Span] {
         guard let ranking = report.ranking?.systems else { return [] }
         guard sampleBlocks.isEmpty else { return [.text(Self.blockRule)] }
         let shown = Set((rows ?? content.systems).map(\.id))

@@ -32,6 +32,53 @@ struct BlackBarTests {
         #expect(found.insideBars == FrameCrop.Window(x: 0, y: 28, width: 128, height: 72))
     }
 
+    /// The picture that is found in frames of 64×64 pixels, given the grey level at each frame, column and row.
+    private func picture(_ level: (Int, Int, Int) -> Int) -> FrameCrop.Window? {
+        var detector = BarDetector()
+        for frame in 0..<16 {
+            let greys = (0..<64 * 64).map { UInt8(level(frame, $0 % 64, $0 / 64)) }
+            detector.add(RGBImage(width: 64, height: 64, pixels: greys.flatMap { [$0, $0, $0] }))
+        }
+        return detector.picture
+    }
+
+    private static func texture(_ frame: Int, _ x: Int, _ y: Int) -> Int {
+        60 + ((x + frame) / 4 * 37 + y / 4 * 53) % 130
+    }
+
+    @Test(arguments: ["64x40+0+12", "40x64+12+0", "32x32+16+16", "64x48+0+0", "64x60+0+2"], [0, 128, 255])
+    func paddingOfAnyShapeAndGreyIsFound(area: String, level: Int) throws {
+        let window = try #require(FrameCrop(area)?.window(width: 64, height: 64))
+        let found = picture { frame, x, y in
+            let isInside =
+                (0..<window.width).contains(x - window.x) && (0..<window.height).contains(y - window.y)
+            return isInside ? Self.texture(frame, x, y) : level
+        }
+        #expect(found == window)
+    }
+
+    @Test(arguments: [0, 12])
+    func darknessAndFadesChangeNothing(bar: Int) {
+        let expected = bar == 0 ? nil : FrameCrop.Window(x: 0, y: 12, width: 64, height: 40)
+        func level(_ frame: Int, _ x: Int, _ y: Int) -> Int {
+            (bar..<64 - bar).contains(y) ? Self.texture(frame, x, y) : 0
+        }
+        #expect(picture { level($0, $1, $2) / 10 } == expected)
+        #expect(picture { level($0, $1, $2) * min($0, 8) / 8 } == expected)
+    }
+
+    @Test func aSkyThatDarkensGraduallyIsNoBar() {
+        #expect(picture { Self.texture($0, $1, $2) * max(0, $2 - 16) / 48 } == nil)
+    }
+
+    @Test func aPatternThatVanishesAtTheBordersHasNoBars() {
+        let found = picture { frame, x, y in
+            let strength = min(y, 63 - y, 5)
+            return 128 + ((x + frame) % 2 == 0 ? 20 : -20) * strength
+        }
+        #expect(found == nil)
+    }
+
     @Test func wideBarsAreNoPanels() {
         let found = findings(bar: 36) { frame, x, y in frame == 9 && y > 110 && x < 50 }
         #expect(found.panel == nil)

@@ -29,7 +29,7 @@ struct ColumnPairTests {
         case .weights: content.metrics[0].identity = "\(value)"
         default:
             for index in content.scores.indices {
-                content.scores[index].basis = ScoreBasis([kind: "\(value)"])
+                content.scores[index].basis = ScoreBasis([kind: "\(10 * value)"])
             }
         }
         return content
@@ -59,6 +59,27 @@ struct ColumnPairTests {
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
         #expect(joined.allFindings.contains { $0.hasPrefix("The models differ in ") })
+    }
+
+    @Test func barsDifferFromFivePercentOfTheFrame() throws {
+        func outcome(_ percent: Int) throws -> RegressionGate.Outcome {
+            var new = run("new")
+            for index in new.scores.indices { new.scores[index].basis = ScoreBasis([.bars: "\(percent)"]) }
+            return try gate(new, changed(run("old"), in: .bars, to: 4)).outcome
+        }
+        #expect(try outcome(44) == .passed)
+        #expect(try outcome(45) == .undecided)
+    }
+
+    @Test func aDetectedSizeMayBeOffByAFewPixels() {
+        func differ(_ size: String, isDetected: Bool) -> Bool {
+            var basis = ScoreBasis([.size: size])
+            basis.isSizeDetected = isDetected
+            return ColumnPair.differInFormat([basis, ScoreBasis([.size: "96×56"])])
+        }
+        #expect(!differ("96×58", isDetected: true))
+        #expect(differ("96×58", isDetected: false))
+        #expect(differ("96×56, 96×96", isDetected: true))
     }
 
     @Test func videosAreComparedOnTheSamplesThatBothHave() throws {

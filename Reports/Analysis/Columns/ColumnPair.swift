@@ -140,7 +140,17 @@ extension ColumnPair {
         return found
     }
 
-    /// `frame size 64×64 against 128×128`, for the ids of two systems; nil if their videos agree in size and frame rate.
+    /// Whether any two of these sets of videos differ in length, frame size or frame rate without that being intended.
+    package static func differInFormat(_ bases: [ScoreBasis]) -> Bool {
+        let kinds: Set<BasisDifference.Kind> = [.length, .size, .rate]
+        return bases.indices.contains { index in
+            bases[..<index].contains { other in
+                bases[index].unintendedDifferences(from: other).contains { kinds.contains($0.kind) }
+            }
+        }
+    }
+
+    /// `frame size 64×64 against 128×128`, for the ids of two systems; nil if their videos agree in size, bars and frame rate.
     ///
     /// - Parameter metric: omits what cannot affect it.
     package static func formatText(
@@ -279,6 +289,13 @@ package struct UnlikeScores: Sendable {
         self.system = system
         self.baseline = baseline
         self.differences = differences.filter { $0.canAffect(metric) }
+    }
+
+    /// The same pair with only some kinds of differences.
+    func keeping(_ kinds: Set<BasisDifference.Kind>) -> UnlikeScores {
+        var pair = self
+        pair.differences.removeAll { !kinds.contains($0.kind) }
+        return pair
     }
 
     /// One sentence for each difference, however many metrics and pairs of models have it.

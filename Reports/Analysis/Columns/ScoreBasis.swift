@@ -6,13 +6,18 @@ package struct ScoreBasis: Sendable, Hashable {
     package var run: String?
     /// Whether the generator's settings ask for this number of frames.
     package var isLengthStated = false
+    /// Whether the frame size is that of a picture which was found between bars, and so may be off by a few pixels.
+    package var isSizeDetected = false
     /// What the score's own run calls the sample, if a report of several runs calls it something else.
     package var ownSample: String?
 
     package init(_ values: [BasisDifference.Kind: String] = [:]) { self.values = values }
 
     /// Whether two scores of one video were computed from the same frames and inputs, as far as both are known.
-    package func agrees(with other: ScoreBasis) -> Bool { differences(from: other).isEmpty }
+    package func agrees(with other: ScoreBasis) -> Bool {
+        // The bars of one video differ only if two versions of the program have looked for them.
+        differences(from: other).allSatisfy { $0.kind == .bars }
+    }
 
     private func differences(from other: ScoreBasis) -> [BasisDifference] {
         guard values != other.values else { return [] }
@@ -29,10 +34,30 @@ package struct ScoreBasis: Sendable, Hashable {
             case .frames, .crop: run == nil || run != other.run
             case .length: !isLengthStated || !other.isLengthStated
             // Another crop explains another size, and is either intended or named itself.
-            case .size: values[.crop] == other.values[.crop]
+            case .size: values[.crop] == other.values[.crop] && !hasNearlySameSize(as: other)
+            case .bars:
+                abs((Int(difference.value) ?? 0) - (Int(difference.baselineValue) ?? 0))
+                    >= FrameCrop.notableBars
             case .rate: Self.areDifferent(rates: difference.value, difference.baselineValue)
             default: true
             }
+        }
+    }
+
+    /// Compression moves each edge of a detected picture by up to two pixels. A set of videos has a list of sizes.
+    private func hasNearlySameSize(as other: ScoreBasis) -> Bool {
+        guard isSizeDetected || other.isSizeDetected else { return false }
+        let tolerance = 4
+        let lists: [[[Int]]] = [self, other].map { basis in
+            (basis.values[.size] ?? "").split(separator: ", ").map { size in
+                size.split(separator: "×").compactMap { Int($0) }
+            }
+        }
+        func areNear(_ size: [Int], _ other: [Int]) -> Bool {
+            zip(size, other).allSatisfy { abs($0 - $1) <= tolerance }
+        }
+        return zip(lists, lists.reversed()).allSatisfy { own, theirs in
+            own.allSatisfy { size in theirs.contains { areNear(size, $0) } }
         }
     }
 
@@ -49,6 +74,8 @@ package struct ScoreBasis: Sendable, Hashable {
 package struct BasisDifference: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable, CaseIterable {
         case version, weights, frames, crop, images, prompts, labels, reference, length, size, rate
+        /// The values are the percentage of the scored frame that is bars.
+        case bars
 
         var title: String {
             switch self {
@@ -59,7 +86,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
             case .length: "video length"
             case .size: "frame size"
             case .rate: "frame rate"
-            case .frames, .crop, .prompts, .labels: rawValue
+            case .frames, .crop, .prompts, .labels, .bars: rawValue
             }
         }
     }
@@ -91,6 +118,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         case .length: "\(value) against \(baselineValue) frames"
         case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
         case .rate: "\(value) against \(baselineValue) fps"
+        case .bars: "\(value) % against \(baselineValue) % of the frame"
         case .version, .frames, .crop, .size: "\(value) against \(baselineValue)"
         }
     }

@@ -268,9 +268,10 @@ extension MainTable {
     /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
     func table(details: String?) -> Table {
         var table = grid.explained(nil)
+        let bars = suites.flatMap { $0.context.notes(on: [.bars], among: systems) }.uniqued()
         let sentences =
             legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
-            + smallSetLimits
+            + smallSetLimits + bars
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [

@@ -60,7 +60,7 @@ extension PageSuite {
 
     private func unlike(beside effects: [Finding]) -> Finding? {
         let namesFormat = effects.max { $0.size < $1.size }?.claims.contains { $0.kind == .format } == true
-        let said: [BasisDifference.Kind] = namesFormat ? [.size, .rate] : []
+        let said: [BasisDifference.Kind] = namesFormat ? [.size, .bars, .rate] : []
         let all = context.report.unlike
         let kinds = all.flatMap(\.differences).map(\.kind).uniqued().filter { !said.contains($0) }
         guard let kind = kinds.first else { return nil }

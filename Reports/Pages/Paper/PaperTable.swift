@@ -183,6 +183,15 @@ extension PaperTable {
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
+        let runs = rows.flatMap(\.members).map(\.run).uniqued(by: \.content.provenance.reference)
+        let bars = runs.flatMap { run in
+            UnlikeScores.sentences(run.unlike.map { $0.keeping([.bars]) }, among: run.content.metrics)
+        }
+        let sentences = unrankedNote(columns).map(\.plain) + bars.uniqued()
+        return sentences.isEmpty ? [] : [.text(sentences.joined(separator: " "))]
+    }
+
+    private func unrankedNote(_ columns: [[Measured?]]) -> [Span] {
         let measured = rows.indices.filter { place in columns.contains { $0[place] != nil } }
         let apart = measured.filter { place in
             !columns.contains { found in

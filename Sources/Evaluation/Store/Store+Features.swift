@@ -40,6 +40,20 @@ extension Store {
         ) { try CanonicalJSON.value([FileTrait].self, $0["notes"]) }.first ?? []
     }
 
+    /// The traits that were stored under names with this prefix, by the rest of the name.
+    package func traits(withPrefix prefix: String) throws -> [String: [FileTrait]] {
+        let rows = try fetch(
+            "SELECT content_sha256, notes FROM file_note WHERE content_sha256 GLOB ?",
+            arguments: [prefix + "*"]
+        ) { row -> (String, [FileTrait]) in
+            let name: String = row["content_sha256"]
+            return (
+                String(name.dropFirst(prefix.count)), try CanonicalJSON.value([FileTrait].self, row["notes"])
+            )
+        }
+        return Dictionary(uniqueKeysWithValues: rows)
+    }
+
     /// Which features of some videos' frames the store has.
     package func features(of contents: [String], by extractors: [ExtractorRecord]) throws -> Set<
         FeatureRecord.Address

@@ -130,6 +130,11 @@ extension Store {
         return Set(try fetch(sql, arguments: [VideoTimeline.version]) { InspectionKey($0) })
     }
 
+    /// The SHA-256 of every file that any version of the detection has inspected.
+    package func inspectedFiles() throws -> Set<String> {
+        Set(try fetch("SELECT DISTINCT sha256 FROM inspection") { $0["sha256"] as String })
+    }
+
     /// Records how a run reads its videos. The file is not touched if nothing changes, which tells that its report is current.
     package func record(_ readings: [FrameReading], run: Int64) throws {
         let stored = try fetch("SELECT * FROM run_frames WHERE run = ?", arguments: [run]) {

@@ -23,7 +23,8 @@ public struct FrameOptions: Sendable, Hashable {
         fileprivate var expected: String {
             switch self {
             case .fps, .referenceFPS: "a frame rate such as 16, 29.97 or 30000/1001"
-            case .crop, .referenceCrop: "left, right, top, bottom or WIDTHxHEIGHT+X+Y, such as 640x480+96+0"
+            case .crop: "auto, left, right, top, bottom or WIDTHxHEIGHT+X+Y, such as 640x480+96+0"
+            case .referenceCrop: "left, right, top, bottom or WIDTHxHEIGHT+X+Y, such as 640x480+96+0"
             case .align: "time or index"
             case .referenceOffset: "a whole number of frames"
             case .conditioningFrames, .lastConditioningFrames: "a number of frames, 0 or more"
@@ -119,7 +120,7 @@ public struct FrameOptions: Sendable, Hashable {
         case .conditioningFrames: set(\.conditioningFrames, count)
         case .lastConditioningFrames: set(\.lastConditioningFrames, count)
         case .referenceFPS: set(\.referenceRate, rate)
-        case .referenceCrop: set(\.referenceCrop, FrameCrop(text))
+        case .referenceCrop: set(\.referenceCrop, FrameCrop(text).flatMap { $0 == .auto ? nil : $0 })
         case .referenceStride: set(\.referenceStride, rate.flatMap { $0 >= 1 ? $0 : nil })
         case .referenceFit: set(\.referenceFit, FrameSelection.Fit(rawValue: text))
         }

@@ -92,13 +92,28 @@ package enum FrameCrop: Sendable, Hashable, Codable {
         }
 
         package var description: String { "\(width)x\(height)+\(x)+\(y)" }
+
+        /// The percentage of a frame that lies outside this picture, rounded.
+        package func percentOfBars(amongPixels pixels: Int) -> Int {
+            Int((100 * (1 - Double(width * height) / Double(pixels))).rounded())
+        }
     }
 
     case half(Half)
     case window(Window)
+    /// The picture between the bars of each video. It is known only once the video is decoded.
+    case auto
 
-    /// Reads `left`, `right`, `top`, `bottom` or `WIDTHxHEIGHT+X+Y`.
+    /// The percentage of a frame from which bars, or a difference in bars, are reported. It is above the thinnest bars that
+    /// are found, so two videos do not differ because theirs lie on either side of that limit.
+    package static let notableBars = 5
+
+    /// Reads `auto`, `left`, `right`, `top`, `bottom` or `WIDTHxHEIGHT+X+Y`.
     package init?(_ text: String) {
+        if text == Self.auto.description {
+            self = .auto
+            return
+        }
         if let half = Half(rawValue: text) {
             self = .half(half)
             return
@@ -110,11 +125,12 @@ package enum FrameCrop: Sendable, Hashable, Codable {
         self = .window(Window(x: x, y: y, width: width, height: height))
     }
 
-    /// The rectangle in a frame of this size; nil if it does not fit.
+    /// The rectangle in a frame of this size; nil if it does not fit. For `auto`, it is the whole frame.
     package func window(width: Int, height: Int) -> Window? {
         let window =
             switch self {
             case .window(let window): window
+            case .auto: Window(x: 0, y: 0, width: width, height: height)
             case .half(.left): Window(x: 0, y: 0, width: width / 2, height: height)
             case .half(.right): Window(x: width - width / 2, y: 0, width: width / 2, height: height)
             case .half(.top): Window(x: 0, y: 0, width: width, height: height / 2)
@@ -130,6 +146,7 @@ extension FrameCrop: CustomStringConvertible {
         switch self {
         case .half(let half): half.rawValue
         case .window(let window): window.description
+        case .auto: "auto"
         }
     }
 }

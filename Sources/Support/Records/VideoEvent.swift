@@ -41,7 +41,7 @@ package struct VideoEvent: Sendable, Hashable, Codable {
 /// What the pixels of one video show over time.
 package struct VideoTimeline: Sendable, Hashable, Codable {
     /// Raise it when the detection changes, so that stored videos are inspected again.
-    package static let version = 2
+    package static let version = 3
 
     /// In the order of their first frames.
     package var events: [VideoEvent]

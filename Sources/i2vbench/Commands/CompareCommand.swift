@@ -22,7 +22,7 @@ struct CompareCommand: ExampleCommand {
             Exit codes with --fail-if-worse: 0 no worse than the margin in every metric, 3 significantly worse \
             in some metric and not shown to be within the margin, 4 undecided. Without it, the outcome does not \
             affect the exit code. A model does not pass with new blank or frozen videos or much less change between frames, or \
-            if its scores were computed from other frames, frame sizes, frame rates or inputs; see --allow.
+            if its scores were computed from other frames, frame sizes, bars, frame rates or inputs; see --allow.
             """)
 
     static let examples = """

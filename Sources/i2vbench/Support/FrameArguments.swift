@@ -6,8 +6,9 @@ struct FrameArguments: ParsableArguments {
     @Option(
         help: .value(
             "area",
-            "Score only a part of each frame: left, right, top, bottom or WIDTHxHEIGHT+X+Y. For one model, write "
-                + "NAME=VALUE; this also works for the next five options."))
+            "Score only a part of each frame: left, right, top, bottom, WIDTHxHEIGHT+X+Y, or auto, which removes each "
+                + "video's black, grey or white bars. For one model, write NAME=VALUE; this also works for the next "
+                + "five options."))
     var crop: [String] = []
 
     @Option(

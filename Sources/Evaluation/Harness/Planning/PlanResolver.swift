@@ -64,7 +64,7 @@ public struct PlanResolver: Sendable {
         try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
         let frames = try FramePlanner(
-            configuration, answers.systems, samples, in: suite, settings: answers.settings,
+            configuration, answers.systems, members, in: suite, settings: answers.settings,
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
         let matchClips = { @Sendable [clips = reference.clips] in
             try RealClips(clips, for: samples, in: suite, hash: described.hash, configuration, frames)

@@ -1,23 +1,12 @@
 /// A few kilobytes that describe one frame, for checks that run on every frame of every video.
 ///
-/// Cost: reads up to 20,000 pixels and a few lines at the borders. Only a frame that looks uniform is read in full.
+/// Cost: reads up to 20,000 pixels. Only a frame that looks uniform is read in full.
 package struct FrameSummary: Sendable {
-    /// The dark lines at one border of a frame.
-    package struct Margin: Sendable {
-        package var lines = 0
-        /// Whether the picture begins abruptly behind them, unlike a shadow or a vignette.
-        package var isSharp = false
-    }
-
-    package enum Border: CaseIterable, Sendable { case left, right, top, bottom }
-
     /// Pixels on a regular grid. They are not averaged, so noise counts as it does in the whole frame.
     package let grid: PixelGrid
     let thumbnail: Thumbnail
     /// Whether all pixels have the same colour, apart from compression noise.
     package let isUniform: Bool
-    /// Empty for a uniform frame.
-    package let margins: [Border: Margin]
 
     /// The largest value of a channel that counts as black in compressed video.
     package static let black: UInt8 = 24
@@ -27,8 +16,6 @@ package struct FrameSummary: Sendable {
         thumbnail = Thumbnail(frame)
         // The thumbnail may miss a small object on a plain background.
         isUniform = thumbnail.range <= 8 && Self.isUniform(frame.pixels, around: thumbnail.meanColour)
-        let borders = isUniform ? [] : Border.allCases
-        margins = Dictionary(uniqueKeysWithValues: borders.map { ($0, Self.margin(of: frame, at: $0)) })
     }
 
     private static func isUniform(_ pixels: [UInt8], around colour: Thumbnail.Colour) -> Bool {
@@ -40,30 +27,6 @@ package struct FrameSummary: Sendable {
                 }
             }
         }
-    }
-
-    private static func margin(of frame: RGBImage, at border: Border) -> Margin {
-        let isColumn = border == .left || border == .right
-        let lines = isColumn ? frame.width : frame.height
-        let length = isColumn ? frame.height : frame.width
-        let points = min(length, 48)
-        /// The fraction of a line that is brighter than a level; lines are counted from the border.
-        func fraction(ofLine line: Int, above level: UInt8) -> Double {
-            let across = border == .left || border == .top ? line : lines - 1 - line
-            let bright = frame.pixels.withUnsafeBufferPointer { pixels in
-                (0..<points).count { point in
-                    let along = (2 * point + 1) * length / (2 * points)
-                    let start = 3 * (isColumn ? along * frame.width + across : across * frame.width + along)
-                    return max(pixels[start], pixels[start + 1], pixels[start + 2]) > level
-                }
-            }
-            return Double(bright) / Double(points)
-        }
-        // Compression spills a little of the picture into a bar.
-        guard let first = (0..<lines).first(where: { fraction(ofLine: $0, above: black) > 0.1 }), first > 0
-        else { return Margin() }
-        let inside = min(first + 1, lines - 1)
-        return Margin(lines: first, isSharp: fraction(ofLine: inside, above: black + 16) >= 0.4)
     }
 }
 

@@ -4,14 +4,19 @@ package struct PictureFindings: Sendable, Hashable, Codable {
 
     /// At least half of the frames have one constant colour.
     package var blank: Blank?
-    /// The picture between black bars.
+    /// The picture between the bars that the inspected frames have.
     package var insideBars: FrameCrop.Window?
+    /// The area that `FrameCrop.auto` has kept; nil if it removed nothing. The other findings concern this area.
+    package var croppedTo: FrameCrop.Window?
     /// The generated video, if frames consist of several panels that start from the same image.
     package var panel: FrameCrop.Window?
     /// True if frames are repeated throughout, as after a conversion to a higher frame rate.
     package var repeatsFrames: Bool?
 
     package init() {}
+
+    /// Of an input image, in which only bars are looked for.
+    package init(ofImage image: RGBImage) { insideBars = BarDetector.picture(in: image) }
 }
 
 /// Looks for `PictureFindings` and events in the frames of one video. It keeps a few numbers per frame.
@@ -24,7 +29,7 @@ package struct PictureInspector {
     private var blackFrames = 0
     /// Of each frame from the one before.
     private var changes: [Double] = []
-    private var margins: [FrameSummary.Border: [FrameSummary.Margin]] = [:]
+    private var bars = BarDetector()
     private var panels: Panels?
     private var detector: EventDetector
 
@@ -56,7 +61,7 @@ package struct PictureInspector {
                 if summary.thumbnail.meanColour.max() <= Float(FrameSummary.black) { blackFrames += 1 }
             }
         }
-        for (border, margin) in summary.margins { margins[border, default: []].append(margin) }
+        bars.add(frame)
         panels?.add(frame)
         detector.add(frame, summary, change: changes.last ?? 0)
         previous = summary
@@ -78,66 +83,9 @@ package struct PictureInspector {
             return findings
         }
         findings.panel = panels?.video.map(inFile)
-        findings.insideBars = findings.panel == nil ? insideBars.map(inFile) : nil
+        findings.insideBars = bars.picture.map(inFile)
         findings.repeatsFrames = repeatsFrames ? true : nil
         return findings
-    }
-
-    /// Bars count if they take an eighth of the width or height. Thinner borders are common in real footage.
-    private var insideBars: FrameCrop.Window? {
-        guard let size else { return nil }
-        let left = bar(at: .left, opposite: .right, side: size.width)
-        let right = bar(at: .right, opposite: .left, side: size.width)
-        let top = bar(at: .top, opposite: .bottom, side: size.height)
-        let bottom = bar(at: .bottom, opposite: .top, side: size.height)
-        func areBars(_ one: FrameSummary.Margin, _ other: FrameSummary.Margin, of side: Int) -> Bool {
-            let lines = one.lines + other.lines
-            return 8 * lines >= side && lines < side
-                && [one, other].contains { $0.isSharp && 16 * $0.lines >= side }
-        }
-        var window = size
-        if areBars(left, right, of: size.width) {
-            window.x = left.lines
-            window.width -= left.lines + right.lines
-        }
-        if areBars(top, bottom, of: size.height) {
-            window.y = top.lines
-            window.height -= top.lines + bottom.lines
-        }
-        return window == size ? nil : window
-    }
-
-    /// The bar at one border; no lines if there is none.
-    ///
-    /// Models paint over the edge of a bar, or darken the picture beside it. A margin that moves further than that is the
-    /// background of an object, unless some frames show it with the width of the opposite bar.
-    ///
-    /// - Parameter side: the distance between the two borders.
-    private func bar(at border: FrameSummary.Border, opposite: FrameSummary.Border, side: Int)
-        -> FrameSummary.Margin
-    {
-        if let steady = margin(at: border, within: 1) { return steady }
-        let all = margins[border] ?? []
-        if let other = margin(at: opposite, within: 1), other.isSharp, all.allSatisfy({ $0.lines > 0 }),
-            all.contains(where: { abs($0.lines - other.lines) <= 1 })
-        {
-            return other
-        }
-        guard var wavering = margin(at: border, within: side / 20) else { return FrameSummary.Margin() }
-        // The picture begins at a straight edge, which shows in the frames that were not painted over.
-        let sharp = all.filter(\.isSharp).map(\.lines).sorted()
-        wavering.isSharp = 3 * sharp.count >= all.count
-        if wavering.isSharp { wavering.lines = sharp[3 * sharp.count / 4] }
-        return wavering
-    }
-
-    /// The margin that nearly all frames have, give or take some lines.
-    private func margin(at border: FrameSummary.Border, within tolerance: Int) -> FrameSummary.Margin? {
-        guard let all = margins[border] else { return nil }
-        let median = all.map(\.lines).sorted()[all.count / 2]
-        let alike = all.filter { abs($0.lines - median) <= tolerance }
-        guard 10 * alike.count >= 9 * all.count else { return nil }
-        return FrameSummary.Margin(lines: median, isSharp: 2 * alike.count(where: \.isSharp) >= all.count)
     }
 
     /// Whether motion stops and resumes every few frames. A single pause does not count.

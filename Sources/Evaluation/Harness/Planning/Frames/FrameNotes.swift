@@ -33,11 +33,9 @@ struct FrameNotes {
             guard let file = unit.file, system.kind != .reference, !file.traits.contains(.setOfImages) else {
                 return nil
             }
-            var own = unit
-            own.sample = report.ownNames[unit.sample] ?? unit.sample
             let name = system.kind == .imported ? (file.path as NSString).lastPathComponent : unit.sample
             return Video(
-                unit: unit, file: file, selection: plan.frameSelection(of: own),
+                unit: unit, file: file, selection: report.frameSelection(of: unit),
                 name: (plan.systems.count > 1 ? "\(system.id)/" : "") + name)
         }
         let scored = Set(report.scores.values.joined().lazy.filter { $0.status == .finished }.map(\.metric))
@@ -50,7 +48,7 @@ struct FrameNotes {
         get throws {
             try options + (plan.frameNotes ?? []) + assumedRates + ratesOfModels + rateOfReference
                 + unseenFrames
-                + pairs() + pictures()
+                + pairs() + pictures
         }
     }
 
@@ -193,14 +191,56 @@ extension FrameNotes {
         return ShellWords([option.flag, values.joined(separator: ",")]).text
     }
 
-    private func pictures() throws -> [String] {
-        let stored = StoredFindings(store: report.store)
-        let all = try videos.compactMap { video in
-            try stored.picture(video.content).map { Found(video: video, value: $0) }
+    /// The videos that have some finding.
+    private func having<Value>(_ field: (PictureFindings) -> Value?) -> [Found<Value>] {
+        videos.compactMap { video in
+            report.pictureFindings[video.content].flatMap(field).map { Found(video: video, value: $0) }
         }
-        func having<Value>(_ field: (PictureFindings) -> Value?) -> [Found<Value>] {
-            all.compactMap { found in field(found.value).map { Found(video: found.video, value: $0) } }
+    }
+
+    /// Whether one crop for each model fits all its videos.
+    private func isUniform(_ found: [Found<FrameCrop.Window>]) -> Bool {
+        found.grouped(by: \.video.unit.system).allSatisfy { group in
+            Set(group.map(\.value)).count == 1
+                && group.count == videos.count { $0.unit.system == group[0].video.unit.system }
         }
+    }
+
+    private var removedBars: [String] {
+        guard plan.frames?.removesBars == true else { return [] }
+        let cropped = having(\.croppedTo)
+        guard !cropped.isEmpty else { return ["--crop auto removed no bars"] }
+        let areas = PlanWarnings.listed(cropped.map(\.value.description).uniqued())
+        return [
+            "\(Self.subject(cropped.map(\.video))): --crop auto removed bars and kept \(areas); report.json has each "
+                + "video's area in content.crops"
+        ]
+    }
+
+    /// Bars that the input image has too are not the model's.
+    private var scoredBars: [String] {
+        // The note on panels has the better crop.
+        let found = having { $0.panel == nil ? $0.insideBars : nil }.filter { found in
+            let video = found.video
+            let image = report.inputs(of: video.unit).values.image
+            let area = report.appliedCrop(of: video.unit)?.window(
+                width: video.file.width, height: video.file.height)
+            let pixels = (area?.width ?? video.file.width) * (area?.height ?? video.file.height)
+            return found.value.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
+                && image.flatMap { report.pictureFindings[$0]?.insideBars } == nil
+        }
+        guard !found.isEmpty else { return [] }
+        let isUncropped = found.allSatisfy { $0.video.selection.crop == nil }
+        let remedies = [isUncropped ? "--crop auto" : nil, isUniform(found) ? advice(.crop, found) : nil]
+            .compactMap(\.self)
+        return [
+            "\(Self.subject(found.map(\.video))): the frames have black bars or other padding, which raise flickering "
+                + "and consistency scores"
+                + (remedies.isEmpty ? "" : "; \(remedies.joined(separator: " or ")) scores only the picture")
+        ]
+    }
+
+    private var pictures: [String] {
         var notes = having(\.blank).grouped(by: \.value).map { found in
             let colour = found[0].value == .black ? "black" : "one plain colour"
             let remedy = plan.suite.id == "videos" ? "; skip such files with --exclude PATTERN" : ""
@@ -208,24 +248,14 @@ extension FrameNotes {
                 "\(Self.subject(found.map(\.video))): all or most frames are \(colour), as after a failed generation. "
                 + "Such videos are counted, and get the best flickering and consistency scores\(remedy)"
         }
-        func note(_ found: [Found<FrameCrop.Window>], _ matter: String, _ result: String) {
-            guard !found.isEmpty else { return }
-            // A crop applies to all videos of a model.
-            let isUniform = found.grouped(by: \.video.unit.system).allSatisfy { group in
-                Set(group.map(\.value)).count == 1
-                    && group.count == videos.count { $0.unit.system == group[0].video.unit.system }
-            }
+        notes += removedBars + scoredBars
+        let panels = having(\.panel)
+        if !panels.isEmpty {
             notes.append(
-                "\(Self.subject(found.map(\.video))): \(matter); \(advice(.crop, found)) scores only \(result)"
-                    + (isUniform ? "" : ", but crops the model's other videos in the same way"))
+                "\(Self.subject(panels.map(\.video))): the frames seem to show the input or the ground truth side by side "
+                    + "with the video; \(advice(.crop, panels)) scores only the video's panel"
+                    + (isUniform(panels) ? "" : ", but crops the model's other videos in the same way"))
         }
-        note(
-            having(\.insideBars), "the frames have black bars, which raise flickering and consistency scores",
-            "the picture")
-        note(
-            having(\.panel),
-            "the frames seem to show the input or the ground truth side by side with the video",
-            "the video's panel")
         let repeating = having(\.repeatsFrames)
         if !repeating.isEmpty {
             notes.append(

@@ -52,7 +52,13 @@ extension FramePlanner {
                 var own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 var theirs = try reader.header(of: path)
             else { continue }
-            own.apply(rate: selection.rate, crop: selection.crop)
+            let mayCropReference = fitting.matchesSize && selection.referenceFit == nil
+            var crop = selection.crop
+            // Only the remark on the aspect ratio needs the size of the picture so early.
+            if crop == .auto, mayCropReference, let file = video.path {
+                crop = try reader.picture(of: file).map(FrameCrop.window)
+            }
+            own.apply(rate: selection.rate, crop: crop)
             theirs.apply(
                 rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
                 crop: selection.referenceCrop)
@@ -63,8 +69,7 @@ extension FramePlanner {
             }
             let alignment = try Self.align(own, with: theirs, selection, fitting, name: name)
             result.pairings[video.address] = alignment.pairing
-            let isCropped =
-                fitting.matchesSize && selection.referenceFit == nil && own.hasOtherShape(than: theirs)
+            let isCropped = mayCropReference && own.hasOtherShape(than: theirs)
             for kind in [alignment.remark, isCropped ? .aspectRatio : nil].compactMap(\.self) {
                 remarks.append(Remark(kind: kind, name: name, video: own, reference: theirs))
             }

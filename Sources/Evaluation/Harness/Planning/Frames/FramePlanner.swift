@@ -3,6 +3,7 @@ import Foundation
 import Hashing
 import Media
 import Metrics
+import Store
 
 /// Decides, when a plan is made, which frames of each video and of its reference video are compared.
 struct FramePlanner: Sendable {
@@ -27,7 +28,7 @@ struct FramePlanner: Sendable {
     /// - Parameter settings: the format of generated videos.
     /// - Throws: `RunnerError` for an unknown model, and for options that the suite's protocol overrides.
     init(
-        _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ samples: [Sample],
+        _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ members: [SampleRecord],
         in suite: any Suite,
         settings: SuiteProtocol, referenceClips: [Sample],
         makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
@@ -39,10 +40,20 @@ struct FramePlanner: Sendable {
         frames.systems = systems.map(\.system).map {
             $0.kind == .reference ? FrameSelection() : options.selection(for: [$0.id, $0.title])
         }
-        let ids = samples.map(\.id)
+        let ids = members.map(\.id)
         videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, settings) }
         try check(configuration, systems.map(\.system), suite)
         try takeRates(ofVideos: suite.finished?.inputs.videos ?? [], references: referenceClips)
+        if frames.removesBars { try findBars(inImagesOf: members, suite) }
+    }
+
+    private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
+        guard members.contains(where: { $0.imageHash != nil }) else { return }
+        let decoder = try makeDecoder()
+        var pictures: [String: FrameCrop.Window] = [:]
+        for member in members { pictures[member.id] = member.pictureOfInput(in: suite, decoder: decoder) }
+        frames.inputPictures = pictures.isEmpty ? nil : pictures
+        if let note = frames.noteOnInputBars { notes.append(note) }
     }
 
     private static func videos(
@@ -179,6 +190,17 @@ struct VideoHeader: Sendable, Codable {
                 while try reader.next() != nil {}
                 return reader.frameCount
             }
+        }
+
+        /// What `FrameCrop.auto` keeps; nil for the whole frame. Cost: decodes the video.
+        mutating func picture(of path: String) throws -> FrameCrop.Window? {
+            let findings = try fact("bars of video", of: path) { () -> PictureFindings in
+                let reader = try VideoReader(path: path)
+                var findings = PictureFindings()
+                findings.croppedTo = try BarDetector.picture { try reader.next() }
+                return findings
+            }
+            return findings?.croppedTo
         }
 
         private mutating func fact<Fact: Codable>(_ name: String, of path: String, read: () throws -> Fact)

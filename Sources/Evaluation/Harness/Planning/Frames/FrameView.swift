@@ -8,6 +8,12 @@ struct FrameView: Sendable {
     private var crop: FrameCrop?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
+    /// What `FrameCrop.auto` keeps of this file; nil for all of it, and until the file has been looked at.
+    var foundPicture: FrameCrop.Window?
+
+    var removesBars: Bool { crop == .auto }
+
+    private var appliedCrop: FrameCrop? { removesBars ? foundPicture.map(FrameCrop.window) : crop }
 
     /// The whole file.
     init() {}
@@ -46,13 +52,13 @@ struct FrameView: Sendable {
 
     /// nil without a crop, and for one that does not fit.
     func window(in file: VideoMetadata) -> FrameCrop.Window? {
-        crop?.window(width: file.width, height: file.height)
+        appliedCrop?.window(width: file.width, height: file.height)
     }
 
     /// - Parameter start: the number of the first of these frames in the file.
     /// - Throws: `MediaError.unsupported` if the crop does not fit.
     func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
-        try zip(start..., frames).filter { takes($0.0) }.map { try $0.1.cropped(to: crop, of: path) }
+        try zip(start..., frames).filter { takes($0.0) }.map { try $0.1.cropped(to: appliedCrop, of: path) }
     }
 
     private func takes(_ frame: Int) -> Bool {

@@ -10,6 +10,9 @@ struct PlannedFrames: Sendable, Hashable, Codable {
     var rates: [String: Double] = [:]
     /// The same for reference videos, by SHA-256 of the file.
     var referenceRates: [String: Double] = [:]
+    /// The pictures of the input images that have bars, by sample. Those bars belong to the scene that the models were given, so
+    /// `FrameCrop.auto` leaves the videos of these samples whole. nil for none, and without that crop.
+    var inputPictures: [String: FrameCrop.Window]?
 
     /// One video of a plan.
     struct Address: Sendable, Hashable {
@@ -25,9 +28,19 @@ struct PlannedFrames: Sendable, Hashable, Codable {
         shared.isDefault && systems.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
     }
 
+    var removesBars: Bool { systems.contains { $0.crop == .auto } }
+
+    var noteOnInputBars: String? {
+        inputPictures.map { pictures in
+            "\(CountText.text(pictures.count, "sample has", "samples have")) bars in the input image "
+                + "(\(PlanWarnings.listed(pictures.keys.sorted()))), so --crop auto leaves those videos whole"
+        }
+    }
+
     func selection(of video: Address) -> FrameSelection {
         var selection = systems[video.system]
         selection.rate = selection.rate ?? rates[video.key]
+        if selection.crop == .auto, inputPictures?[video.sample] != nil { selection.crop = nil }
         return selection
     }
 

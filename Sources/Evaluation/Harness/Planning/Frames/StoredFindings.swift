@@ -6,7 +6,7 @@ import Store
 struct StoredFindings {
     let store: Store
 
-    /// - Parameter content: `FrameView.content` of the video.
+    /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
     static func key(ofPicture content: String) -> String { "picture \(content)" }
 
     /// - Parameter clip: `VideoInputs.clip`.
@@ -16,10 +16,15 @@ struct StoredFindings {
 
     /// Stores what a pass has noticed in a video's own frames.
     func keep(_ pass: FeatureReader.Pass, for key: InspectionKey) throws {
-        if pass.findings != PictureFindings() {
-            try keep(pass.findings, under: Self.key(ofPicture: pass.content))
-        }
+        if pass.wasDecoded { try keep(pass.findings, of: pass.content) }
         if let timeline = pass.timeline { try store.keep(timeline, for: key) }
+    }
+
+    /// Replaces what an earlier version of the detection has found.
+    func keep(_ findings: PictureFindings, of content: String) throws {
+        if try findings != picture(content) ?? PictureFindings() {
+            try keep(findings, under: Self.key(ofPicture: content))
+        }
     }
 
     func keep(_ findings: PairFindings, of content: String, clip: String, _ metric: MetricInfo) throws {
@@ -29,6 +34,20 @@ struct StoredFindings {
     }
 
     func picture(_ content: String) throws -> PictureFindings? { try read(Self.key(ofPicture: content)) }
+
+    /// Those of all videos and input images, by their content.
+    func pictures() throws -> [String: PictureFindings] {
+        try store.traits(withPrefix: Self.key(ofPicture: "")).compactMapValues { traits in
+            try traits.first.map { try CanonicalJSON.value(PictureFindings.self, $0.description) }
+        }
+    }
+
+    /// The view with the picture that `FrameCrop.auto` found when the file was decoded.
+    func completed(_ view: FrameView, sha256: String) throws -> FrameView {
+        var view = view
+        if view.removesBars { view.foundPicture = try picture(view.content(sha256))?.croppedTo }
+        return view
+    }
 
     func pair(_ content: String, clip: String, _ metric: MetricInfo) throws -> PairFindings? {
         try read(Self.key(ofPair: content, clip: clip, metric))

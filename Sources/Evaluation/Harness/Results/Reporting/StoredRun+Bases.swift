@@ -35,11 +35,16 @@ extension StoredRun {
         return basis
     }
 
-    /// The size and the rate of the frames that metrics read.
+    /// The size, the bars and the rate of the frames that metrics read.
     private func format(of unit: RunUnit, crop: FrameCrop?) -> ScoreBasis {
         guard let file = unit.file else { return ScoreBasis() }
-        let window = crop?.window(width: file.width, height: file.height)
-        var basis = ScoreBasis([.size: "\(window?.width ?? file.width)×\(window?.height ?? file.height)"])
+        let window = (crop == .auto ? appliedCrop(of: unit) : crop)?.window(
+            width: file.width, height: file.height)
+        let width = window?.width ?? file.width
+        let height = window?.height ?? file.height
+        var basis = ScoreBasis([.size: "\(width)×\(height)"])
+        basis.isSizeDetected = crop == .auto
+        basis.values[.bars] = percentOfBars(in: unit, amongPixels: width * height).map(String.init)
         if !videosWithAssumedRate.contains(unit.video) {
             let rate = (file.framesPerSecond * 100).rounded() / 100
             basis.values[.rate] = Int(exactly: rate)?.description ?? rate.description
@@ -51,9 +56,7 @@ extension StoredRun {
     var storedVideos: [String: [ReportContent.StoredVideo]] {
         units.reduce(into: [:]) { videos, unit in
             guard let file = unit.file else { return }
-            var own = unit
-            own.sample = ownNames[unit.sample] ?? unit.sample
-            let selection = plan.frameSelection(of: own)
+            let selection = frameSelection(of: unit)
             // Two models may be the panels of one file.
             let video = ReportContent.StoredVideo(
                 sample: unit.sample, seed: seed(unit),
@@ -63,7 +66,7 @@ extension StoredRun {
         }
     }
 
-    /// For a distribution metric: what any of a system's videos has in the ways that concern whole sets.
+    /// For a distribution metric: what any of a system's videos has in the ways that concern whole sets, and their mean bars.
     func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
         let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
         var basis = ScoreBasis()
@@ -71,6 +74,9 @@ extension StoredRun {
         where all.contains(where: { $0.values[kind] != nil }) {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
+        let bars = all.compactMap { $0.values[.bars].flatMap { Int($0) } }
+        if !bars.isEmpty { basis.values[.bars] = "\(bars.reduce(0, +) / bars.count)" }
+        basis.isSizeDetected = all.contains(where: \.isSizeDetected)
         basis.run = reference
         basis.isLengthStated = all.allSatisfy(\.isLengthStated)
         return basis

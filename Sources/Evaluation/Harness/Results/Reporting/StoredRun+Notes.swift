@@ -142,15 +142,19 @@ extension StoredRun {
         return found
     }
 
-    /// Lists the size, length and frame rate of each model's files, if they differ. It describes the files before cropping,
-    /// and includes intended differences. No test depends on it: `ColumnPair` decides whether the scores can be compared.
+    /// Lists the size, length and frame rate of each model's files, if `ColumnPair` finds that they differ in those.
     private var fileFormatsNote: String? {
-        let rows = plan.systems.indices.filter { plan.systems[$0].kind != .reference }.compactMap { row in
+        let models = plan.systems.indices.filter { plan.systems[$0].kind != .reference }
+        guard models.count > 1, let metric = plan.metrics.first,
+            ColumnPair.differInFormat(models.map { basis(ofSet: metric, system: $0) })
+        else { return nil }
+        let rows = models.compactMap { row in
             let forms = Set(
                 units.filter { $0.system == row }.compactMap { $0.file.map { SuiteProtocol($0) } })
             return forms.isEmpty ? nil : (label: plan.systems[row].id, forms: forms)
         }
-        guard let first = rows.first, rows.contains(where: { $0.forms != first.forms }) else { return nil }
+        // Crops can make equal files differ, which this list would not show.
+        guard rows.contains(where: { $0.forms != rows[0].forms }) else { return nil }
         let list = rows.map { row in
             let sole = row.forms.count == 1 ? row.forms.first?.text : nil
             return "\(row.label) \(sole ?? "\(row.forms.count) sizes and lengths")"

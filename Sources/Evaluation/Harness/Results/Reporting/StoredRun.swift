@@ -39,6 +39,10 @@ package struct StoredRun {
     private(set) var ownNames: [String: String] = [:]
     /// The imported arrays and folders of frames whose frame rate nobody has stated.
     private(set) var videosWithAssumedRate: Set<Int64> = []
+    /// What was found in videos and input images, by their content. Ordinary ones have no entry.
+    let pictureFindings: [String: PictureFindings]
+    /// The SHA-256 of the files in which anything was looked for.
+    let inspectedFiles: Set<String>
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
@@ -82,6 +86,8 @@ package struct StoredRun {
             ($0, try CanonicalJSON.value(SetEvaluation.Details.self, $0.details))
         }
         setFailures = try store.setFailures(run: run)
+        pictureFindings = try StoredFindings(store: store).pictures()
+        inspectedFiles = try store.inspectedFiles()
         referenceOfScores = reference
         // Previews and studies play a video at the rate that it was scored with.
         for index in units.indices {
@@ -225,6 +231,7 @@ package struct StoredRun {
         content.referenceHash = plan.reference?.hash
         content.videoForms = videoForms
         content.storedVideos = storedVideos
+        content.crops = automaticCrops
         content.mainMetrics = mainMetrics
         content.margins = plan.reportSettings?.margins
         return content

@@ -90,7 +90,7 @@ struct WorstCasePictures {
             else { return nil }
             return Job(
                 video: worst.video, path: run.store.absolute(file.path), sha256: file.sha256,
-                crop: run.plan.frameSelection(of: unit).crop, companion: companion, frame: frame)
+                crop: run.appliedCrop(of: unit), companion: companion, frame: frame)
         }
     }
 

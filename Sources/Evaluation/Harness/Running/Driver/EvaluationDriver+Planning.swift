@@ -138,6 +138,9 @@ extension EvaluationDriver {
         warnings += try checkNetworks(of: draft.resolved)
         warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notices.map(\.text)
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
+        let bars = try BarSurvey(draft.resolved, store: store)
+        warnings += bars.warnings
+        draft.resolved.plan.notices += bars.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let shared = try earlier.units(sharedWith: complete)
         try earlier.add(complete)

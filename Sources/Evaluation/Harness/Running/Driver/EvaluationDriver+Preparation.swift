@@ -93,6 +93,7 @@ extension EvaluationDriver {
         guard !others.isEmpty else { return }
         let findings = plan.cachedContents
         let contents = findings.keys.sorted()
+        let ofImages = plan.members.compactMap(\.imageHash).map(StoredFindings.key(ofPicture:))
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
         var own = try store.features(of: contents, by: extractors)
@@ -108,7 +109,7 @@ extension EvaluationDriver {
                 for start in stride(from: 0, to: wanted.count, by: 256) {
                     let some = wanted[start...].prefix(256)
                     try store.takeFeatures(
-                        of: Set(some + some.compactMap { findings[$0] }),
+                        of: Set(some + some.compactMap { findings[$0] }).union(ofImages),
                         madeBy: Compute.current.kernels, from: other)
                 }
                 own = try store.features(of: contents, by: extractors)

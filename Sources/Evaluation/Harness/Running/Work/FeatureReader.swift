@@ -76,12 +76,14 @@ struct FeatureReader {
         _ keys: [FeatureKey], beside real: RealClip? = nil
     ) throws -> Pass {
         let content = view.content(Self.content(hash, under: comparison))
+        var view = try StoredFindings(store: cache.store).completed(view, sha256: hash)
         if let known, case let pass = Pass(content: content, pair: real?.pair, view: view, file: known),
             try cache.missing(keys, of: [pass.subject])[0].isEmpty
         {
             return pass
         }
         return try decoder.decode(path, content: hash, pair: real?.pair) {
+            if view.removesBars, view.foundPicture == nil { view.foundPicture = try picture(of: path) }
             var result = try pass(
                 over: path, content, comparison, view, frames: known?.frames, keys, beside: real)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
@@ -93,6 +95,27 @@ struct FeatureReader {
             result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
             result.decodeSeconds? += again.decodeSeconds ?? 0
             return result
+        }
+    }
+
+    /// The picture between the bars. Only the last frame settles it, so it takes a pass of its own before any network runs.
+    private func picture(of path: String) throws -> FrameCrop.Window? {
+        let source = try environment.decoder.video(at: path)
+        guard !source.properties.traits.contains(.setOfImages) else { return nil }
+        return try BarDetector.picture { try source.next() }
+    }
+
+    /// Decodes a video again to inspect only a part of its frames.
+    func inspect(_ area: FrameCrop.Window, of path: String, hash: String, framesPerSecond: Double) throws
+        -> PictureInspector
+    {
+        try decoder.decode(path, content: hash) {
+            let source = try environment.decoder.video(at: path)
+            var inspector = PictureInspector(framesPerSecond: framesPerSecond)
+            while let frame = try source.next() {
+                inspector.add(try frame.cropped(to: .window(area), of: path))
+            }
+            return inspector
         }
     }
 
@@ -177,6 +200,7 @@ struct FeatureReader {
         }
         result.file.frames = frames
         result.findings = inspector.findings(crop: view.window(in: result.file))
+        result.findings.croppedTo = view.foundPicture
         if metadata.areImages != true { result.inspector = inspector }
         (result.decodeSeconds, result.traits, result.made) = (
             seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }

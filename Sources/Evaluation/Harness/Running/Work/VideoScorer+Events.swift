@@ -45,12 +45,28 @@ extension VideoScorer {
     /// command without images need not decode it again.
     func keepFindings(of pass: FeatureReader.Pass, _ unit: RunUnit, sha256: String, fileRate: Double) throws {
         let store = run.store
-        try StoredFindings(store: store).keep(
-            pass, for: key(of: unit, sha256: sha256, fileRate: fileRate, image: nil))
-        guard let inspector = pass.inspector, let hash = imageHash(of: unit) else { return }
-        let key = key(of: unit, sha256: sha256, fileRate: fileRate, image: hash)
-        guard try !store.isInspected(key) else { return }
-        try store.keep(inspector.timeline(from: inputImage(of: unit)), for: key)
+        let stored = StoredFindings(store: store)
+        let plain = key(of: unit, sha256: sha256, fileRate: fileRate, image: nil)
+        let hash = imageHash(of: unit)
+        let withImage = key(of: unit, sha256: sha256, fileRate: fileRate, image: hash)
+        var pass = pass
+        // Bars never change, so they would hide the events of the picture between them.
+        if let picture = pass.findings.insideBars,
+            try !store.isInspected(plain) || !store.isInspected(withImage)
+        {
+            pass.inspector = try pipeline.reader.inspect(
+                picture, of: run.resolved.path(of: unit, in: store), hash: sha256,
+                framesPerSecond: pass.metadata.framesPerSecond)
+        }
+        try stored.keep(pass, for: plain)
+        guard let inspector = pass.inspector, let hash, try !store.isInspected(withImage) else { return }
+        var image = try inputImage(of: unit)
+        if pass.findings.insideBars != nil, let whole = image {
+            let findings = PictureFindings(ofImage: whole)
+            try stored.keep(findings, of: hash)
+            image = try whole.cropped(to: findings.insideBars.map(FrameCrop.window), of: unit.sample)
+        }
+        try store.keep(inspector.timeline(from: image), for: withImage)
     }
 
     /// nil for an image that cannot be decoded. It must not cost the video its other events, or scores that do not read it.

@@ -62,12 +62,14 @@ struct VideoSets {
     func set(of system: Int, _ metric: any SetMetric) -> StoredFeatureSet {
         let members = videos(of: system, metric.descriptor.id).compactMap { unit -> SetMember? in
             let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
-            let view = plan.view(of: unit)
-            return unit.file.map {
-                SetMember(
-                    content: view.content($0.sha256), metadata: view.metadata(of: VideoMetadata($0)),
-                    prompt: prompt, sample: unit.sample)
-            }
+            guard let file = unit.file else { return nil }
+            let planned = plan.view(of: unit)
+            // A store that cannot be read fails with its reason when the features are loaded.
+            let view =
+                (try? StoredFindings(store: cache.store).completed(planned, sha256: file.sha256)) ?? planned
+            return SetMember(
+                content: view.content(file.sha256), metadata: view.metadata(of: VideoMetadata(file)),
+                prompt: prompt, sample: unit.sample)
         }
         return StoredFeatureSet(
             name: plan.systems[system].id, members: members, cache: cache, interruption: interruption)

@@ -1,0 +1,94 @@
+import Benchmarks
+import Files
+import Hashing
+import Media
+import Store
+import Tensor
+
+/// Looks for bars in the first frames of some finished videos of each model, for a dry run. A real run looks at all of them.
+struct BarSurvey {
+    /// What to tell the user: bars that would be scored, and what `--crop auto` would do.
+    private(set) var warnings: [String] = []
+    private(set) var notes: [String] = []
+
+    /// Limits that keep a dry run short.
+    private static let videosInAll = 48
+    private static let fewestVideosOfModel = 2
+    private static let frames = 16
+
+    private struct Video: Sendable {
+        var sample: String
+        var path: String
+        var crop: FrameCrop?
+    }
+
+    /// - Parameter store: remembers the files that crash the decoder; nil if there is none yet.
+    init(_ resolved: ResolvedPlan, store: Store?) throws {
+        let decoder = try store.map { try GuardedDecoder($0) }
+        let members = Dictionary(resolved.members.map { ($0.id, $0) }) { first, _ in first }
+        notes = [resolved.plan.frames?.noteOnInputBars].compactMap(\.self)
+        for (position, system) in resolved.plan.systems.enumerated() where system.kind == .imported {
+            let videos = Self.chosenVideos(of: position, in: resolved).filter { video in
+                (try? decoder?.check(video.path, content: FileHash.of(video.path))) != nil || decoder == nil
+            }
+            let pictures = Parallel.map(videos.count) { try? Self.picture(of: videos[$0]) }
+            let barred = videos.indices.filter { index in
+                pictures[index] != nil
+                    && members[videos[index].sample]?.pictureOfInput(in: resolved.suite) == nil
+            }
+            guard let first = barred.first, let picture = pictures[first] else { continue }
+            let found =
+                "\(system.id): bars in \(barred.count) of \(CountText.text(videos.count, "checked video")), such as "
+                + "around \(picture) in \(videos[first].path.fileName)"
+            if videos[first].crop == .auto {
+                notes.append("\(found); --crop auto will remove them")
+            } else {
+                warnings.append(
+                    "\(found); they raise flickering and consistency scores, and --crop auto removes them")
+            }
+        }
+    }
+
+    /// Evenly spaced among the videos of a system.
+    private static func chosenVideos(of position: Int, in resolved: ResolvedPlan) -> [Video] {
+        guard case .files(let files) = resolved.sources[position].producer else { return [] }
+        let all = files.readable(of: resolved.members.map(\.id))
+        let count = min(all.count, max(fewestVideosOfModel, videosInAll / resolved.sources.count))
+        return (0..<count).map { all[$0 * all.count / count] }.map { video in
+            let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
+            return Video(
+                sample: video.sample, path: video.file,
+                crop: resolved.plan.frames?.selection(of: address).crop)
+        }
+    }
+
+    /// nil without bars that are worth a note. A file that cannot be read fails with its reason when it is scored.
+    private static func picture(of video: Video) throws -> FrameCrop.Window? {
+        let reader = try VideoReader(path: video.path)
+        guard !reader.properties.traits.contains(.setOfImages) else { return nil }
+        var detector = BarDetector()
+        var pixels = 0
+        for _ in 0..<frames {
+            guard let frame = try reader.next()?.cropped(to: video.crop, of: video.path) else { break }
+            detector.add(frame)
+            pixels = frame.width * frame.height
+        }
+        guard let picture = detector.picture else { return nil }
+        return video.crop == .auto || picture.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
+            ? picture : nil
+    }
+}
+
+extension SampleRecord {
+    /// The picture between the bars of the input image; nil without an image or bars. An image that cannot be read fails with its
+    /// reason when it is needed.
+    func pictureOfInput(in suite: any Suite, decoder: GuardedDecoder? = nil) -> FrameCrop.Window? {
+        guard let imageHash else { return nil }
+        let stamp = FileStamp(path: "\(sample.image ?? sample.reference ?? sample.id)?bars", text: imageHash)
+        let findings = try? FileDigests.current.fact(stamp) {
+            PictureFindings(
+                ofImage: try decoder?.firstFrame(of: sample, in: suite) ?? suite.firstFrame(of: sample))
+        }
+        return findings?.insideBars
+    }
+}

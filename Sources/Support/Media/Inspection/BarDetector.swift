@@ -1,0 +1,242 @@
+/// Finds the picture of a video between bars: black, grey or white borders that end at a straight edge and stay in place.
+///
+/// The thresholds were chosen with `scripts/measure_bars.py`. Keys of scores name `FrameCrop.auto` and not the area that it found,
+/// so a change here that moves that area needs a new name in those keys.
+///
+/// Cost: reads 48 pixels of each line of a plain border, and keeps about 100 bytes per frame.
+package struct BarDetector {
+    private struct Frame {
+        var contrast: Double
+        var columns: MarginPair
+        var rows: MarginPair
+    }
+
+    private var size: FrameCrop.Window?
+    private var frames: [Frame] = []
+
+    package init() {}
+
+    /// The picture of one image; nil if it has no bars.
+    package static func picture(in image: RGBImage) -> FrameCrop.Window? {
+        var detector = BarDetector()
+        detector.add(image)
+        return detector.picture
+    }
+
+    /// The picture of a video; nil if it has no bars.
+    ///
+    /// - Parameter next: returns the next frame, and nil after the last.
+    package static func picture(inFrames next: () throws -> RGBImage?) rethrows -> FrameCrop.Window? {
+        var detector = BarDetector()
+        while let frame = try next() { detector.add(frame) }
+        return detector.picture
+    }
+
+    package mutating func add(_ frame: RGBImage) {
+        let whole = FrameCrop.Window(x: 0, y: 0, width: frame.width, height: frame.height)
+        size = size ?? whole
+        guard size == whole else { return }
+        var rows = MarginPair(frame, areColumns: false, along: 0..<frame.width)
+        var columns = MarginPair(frame, areColumns: true, along: 0..<frame.height)
+        // With bars on all sides, an edge runs only between the other two bars.
+        if let inside = columns.insideOfEqualBars(side: frame.width) {
+            rows = MarginPair(frame, areColumns: false, along: inside)
+        }
+        if let inside = rows.insideOfEqualBars(side: frame.height) {
+            columns = MarginPair(frame, areColumns: true, along: inside)
+        }
+        frames.append(Frame(contrast: PixelGrid(frame).contrast, columns: columns, rows: rows))
+    }
+
+    /// The picture of the frames that were added; nil if they have no bars.
+    package var picture: FrameCrop.Window? {
+        guard let size else { return nil }
+        // In the faint frames of a fade, the picture cannot be told from the bars.
+        let usualContrast = frames.map(\.contrast).sorted()[3 * frames.count / 4]
+        let clear = frames.filter { 2 * $0.contrast >= usualContrast }
+        let columns = Self.inside(clear.map(\.columns), side: size.width)
+        let rows = Self.inside(clear.map(\.rows), side: size.height)
+        let window = FrameCrop.Window(
+            x: columns.lowerBound, y: rows.lowerBound, width: columns.count, height: rows.count)
+        return window == size ? nil : window
+    }
+
+    /// The lines between the bars at two opposite borders; all lines if there are none.
+    ///
+    /// - Parameter side: the distance between the two borders.
+    private static func inside(_ margins: [MarginPair], side: Int) -> Range<Int> {
+        let starts = margins.map(\.start)
+        let ends = margins.map(\.end)
+        var bars = [bar(starts, opposite: ends, side: side), bar(ends, opposite: starts, side: side)]
+        let areEqual =
+            bars.allSatisfy { $0.lines > 0 } && abs(bars[0].lines - bars[1].lines) <= max(2, side / 50)
+        if !areEqual {
+            // A table or a horizon can look like a single bar, so that needs more evidence.
+            bars = bars.map { $0.edge == .complete && 16 * $0.lines >= side ? $0 : Margin() }
+        }
+        let lines = bars[0].lines + bars[1].lines
+        // Thinner borders are common in real footage.
+        guard 32 * lines >= side, lines < side else { return 0..<side }
+        return bars[0].lines..<side - bars[1].lines
+    }
+
+    /// The bar at one border, from its margin in each frame; no lines if there is none.
+    ///
+    /// Models paint over the edge of a bar, or darken the picture beside it. A margin that moves further than that is the
+    /// background of an object, unless the opposite bar tells where it ends.
+    private static func bar(_ all: [Margin], opposite: [Margin], side: Int) -> Margin {
+        if let steady = commonMargin(all, within: 1), steady.edge != .gradual { return steady }
+        if let other = commonMargin(opposite, within: 1), other.edge != .gradual,
+            all.allSatisfy({ $0.lines > 0 }),
+            all.contains(where: { abs($0.lines - other.lines) <= 1 })
+                || all.allSatisfy({ $0.lines >= other.lines - 2 })
+        {
+            return other
+        }
+        // The picture begins at a straight edge, which shows in the frames that were not painted over.
+        let sharp = all.filter { $0.edge != .gradual }.map(\.lines).sorted()
+        guard commonMargin(all, within: side / 20) != nil, 3 * sharp.count >= all.count else {
+            return Margin()
+        }
+        let isComplete = 3 * all.count { $0.edge == .complete } >= all.count
+        return Margin(lines: sharp[3 * sharp.count / 4], edge: isComplete ? .complete : .partial)
+    }
+
+    /// The margin that nearly all frames have, give or take some lines, with the edge that half of them have at least.
+    private static func commonMargin(_ all: [Margin], within tolerance: Int) -> Margin? {
+        let median = all.map(\.lines).sorted()[all.count / 2]
+        let alike = all.filter { abs($0.lines - median) <= tolerance }
+        guard 10 * alike.count >= 9 * all.count else { return nil }
+        return Margin(lines: median, edge: alike.map(\.edge).sorted()[alike.count / 2])
+    }
+}
+
+/// The margins of one frame at the left and right, or at the top and bottom.
+private struct MarginPair {
+    var start: Margin
+    var end: Margin
+
+    /// - Parameter along: the part of each line that is read.
+    init(_ frame: RGBImage, areColumns: Bool, along: Range<Int>) {
+        start = Margin(BorderLines(frame, areColumns: areColumns, isFromEnd: false, along: along))
+        end = Margin(BorderLines(frame, areColumns: areColumns, isFromEnd: true, along: along))
+    }
+
+    func insideOfEqualBars(side: Int) -> Range<Int>? {
+        guard start.lines > 0, abs(start.lines - end.lines) <= 2, start.lines + end.lines < side,
+            max(start.edge, end.edge) != .gradual
+        else { return nil }
+        return start.lines..<side - end.lines
+    }
+}
+
+/// The plain lines at one border of a frame.
+private struct Margin {
+    /// How the picture begins behind them.
+    enum Edge: Comparable {
+        /// Like a shadow or a vignette.
+        case gradual
+        /// Abruptly along two fifths of the line. The rest of the picture may have the bar's colour.
+        case partial
+        /// Abruptly along three quarters of the line, and not as the start of a gradient.
+        case complete
+    }
+
+    var lines = 0
+    var edge = Edge.gradual
+}
+
+extension Margin {
+    /// How many lines of a bar compression spills the picture into.
+    private static let spill = 3
+
+    fileprivate init(_ border: BorderLines) {
+        self.init()
+        guard border.count > 2, border.hasColourOfBar else { return }
+        // The mean distance of each line from the border's colour, up to a little behind the plain ones.
+        var means: [Double] = []
+        var plainLines: Int?
+        while means.count < min(border.count - 1, (plainLines ?? border.count) + Self.spill + 1) {
+            let distances = border.distances(inLine: means.count)
+            let outliers = distances.count { $0 > Int(FrameSummary.black) }
+            if plainLines == nil, 10 * outliers > distances.count { plainLines = means.count }
+            guard plainLines != 0 else { return }
+            means.append(Double(distances.reduce(0, +)) / Double(distances.count))
+        }
+
+        // A dark picture differs from black by little, so steps are measured against the noise of the lines before them.
+        var noise = 0.0
+        var steepest = 0.0
+        var leastStep = 0.0
+        for line in means.indices.dropFirst() {
+            noise = max(noise, 2 * means[max(0, line - Self.spill - 1)] + 2)
+            let steepness = (means[line] - means[line - 1]) / noise
+            guard steepness > steepest else { continue }
+            steepest = steepness
+            leastStep = min(2 * noise, 32)
+            lines = line
+        }
+        let steps = zip(
+            border.distances(inLine: lines + 1), border.distances(inLine: max(0, lines - Self.spill)))
+        let abrupt = steps.count { Double($0 - $1) >= leastStep }
+        // A gradient rises from the border on, whereas the outer half of a bar is flat.
+        let isFlat = lines >= 2 && 8 * means[lines / 2] <= means[min(lines + 1, means.count - 1)]
+        guard isFlat, 5 * abrupt > 2 * border.points else {
+            lines = plainLines ?? 0
+            return
+        }
+        // A sky that fades into black goes on getting brighter behind what looks like an edge.
+        let behind = border.distances(inLine: lines + 1).reduce(0, +)
+        let farBehind = border.distances(inLine: min(lines + 9, border.count - 1)).reduce(0, +)
+        edge = 4 * abrupt >= 3 * border.points && farBehind <= 2 * behind ? .complete : .partial
+    }
+}
+
+/// Some pixels of each row or column of a frame. Lines are counted from one border.
+private struct BorderLines {
+    let count: Int
+    private let pixels: [UInt8]
+    /// Where the pixels of the outermost line are in `pixels`, and how far those of the next line are from them.
+    private let offsets: [Int]
+    private let lineStep: Int
+    /// The median red, green and blue of the outermost line.
+    private let colour: SIMD3<Int>
+
+    private static let mostPoints = 48
+
+    init(_ frame: RGBImage, areColumns: Bool, isFromEnd: Bool, along: Range<Int>) {
+        let rowStep = 3 * frame.width
+        let across = areColumns ? 3 : rowStep
+        let pointStep = areColumns ? rowStep : 3
+        let count = areColumns ? frame.width : frame.height
+        let start = isFromEnd ? (count - 1) * across : 0
+        let points = min(along.count, Self.mostPoints)
+        let offsets = (0..<points).map { (point: Int) -> Int in
+            let position = along.lowerBound + (2 * point + 1) * along.count / (2 * points)
+            return start + position * pointStep
+        }
+        let pixels = frame.pixels
+        func median(_ channel: Int) -> Int { Int(offsets.map { pixels[$0 + channel] }.sorted()[points / 2]) }
+        self.count = count
+        self.pixels = pixels
+        self.offsets = offsets
+        lineStep = isFromEnd ? -across : across
+        colour = SIMD3(median(0), median(1), median(2))
+    }
+
+    var points: Int { offsets.count }
+
+    /// Plain borders of other colours are more often a sky or a wall.
+    var hasColourOfBar: Bool { colour.max() <= Int(FrameSummary.black) || colour.max() - colour.min() <= 12 }
+
+    /// For each point, the largest difference of a channel from the border's colour.
+    func distances(inLine line: Int) -> [Int] {
+        offsets.map { (offset: Int) -> Int in
+            let start = offset + line * lineStep
+            let red = abs(Int(pixels[start]) - colour.x)
+            let green = abs(Int(pixels[start + 1]) - colour.y)
+            let blue = abs(Int(pixels[start + 2]) - colour.z)
+            return max(red, green, blue)
+        }
+    }
+}
