@@ -254,7 +254,7 @@ let package = Package(
         tests(
             "InstallationTests",
             ["Generators", "SharedCases", "CKernels", .product(name: "GRDB", package: "GRDB.swift")]),
-        tests("SamplesTests", ["Samples"]),
+        tests("SamplesTests", ["Samples", "Files", "Media"]),
         tests("TensorTests", ["KernelCases", "Tensor", "CKernels", "Hashing", "SharedCases"]),
         tests(
             "AcceleratorTests", ["Accelerator", "KernelCases", "Networks", "Checkpoints", "Tensor"],

@@ -43,8 +43,8 @@ struct EarlierRowTests {
     private var mine: [String] { [workspace.path("mine")] }
 
     private func prompts(_ lines: String) throws -> [String] {
-        try workspace.write("video,prompt\n\(lines)\n", to: "prompts.csv")
-        return ["--prompts", workspace.path("prompts.csv")]
+        try workspace.write("video,prompt\n\(lines)\n", to: "given.csv")
+        return ["--prompts", workspace.path("given.csv")]
     }
 
     private func named(_ mine: String, _ theirs: String) -> [String] {

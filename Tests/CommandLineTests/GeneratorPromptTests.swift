@@ -128,7 +128,7 @@ struct GeneratorPromptTests {
         try project.write(lines, to: "lines.txt")
         try project.run(line: "score videos --prompts lines.txt --metrics flicker --out out")
         let rows = try Store(path: project.path("out/store.sqlite"), access: .readOnly).rows(
-            "SELECT name FROM sample WHERE prompt = 'a grey box rises' ORDER BY name")
+            "SELECT path FROM current_scores WHERE sample = 'a grey box rises' ORDER BY path")
         #expect(rows.map { "\($0)" }.map { $0.contains(#/1-[01]_regular/#) } == [true, true])
     }
 

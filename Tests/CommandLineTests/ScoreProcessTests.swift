@@ -235,7 +235,7 @@ struct ScoreProcessTests {
         #expect(!third.errors.contains("dino_vitb16"))
 
         // Prompts that were given once are not asked for again, and the order of the systems does not matter.
-        let prompts = workspace.path("prompts.csv")
+        let prompts = workspace.path("given.csv")
         try "video,prompt\na.mp4,a ball\nb.mp4,a boat\n".write(
             toFile: prompts, atomically: true, encoding: .utf8)
         let fourth = try score(
@@ -271,7 +271,7 @@ struct ScoreProcessTests {
 
     @Test("Runs over the same samples are one table, whatever the files are called and whichever is missing")
     func joinedRuns() throws {
-        try workspace.write("01: a ball\n02: a boat\n03: a fish\n", to: "prompts.txt")
+        try workspace.write("01: a ball\n02: a boat\n03: a fish\n", to: "given.txt")
         for (system, names) in [("mine", ["01", "02", "03"]), ("theirs", ["1", "3"])] {
             try FileManager.default.createDirectory(
                 atPath: workspace.path(system), withIntermediateDirectories: true)
@@ -282,7 +282,7 @@ struct ScoreProcessTests {
                 [
                     "score", workspace.path(system), "--metrics", "temporal_flickering,clipsim", "--weights",
                     "demo", "--out", workspace.path("run-" + system),
-                ] + (system == "mine" ? ["--prompts", workspace.path("prompts.txt")] : []))
+                ] + (system == "mine" ? ["--prompts", workspace.path("given.txt")] : []))
             #expect(run.status == 0)
         }
         let runs = ["run-mine", "run-theirs"].map(workspace.path)

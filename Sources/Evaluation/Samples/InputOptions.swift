@@ -17,6 +17,8 @@ public struct InputOptions: Sendable, Hashable {
     package var prompts: String?
     /// What the user says about matching names with prompts; nil if nothing.
     package var match: SampleMatching.Choice?
+    /// What `--reference` names. These videos are no model, and they can show that numbered videos are samples, not seeds.
+    package var references: [String] = []
     /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
     package var needsPrompts = false
 

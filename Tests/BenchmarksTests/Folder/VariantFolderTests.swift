@@ -51,8 +51,8 @@ struct VariantFolderTests {
     }
 
     @Test func whatThePatternStatesIsNotGuessedAgain() throws {
-        // In a folder, these would be seeds of two samples, and the depth videos would be left out.
-        let samples = ["cat_0", "cat_1", "dog_0", "dog_1"]
+        // In a folder, the depth videos would be left out.
+        let samples = ["cat", "dog"]
         try write(
             samples.flatMap { sample in ["depth", "gt", "ours", "ours_depth"].map { "p/\(sample)/\($0).mp4" }
             })

@@ -78,7 +78,8 @@ extension SweepPlan {
             run.task = .generate(suite: suite.id, files: suite.data)
             run.apply(numbersAndFlags: suite.values)
             run.categories = suite.categories
-            (run.reference, run.systems) = (suite.reference, suite.systems)
+            run.reference = suite.reference.map { $0.replacing(Self.suiteField, with: suite.name) }
+            run.systems = suite.systems
             run.annotations = suite.annotations
             run.input = suite.input
             run.folders = Self.named(run.folders).map { $0.replacing(Self.suiteField, with: suite.name) }

@@ -136,6 +136,7 @@ public struct PlanResolver: Sendable {
         var suites = suites
         suites.inputOptions = configuration.input
         suites.inputOptions.match = configuration.match
+        suites.inputOptions.references = configuration.reference
         suites.inputOptions.needsPrompts =
             configuration.task.isGenerating
             && configuration.generators.contains { $0.bundled?.descriptor.isControl != true }

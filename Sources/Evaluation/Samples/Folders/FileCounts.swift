@@ -99,8 +99,6 @@ public struct FileCounts: Sendable, Hashable, Codable {
     /// `42 files seen, 40 videos used, 2 left out: 1 picture (previews/), 1 text (notes.txt)`, with the number of files in
     /// brackets where frames, captions or images are among them.
     public var summary: String {
-        let made =
-            deselected > 0 ? "\(samples - deselected) of \(samples) \(noun)s" : CountText.text(samples, noun)
         let reasons = leftOut.map { group in
             let places = group.places.prefix(Self.shownPlaces).joined(separator: ", ")
             let more = group.places.count > Self.shownPlaces ? ", …" : ""
@@ -109,17 +107,29 @@ public struct FileCounts: Sendable, Hashable, Codable {
         let skipped = leftOut.reduce(0) { $0 + $1.count }
         // Samples can share files, so it is unknown how many files the remaining ones have.
         let namesFiles = used != samples && used == seen - skipped
-        return "\(CountText.text(seen, "file")) seen, \(made) used"
-            + (namesFiles ? " (from \(CountText.text(used, "file")))" : "")
-            + (deselected > 0 ? ", \(deselected) not selected by --limit, --skip or --categories" : "")
+        return "\(CountText.text(seen, "file")) seen, \(usage)"
+            + (namesFiles && deselected == 0 ? " (from \(CountText.text(used, "file")))" : "")
             + ", \(skipped) skipped" + (reasons.isEmpty ? "" : ": " + reasons.joined(separator: ", "))
+    }
+
+    /// `40 videos used`, or `2 of 10 samples selected by …, of which 2 failed`.
+    private var usage: String {
+        guard deselected > 0 else { return "\(CountText.text(samples, noun)) used" }
+        let failures = leftOut.filter { [.undecodable, .unsuitable, .unmade].contains($0.reason) }
+        let failed = failures.reduce(0) { $0 + $1.count }
+        let total = samples + failed
+        return
+            "\(total - deselected) of \(CountText.text(total, noun)) selected by --limit, --skip or --categories"
+            + (failed > 0 ? ", of which \(failed) failed" : "")
     }
 
     /// Counts everything in a tree.
     ///
-    /// - Parameter used: files below the root that samples are made of or described by.
-    mutating func see(_ tree: FileTree, using used: Set<String>) {
-        let files = tree.files
+    /// - Parameters:
+    ///   - used: files below the root that samples are made of or described by.
+    ///   - counted: files that are counted with another argument.
+    mutating func see(_ tree: FileTree, using used: Set<String>, except counted: Set<String> = []) {
+        let files = tree.files.filter { !counted.contains($0) }
         seen += files.count + tree.unusable.count
         for (path, reason) in tree.unusable { leaveOut(path, reason) }
         let derived = FrameNames.derived(from: files.map(\.withoutEnding))

@@ -139,6 +139,27 @@ extension FolderScan {
         }
     }
 
+    /// Lists further up are too likely to belong to another project.
+    private static let searchedParents = 2
+
+    /// The nearest list of prompts above a folder. The search ends at the working directory.
+    static func promptList(above root: String) -> String? {
+        let names = promptNames.flatMap { name in (["txt"] + ManifestText.extensions).map { "\(name).\($0)" }
+        }
+        let workingDirectory = ".".standardizedPath
+        var folder = (root.isEmpty ? "." : root).standardizedPath
+        for _ in 0..<searchedParents where folder != workingDirectory && folder != "/" {
+            folder = folder.parentFolder
+            for name in names {
+                let path = "\(folder)/\(name)"
+                FileDigests.current.see(path)
+                guard PathKind(at: path) == .file else { continue }
+                return root.hasPrefix("/") ? path : String(path.trimmingPrefix(workingDirectory + "/"))
+            }
+        }
+        return nil
+    }
+
     /// `--match` may be meant for other files, such as reference videos. So it decides only where names do not.
     private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws
         -> MatchReport

@@ -56,6 +56,9 @@ struct SuspectFiles {
             note(models.map(groundTruth), "ground truth or inputs, not generated videos"),
             note(models.map(parts), "parts or temporary copies of other videos"),
             note(models.map(unfinishedCopies), "unfinished copies of longer videos"),
+            note(
+                models.map(contactSheets),
+                "contact sheets, or are otherwise unlike the other videos of their model"),
         ].compactMap(\.self)
     }
 
@@ -267,8 +270,7 @@ extension SuspectFiles {
     private func isGrowing(_ copies: [Copy]) -> Bool {
         var sizes: [Int] = []
         for copy in copies {
-            let attributes = try? FileManager.default.attributesOfItem(atPath: videos[copy.index].path)
-            guard let size = attributes?[.size] as? Int, size > sizes.last ?? 0 else { return false }
+            guard let size = byteCount(of: copy.index), size > sizes.last ?? 0 else { return false }
             sizes.append(size)
         }
         return 10 * sizes[sizes.count - 1] > 13 * sizes[0]
@@ -294,4 +296,54 @@ extension SuspectFiles {
                 && frame.meanAbsoluteDifference(to: shortEnd) <= compression
         }
     }
+}
+
+// A video that shows the others side by side: `sample.gif` beside the folder `sample`, or one with much larger frames.
+extension SuspectFiles {
+    /// More videos of another size are a part of the test set, not a stray file.
+    private static let mostSheets = 2
+    /// How many ordinary videos a large one is compared with.
+    private static let comparedVideos = 3
+
+    private func contactSheets(in model: Range<Int>) -> Finding {
+        let folders = Dictionary(grouping: model) { videos[$0].parts.dropLast().joined(separator: "/") }
+        let named = model.filter { folders[videos[$0].parts.joined(separator: "/")]?.count ?? 0 > 1 }
+        let areFew = named.count * 3 <= model.count && named.count <= Self.mostSheets
+        return Finding(members: ((areFew ? named : []) + oversized(in: model)).uniqued())
+    }
+
+    /// Cost: opens only a few files, and only if some are twice as large as the median.
+    private func oversized(in model: Range<Int>) -> [Int] {
+        guard model.count > Self.comparedVideos else { return [] }
+        let bytes = Dictionary(uniqueKeysWithValues: model.map { ($0, byteCount(of: $0) ?? 0) })
+        let sorted = model.sorted { bytes[$0, default: 0] < bytes[$1, default: 0] }
+        let middle = (sorted.count - 1) / 2
+        let ordinary = sorted[(middle - 1)...].prefix(Self.comparedVideos)
+        let least = max(1, 19 * bytes[sorted[middle], default: 0] / 10)
+        let larger = sorted.suffix(Self.mostSheets + 1).filter { index in
+            bytes[index, default: 0] >= least
+                && ordinary.allSatisfy {
+                    DuplicateVideos.compared(
+                        videos[index].path, videos[$0].path, "has larger frames than", Self.hasLargerFrames)
+                        == true
+                }
+        }
+        return larger.count <= Self.mostSheets ? larger : []
+    }
+
+    private static func hasLargerFrames(_ path: String, than other: String) throws -> Bool {
+        let areas = try [path, other].map { file -> Int in
+            let properties = try MediaDecoder().head(of: file).properties
+            return properties.width * properties.height
+        }
+        return 2 * areas[0] >= 3 * areas[1]
+    }
+
+    private func byteCount(of index: Int) -> Int? {
+        (try? FileManager.default.attributesOfItem(atPath: videos[index].path.resolvingLinks))?[.size] as? Int
+    }
+}
+
+extension String {
+    fileprivate var resolvingLinks: String { (self as NSString).resolvingSymlinksInPath }
 }

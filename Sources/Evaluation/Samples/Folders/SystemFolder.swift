@@ -10,8 +10,8 @@ struct SystemFolder {
     var isNamed = false
     var given: VideoSet
     var label = VariantLabel()
-    /// Which samples its videos are of.
-    var places: [SampleMatching.Place] = []
+    /// The pattern with fields that names its videos, if any.
+    var pattern: String?
     var videos: [Sample] { given.samples }
 
     /// Whether the user has asked for a folder such as `seed_1` as a category.
@@ -25,23 +25,13 @@ struct SystemFolder {
         }
     }
 
-    /// Whether a prompt, an input image or a real clip belongs to some seeds of a sample alone. Then they are samples, not seeds.
-    var holdsSamples: Bool {
-        if areSeedsCategories { return true }
-        return Dictionary(grouping: zip(videos, places), by: \.1.sample).values.contains { group in
-            let videos = group.map(\.0)
-            // A picture beside a video may be its own first frame, which differs from seed to seed.
-            let images = videos.map { $0.imageGuess == nil ? $0.image : nil }
-            return videos.count > 1
-                && (Set(videos.map(\.prompt)).count > 1 || Set(videos.map(\.reference)).count > 1
-                    || Set(images.map { $0.map { (try? FileHash.of($0)) ?? $0 } }).count > 1)
-        }
-    }
+    /// What a pattern says of one of its videos.
+    func fields(of video: Sample) -> [String: String] { given.fields[video.video ?? ""] ?? [:] }
 }
 
 // Several systems.
 extension SystemFolder {
-    /// The systems of several folders, of `NAME=FOLDER` and of patterns, without places; nil for other words, which name videos
+    /// The systems of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
     /// together.
     static func named(
         _ words: [String], prompts: String?, images: String?, by choice: SampleMatching.Choice?,
@@ -64,12 +54,13 @@ extension SystemFolder {
             $1.samples.map(\.video) == $0.parts.map(\.path)
         }
         if areFrames, !found.isStated { return nil }
+        try found.requireOneModel(forEachOf: sets.map(\.samples))
         if let failure, !sets.contains(where: { $0.samples.contains { $0.image != nil } }) { throw failure }
 
         let all = zip(found.variants, sets).map {
             SystemFolder(
                 name: $0.name, isNamed: $0.name != System.unnamed || sets.count > 1, given: $1,
-                label: $0.label)
+                label: $0.label, pattern: FieldPattern($0.source)?.text)
         }
         // `--exclude` may leave out a whole variant of a pattern.
         var folders = all.filter { !$0.videos.isEmpty }
@@ -107,79 +98,13 @@ extension SystemFolder {
             return SystemFolder(name: name, isNamed: true, given: own)
         }
     }
-
-    /// Finds the samples that several systems share.
-    ///
-    /// - Returns: how they were found, with an example; nil where equal names say it.
-    /// - Throws: the `Failure` of the matching.
-    static func match(
-        _ folders: inout [SystemFolder], by choice: SampleMatching.Choice?
-    ) throws(SampleMatching.Failure) -> String? {
-        let names = folders.map { folder in
-            folder.videos.map { sample in
-                // Where the name is the prompt, it is compared as a name.
-                let isName = PromptName(sample.video ?? sample.id).map { $0.prompt == sample.prompt } ?? false
-                return SampleMatching.Name(sample.matchingNames[0].path, prompt: isName ? nil : sample.prompt)
-            }
-        }
-        let matching = try SampleMatching(names, for: .systems, by: choice)
-        for index in folders.indices { folders[index].places = matching.places[index] }
-        let text = note(matching, folders)
-        if folders.contains(where: \.holdsSamples) {
-            var known: [SampleMatching.Place: Int] = [:]
-            for place in folders.flatMap(\.places) where known[place] == nil { known[place] = known.count }
-            for index in folders.indices {
-                folders[index].places = folders[index].places.map { .init(sample: known[$0] ?? 0) }
-            }
-        }
-        return text
-    }
-
-    private static func note(_ matching: SampleMatching, _ folders: [SystemFolder]) -> String? {
-        guard let rule = matching.rule, rule != .name else { return nil }
-        if rule == .samples {
-            return "the same samples with different seeds; means are compared, but videos are not paired"
-        }
-        let others = Set(folders[1].places.map(\.sample))
-        let shared = folders[0].places.first { others.contains($0.sample) }?.sample
-        let example = shared.map { sample in
-            folders[...1].compactMap { folder in
-                folder.places.firstIndex { $0.sample == sample }.map { folder.videos[$0].id }
-            }.joined(separator: " = ")
-        }
-        return "matched \(rule.text)" + (example.map { " (\($0))" } ?? "")
-    }
-
-    /// Which of a sample's videos each one is: its seed. Only where every sample has seeds of its own they are counted, for all
-    /// systems alike.
-    fileprivate static func numbers(_ folders: [SystemFolder]) -> [[Int]] {
-        let places = folders.flatMap(\.places)
-        let seeds = Set(places.compactMap(\.seed))
-        var own: [Int: [Int]] = [:]
-        if seeds.count > 10, seeds.count * Set(places.map(\.sample)).count > 4 * places.count {
-            own = Dictionary(grouping: places, by: \.sample).mapValues { Set($0.compactMap(\.seed)).sorted() }
-        }
-        return folders.map { folder in
-            var taken: Set<SampleMatching.Place> = []
-            let numbers = folder.places.map { place -> Int? in
-                guard let seed = place.seed else { return nil }
-                let number = own[place.sample]?.firstIndex(of: seed) ?? seed
-                return taken.insert(.init(sample: place.sample, seed: number)).inserted ? number : nil
-            }
-            // Videos without a seed, or with one that is there twice, take the next free number.
-            return zip(numbers, folder.places).map { number, place in
-                number ?? (0...).first { taken.insert(.init(sample: place.sample, seed: $0)).inserted } ?? 0
-            }
-        }
-    }
 }
 
 // The samples of all videos together.
 extension VideoSet {
     /// Videos by sample. Where samples that several systems share cannot be told, every video is a sample of its own.
-    init(_ folders: [SystemFolder], by choice: SampleMatching.Choice?) {
+    init(_ folders: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
         self.init()
-        var folders = folders
         for set in folders.map(\.given) {
             counts.add(set.counts)
             matches += set.matches
@@ -187,58 +112,38 @@ extension VideoSet {
         }
         tellMatches()
         for folder in folders { labels[folder.name] = folder.label }
-        let arePlacesStated = SystemFolder.takeStatedPlaces(&folders)
-        if folders.count == 1 {
-            let names = folders[0].videos.map { $0.matchingNames[0].path ?? $0.id }
-            if !arePlacesStated {
-                folders[0].places = SampleMatching.places(inOneFolder: names)
-                if folders[0].holdsSamples { folders[0].places = names.indices.map { .init(sample: $0) } }
-            }
-            isPlain = !folders[0].isNamed && Set(folders[0].places.map(\.sample)).count == names.count
-            if isPlain {
-                samples = folders[0].videos
-                add(system: System.unnamed, samples.map { ($0, $0.id, 0) })
-            } else {
-                collect(folders)
-            }
-            return
+
+        let assignment = SampleAssignment(folders, by: choice, references: references)
+        for note in assignment.notes { counts.note(note) }
+        let first = assignment.videos[0]
+        isPlain =
+            folders.count == 1 && !folders[0].isNamed && Set(first.map(\.place.sample)).count == first.count
+        if isPlain {
+            samples = folders[0].videos
+            for index in samples.indices { samples[index].group = first[index].group }
+            add(system: System.unnamed, samples.map { ($0, $0.id, 0) })
+        } else {
+            collect(folders, assignment)
         }
-        guard !arePlacesStated else {
-            collect(folders)
-            return
-        }
-        let place = folders.map(\.name).joined(separator: ", ")
-        do {
-            if let text = try SystemFolder.match(&folders, by: choice) { counts.note("\(place): \(text)") }
-            collect(folders)
-        } catch {
-            counts.note(
-                "\(error.text(place, .systems)). The models are listed without paired tests")
-            var first = 0
-            for index in folders.indices {
-                folders[index].places = folders[index].videos.indices.map { .init(sample: first + $0) }
-                first += folders[index].videos.count
-            }
-            collect(folders, areMatched: false)
-        }
+        PresumedGroup.removeSingles(from: &samples)
     }
 
-    /// - Parameter areMatched: whether systems have samples in common.
-    private mutating func collect(_ folders: [SystemFolder], areMatched: Bool = true) {
+    private mutating func collect(_ folders: [SystemFolder], _ assignment: SampleAssignment) {
         var ids: [Int: String] = [:]
         var members: [String: [Sample]] = [:]
-        for (folder, numbers) in zip(folders, SystemFolder.numbers(folders)) {
+        for (folder, (assigned, numbers)) in zip(folders, zip(assignment.videos, assignment.numbers)) {
             var videos: [(Sample, String, Int)] = []
-            for ((sample, place), index) in zip(zip(folder.videos, folder.places), numbers) {
-                var id =
-                    ids[place.sample] ?? (place.seed == nil ? sample.id : FileName.withoutSeed(sample.id))
+            for (sample, (video, index)) in zip(folder.videos, zip(assigned, numbers)) {
+                let place = video.place
+                var id = ids[place.sample] ?? video.id(of: sample)
                 if ids[place.sample] == nil {
                     // Two samples may have one name in two systems.
-                    if members[id] != nil || !areMatched { id = "\(folder.name)/\(sample.id)" }
+                    if members[id] != nil || !assignment.areMatched { id = "\(folder.name)/\(id)" }
                     while members[id] != nil { id += "'" }
                     ids[place.sample] = id
                 }
                 var member = sample
+                member.group = video.group
                 // The folder of one seed says nothing of its sample.
                 if place.seed != nil, SeededName.isSeed(sample.category) {
                     member.category = Manifest.defaultCategory

@@ -51,7 +51,7 @@ public struct VideoSet: Sendable {
         if categories.contains(where: SeededName.isSeed) {
             for index in folders.indices { folders[index].takeSeedsAsCategories() }
         }
-        self.init(folders, by: choice)
+        self.init(folders, by: choice, references: options.references)
         let videos = folders.map { $0.videos.compactMap(\.video) }
         let all = folders.flatMap { $0.videos + $0.given.excluded }
         for note in options.unusedPatterns(among: all) + SuspectFiles(videos).notes { counts.note(note) }
@@ -73,7 +73,14 @@ public struct VideoSet: Sendable {
     }
 
     /// Real videos, which others are compared with.
-    package init(references paths: [String]) throws { try self.init(paths, for: .references) }
+    ///
+    /// - Parameter paths: as for the videos of one model, or patterns with fields.
+    package init(references paths: [String]) throws {
+        let plain = paths.filter { FieldPattern($0) == nil }
+        if plain.isEmpty { self.init() } else { try self.init(plain, for: .references) }
+        for pattern in paths.compactMap(FieldPattern.init) { try add(references: pattern) }
+        try requireUniqueIDs()
+    }
 
     init(
         _ paths: [String], for purpose: FolderScan.Purpose, prompts: String? = nil, images: String? = nil,
@@ -90,7 +97,8 @@ public struct VideoSet: Sendable {
         }
         if samples.isEmpty, !excluded.isEmpty { throw options.nothingSelected(in: paths[0], of: excluded) }
         try requireUniqueIDs()
-        try addInputs(prompts: prompts, images: images, by: choice)
+        let root = paths.first.map { PathKind(at: $0) == .folder ? $0 : $0.parentFolder }
+        try addInputs(prompts: prompts, images: images, by: choice, above: purpose == .videos ? root : nil)
     }
 
     /// The videos of one variant. It has none if `options` exclude all that a pattern names.
@@ -108,17 +116,22 @@ public struct VideoSet: Sendable {
         self.init()
         self.options = options
         try add(variant.parts)
-        if !samples.isEmpty { try addInputs(prompts: prompts, images: images, by: choice) }
+        guard !samples.isEmpty else { return }
+        let first = variant.parts[0]
+        try addInputs(
+            prompts: prompts, images: images, by: choice, above: first.root.isEmpty ? first.path : first.root)
     }
 
-    private mutating func addInputs(prompts: String?, images: String?, by choice: SampleMatching.Choice?)
-        throws
-    {
+    /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
+    private mutating func addInputs(
+        prompts: String?, images: String?, by choice: SampleMatching.Choice?, above root: String?
+    ) throws {
         if let prompts {
             for place in try places(of: prompts) { try add(prompts: place, by: choice) }
             joinMatches(of: .prompts, after: prompts)
         } else {
             takePromptsFromNames()
+            if let root { try takePrompts(above: root, by: choice) }
         }
         guard let images else { return }
         // Pictures beside the videos are no further choice.
@@ -180,15 +193,38 @@ public struct VideoSet: Sendable {
         }
     }
 
+    /// Several models often share a list in the folder above theirs. It may be meant for other videos, so one that does not fit
+    /// is mentioned only if a metric needs prompts.
+    private mutating func takePrompts(above root: String, by choice: SampleMatching.Choice?) throws {
+        guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }),
+            let file = FolderScan.promptList(above: root)
+        else { return }
+        do {
+            let source = PromptSource(file: file, by: choice, options: options)
+            matches.append(try source.give(to: &samples, Array(samples.indices), besides: excluded))
+            counts.note("prompts are read from \(file)")
+        } catch let error as SuiteError {
+            for index in samples.indices { samples[index].promptIssue = error.readableDescription }
+        }
+    }
+
     private mutating func add(prompts place: InputPlace, by choice: SampleMatching.Choice?) throws {
-        let source = try PromptSource(named: place.path, by: choice, options: options)
-        if let list = VBenchPrompts(file: place.path) {
+        let file = place.found[0]
+        guard place.found.count == 1 else {
+            throw SuiteError.definition(
+                file: place.path,
+                reason:
+                    "fits \(file) and \(place.found[1]); name one file of prompts, or use a field such as {sample}"
+            )
+        }
+        let source = try PromptSource(named: file, by: choice, options: options)
+        if let list = VBenchPrompts(file: file) {
             vbenchDimensions = try list.give(to: &samples, counts: &counts)
             return
         }
         do {
             if place.isOfOneSample {
-                let prompt = try Caption.prompt(in: place.path)
+                let prompt = try Caption.prompt(in: file)
                 for index in place.members { samples[index].prompt = prompt }
             } else {
                 matches.append(try source.give(to: &samples, place.members, besides: excluded))
@@ -202,32 +238,58 @@ public struct VideoSet: Sendable {
     }
 
     private mutating func add(images place: InputPlace, by choice: SampleMatching.Choice?) throws {
-        if place.isOfOneSample, PathKind(at: place.path) == .file {
-            for index in place.members { samples[index].image = place.path }
+        let pictures = try Self.pictures(in: place)
+        if place.isOfOneSample, pictures.count == 1 {
+            for index in place.members { samples[index].image = pictures[0].path }
             return
         }
-        let folder = place.path
         let videos = place.members.map { samples[$0] }
-        let tree = try FileTree(root: folder)
-        let pictures = FolderContents(tree.folders, of: tree, findsFrames: false).images.map(\.path)
-        guard !pictures.isEmpty else {
-            let endings = Set(tree.files.map { "." + $0.fileEnding }).sorted()
-            throw SuiteError.empty(
-                file: folder, expected: "images such as PNG, JPEG or WebP",
-                found: endings.isEmpty ? "none" : "files ending in \(endings.joined(separator: ", "))")
-        }
+        let names = pictures.map(\.name)
         do {
-            let matching = try SampleMatching(
-                videos, with: pictures.map { .init($0) }, for: .images, by: choice)
+            let matching = try SampleMatching(videos, with: names.map { .init($0) }, for: .images, by: choice)
             for (index, partners) in zip(place.members, matching.partners) where partners.count == 1 {
-                samples[index].image = tree.absolute(pictures[partners[0]])
+                samples[index].image = pictures[partners[0]].path
             }
             matches.append(
-                MatchReport(matching, place: folder, use: .images, videos: videos.map(\.id), files: pictures)
+                MatchReport(matching, place: place.path, use: .images, videos: videos.map(\.id), files: names)
             )
         } catch {
-            throw SuiteError.unmatched(error.text(folder, .images))
+            guard place.isOfOneSample else { throw SuiteError.unmatched(error.text(place.path, .images)) }
+            throw SuiteError.unmatched(
+                "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
+                    + "use a pattern that fits only the input image")
         }
+    }
+
+    private struct Picture {
+        var path: String
+        /// What is compared with the names of videos.
+        var name: String
+    }
+
+    private static func pictures(in place: InputPlace) throws -> [Picture] {
+        var pictures: [Picture] = []
+        var files: [String] = []
+        for path in place.found {
+            let isExact = path == place.path
+            if PathKind(at: path) == .file, !isExact || place.isOfOneSample {
+                if isExact || FileKind(path: path) == .image {
+                    pictures.append(Picture(path: path, name: path))
+                }
+                files.append(path)
+                continue
+            }
+            let tree = try FileTree(root: path)
+            pictures += FolderContents(tree.folders, of: tree, findsFrames: false).images.map {
+                Picture(path: tree.absolute($0.path), name: isExact ? $0.path : tree.absolute($0.path))
+            }
+            files += tree.files
+        }
+        guard pictures.isEmpty else { return pictures }
+        let endings = Set(files.map { "." + $0.fileEnding }).sorted()
+        throw SuiteError.empty(
+            file: place.path, expected: "images such as PNG, JPEG or WebP",
+            found: endings.isEmpty ? "none" : "files ending in \(endings.joined(separator: ", "))")
     }
 }
 
@@ -332,11 +394,18 @@ enum PathPattern {
         guard PathKind(at: word) == nil else { return [word] }
         let matches = matches(word)
         guard !matches.isEmpty else {
-            let isPattern = word.contains { "*?[".contains($0) }
             throw SuiteError.unreadable(
-                file: word, reason: isPattern ? "no file matches this pattern" : "no such file or folder")
+                file: word,
+                reason: hasWildcards(word) ? "no file matches this pattern" : "no such file or folder")
         }
         return matches.sorted(by: NaturalOrder.precedes)
+    }
+
+    static func hasWildcards(_ word: String) -> Bool { word.contains { "*?[".contains($0) } }
+
+    /// A pattern that matches only this text.
+    static func escaped(_ text: String) -> String {
+        text.map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
     }
 
     private static func matches(_ pattern: String) -> [String] {

@@ -100,6 +100,11 @@ struct SeededName: Hashable {
     var seed: String?
     /// Whether the number is surely a seed: `cat_seed7`, or `a cat runs-7` as VBench asks for. In `cat-7` it may be another sample's.
     var isCertain = false
+    /// Whether a word before the number says that it counts the videos of one prompt, as in `cat_sample0`.
+    var isMarked = false
+
+    /// Seeds have 64 bits, and the numbers of videos one less.
+    static func number(_ digits: String) -> Int? { UInt64(digits).map { Int($0 & UInt64(Int64.max)) } }
 
     init(_ name: String) {
         let letters = Array(name.utf8)
@@ -153,7 +158,9 @@ struct SeededName: Hashable {
         return nil
     }
 
-    private static let signs = ["", "s", "sample"].map { Array($0.utf8) }
+    private static let signs = ["", "s", "sample", "rep", "repeat", "run", "take", "trial"].map {
+        Array($0.utf8)
+    }
 
     /// `cat-1`, `0007_42`, `cat_s42`, `id__7`, `cat_00001_`.
     private static func counted(_ letters: [UInt8]) -> SeededName? {
@@ -169,17 +176,13 @@ struct SeededName: Hashable {
             let isPrompt =
                 letters[..<stem].contains(UInt8(ascii: " "))
                 && ["-", " -"].contains(text(letters[stem..<mark]))
-            return SeededName(
+            var name = SeededName(
                 stem: text(letters[..<stem]), seed: text(letters[first..<last]),
                 isCertain: isPrompt && !isOpen)
+            name.isMarked = !sign.isEmpty
+            return name
         }
         return nil
-    }
-
-    /// Whether a name is one like `cat-0` or `cat_12`, whose number may be a seed if others agree.
-    fileprivate func isCounted(in name: String) -> Bool {
-        guard !isCertain, let seed, seed == "0" || seed.first != "0" else { return false }
-        return name == "\(stem)-\(seed)" || name == "\(stem)_\(seed)"
     }
 }
 
@@ -200,38 +203,6 @@ package struct PromptName: Sendable {
             ["\(seeded.stem)-\(index)", "\(seeded.stem) -\(index)"].contains(name)
         else { return nil }
         (prompt, self.index) = (seeded.stem, index)
-    }
-}
-
-extension SampleMatching {
-    /// The samples of the videos in one folder, of which several may be made from other seeds.
-    ///
-    /// - Parameter names: their paths; those of one sample lie in one folder.
-    package static func places(inOneFolder names: [String]) -> [Place] {
-        let files = names.map { FileName($0) }
-        let seeded = files.map { SeededName($0.stem) }
-        let areCounted = zip(files, seeded).map { $1.isCounted(in: $0.leaf) }
-        let areSeeds = areSeeds(zip(seeded, areCounted).filter(\.1).map(\.0), of: names.count)
-        var (known, plain): ([String: Int], Set<String>) = ([:], [])
-        return files.indices.map { place in
-            let (file, name) = (files[place], seeded[place])
-            let isSeeded = name.isCertain || areSeeds && areCounted[place]
-            var sample = (file.folders + [isSeeded ? name.stem : file.leaf]).joined(separator: "/")
-            // Names that differ in their endings alone are no seeds of each other.
-            if !isSeeded, !plain.insert(sample).inserted { sample = names[place] }
-            let number = known[sample] ?? known.count
-            known[sample] = number
-            let seed = isSeeded ? name.seed.flatMap { UInt64($0) }.map { Int($0 & UInt64(Int64.max)) } : nil
-            return Place(sample: number, seed: seed)
-        }
-    }
-
-    /// Whether the numbers at the end of names are seeds: up to ten from 0, behind most names, for several samples.
-    private static func areSeeds(_ counted: [SeededName], of count: Int) -> Bool {
-        let videos = Set(counted)
-        let (stems, seeds) = (Set(videos.map(\.stem)).count, Set(videos.compactMap(\.seed)))
-        return stems > 1 && 2...10 ~= seeds.count && seeds == Set((0..<seeds.count).map(String.init))
-            && 2 * videos.count > count && 4 * videos.count >= 3 * stems * seeds.count
     }
 }
 

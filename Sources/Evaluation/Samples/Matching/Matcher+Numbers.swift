@@ -3,11 +3,10 @@ extension Matcher {
         guard !lists.contains(where: \.isEmpty) else {
             return result(nil, Columns(count: items.count), [])
         }
-        var found = Found(
-            columns: Columns(count: items.count), plain: lists.map { _ in false },
-            partners: Partners([], items, lists: lists.count))
-        if choice != .order {
-            found = steps()
+        var found = choice == .order ? equalNames() : steps()
+        if choice == .order {
+            if let columns = restInOrder(after: found) { take(columns, as: .order, &found) }
+        } else {
             try addPromptsInNames(to: &found)
             if choice == nil, let columns = try recounted(found) { take(columns, as: .shift, &found) }
             try refuseAmbiguity(found)
@@ -16,7 +15,8 @@ extension Matcher {
             return result(.samples, columns, [])
         }
         if found.rule == nil,
-            let columns = inOrder(isAsked: choice == .order) ?? linesForSeeds(isAsked: choice == .order)
+            let columns = (choice == .order ? nil : countedInOrder())
+                ?? linesForSeeds(isAsked: choice == .order)
         {
             take(columns, as: .order, &found)
         }
@@ -45,8 +45,7 @@ extension Matcher {
             let (key, seed) = (Int(columns.keys[name]), columns.seeds[name])
             return SampleMatching.Place(
                 sample: key < 0 ? first + name : key,
-                // Seeds have 64 bits, and numbers of videos one less.
-                seed: seed < 0 ? nil : UInt64(vocabulary.text(seed)).map { Int($0 & UInt64(Int64.max)) })
+                seed: seed < 0 ? nil : SeededName.number(vocabulary.text(seed)))
         }
         // Of names without a partner, several may have one key.
         for list in lists {
@@ -295,12 +294,12 @@ extension Matcher {
         return columns
     }
 
-    /// The places of names that have an order, where all lists are equally long.
-    private func inOrder(isAsked: Bool) -> Columns? {
+    /// The places of numbered names, where all lists are equally long.
+    private func countedInOrder() -> Columns? {
         guard Set(lists.map(\.count)).count == 1 else { return nil }
         let hasLines = items.contains { $0.name.path == nil }
         let counted = hasLines ? lists.lazy.compactMap(counted).first : nil
-        guard isAsked || counted != nil || (use == .systems || use == .prompts && hasLines) && areCounted()
+        guard counted != nil || (use == .systems || use == .prompts && hasLines) && areCounted()
         else { return nil }
         var (columns, vocabulary) = (Columns(count: items.count), vocabulary)
         for list in lists {

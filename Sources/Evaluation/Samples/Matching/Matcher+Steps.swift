@@ -44,14 +44,19 @@ extension Matcher {
         func has(_ name: Int) -> Bool { found[(name * lists)..<((name + 1) * lists)].contains(true) }
     }
 
-    mutating func steps() -> Found {
-        var found = Found(
+    var nothingFound: Found {
+        Found(
             columns: Columns(count: items.count), plain: lists.map { _ in false },
             partners: Partners([], items, lists: lists.count))
+    }
+
+    /// - Parameter areWeakAllowed: whether names may match by a number or a part alone.
+    mutating func steps(areWeakAllowed: Bool = true) -> Found {
+        var found = nothingFound
         let deepest = items.lazy.map(\.folders.count).max() ?? 0
         for rule in SampleMatching.Rule.steps {
             if rule == .content && use != .joined || rule.ignoresSeeds && use.isStrict
-                || rule == .number && found.rule != nil
+                || rule == .number && found.rule != nil || rule.isWeak && !areWeakAllowed
             {
                 continue
             }

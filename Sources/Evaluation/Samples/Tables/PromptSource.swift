@@ -64,8 +64,16 @@ struct PromptSource {
             assignment = whole
         }
         let reading = assignment.reading
+        let rows = assignment.matching.pairs.map(\.1)
+        let areRowsShared = Set(rows).count < rows.count
         for (index, partners) in zip(members, assignment.matching.partners) {
             if partners.count == 1 {
+                if samples[index].group == nil || PresumedGroup.isLabel(samples[index].group) {
+                    let entry = reading.entries[partners[0]]
+                    let row = [entry.name, entry.prompt].compactMap(\.self).joined(separator: ": ")
+                    let isRelated = areRowsShared && samples[index].video != nil
+                    samples[index].group = isRelated ? PresumedGroup.label(row) : nil
+                }
                 samples[index].prompt = reading.entries[partners[0]].prompt
                 samples[index].promptSource = reading.promptColumn
                 samples[index].promptIssue = nil
@@ -126,6 +134,9 @@ struct PromptSource {
             return try best(
                 of: [PromptReading(lines: lines.map { PromptLine($0).prompt })], for: samples, by: choice)
         } catch  where lines.count != samples.count {
+            let places = SampleMatching.places(inOneFolder: samples.map { $0.matchingNames[0].text })
+            // With a line for each sample, only the order is in doubt, and the error says so.
+            if lines.count == Set(places.map(\.sample)).count { throw error }
             let noun = Self.noun(for: samples)
             throw SuiteError.definition(
                 file: file,

@@ -16,6 +16,8 @@ package struct FieldPattern: Sendable {
         var values: [String: String] = [:]
         /// What the wildcards stand for.
         var wildcards: [String] = []
+
+        var wildcardLength: Int { wildcards.reduce(0) { $0 + $1.utf8.count } }
     }
 
     private enum Token: Equatable {
@@ -84,6 +86,21 @@ package struct FieldPattern: Sendable {
     /// The path with the values of its fields.
     func filled(with values: [String: String]) -> String {
         text.replacing(Self.fieldSyntax) { values[String($0.1)] ?? String($0.0) }
+    }
+
+    /// The files and folders that have these values, and any text for the wildcards.
+    func existingPaths(with values: [String: String]) -> [String] {
+        let path = filled(with: values)
+        guard PathKind(at: path) == nil else { return [path] }
+        guard PathPattern.hasWildcards(text) else { return [] }
+        return (try? PathPattern.paths(filled(with: values.mapValues(PathPattern.escaped)))) ?? []
+    }
+
+    /// The length of its fixed text. Of two patterns that fit a file, the one with more is the more specific.
+    var fixedLength: Int {
+        tokens.reduce(root.standardizedPath.utf8.count) { length, token in
+            if case .literal(let bytes) = token { length + bytes.count } else { length }
+        }
     }
 
     /// - Throws: `SuiteError.definition` if nothing separates two fields.

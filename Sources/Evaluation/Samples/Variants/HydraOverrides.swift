@@ -45,12 +45,17 @@ struct HydraOverrides {
     /// The jobs with the same keys each. A key that a job does not set has the value `default`.
     static func jobs(_ all: [HydraOverrides]) -> [Job] {
         let keys = all.flatMap(\.keys).uniqued().filter { !namesOutput($0) }
-        let seedKey = keys.first { key in
+        func values(of key: String) -> [String?] { all.map { $0.values[key] } }
+        let candidates = keys.filter { key in
             seedKeys.contains(lastPart(of: key))
-                && all.allSatisfy { $0.values[key].flatMap { UInt32($0) } != nil }
+                && values(of: key).allSatisfy { $0.flatMap { UInt32($0) } != nil }
         }
+        // The seed of the sweep is the one that varies. Of several, `seed` goes before `data.seed`.
+        let varied = candidates.filter { Set(values(of: $0)).count > 1 }
+        let seedKey = varied.first(where: seedKeys.contains) ?? varied.first ?? candidates.first
+        let copies = candidates.filter { values(of: $0) == seedKey.map(values) }
         return all.map { job in
-            let settings = keys.filter { $0 != seedKey }.map {
+            let settings = keys.filter { !copies.contains($0) }.map {
                 VariantSetting($0, job.values[$0] ?? "default", origin: .hydra)
             }
             return Job(settings: settings, seed: seedKey.flatMap { job.values[$0] }.flatMap { Int($0) })

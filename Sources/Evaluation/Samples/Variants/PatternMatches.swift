@@ -16,8 +16,11 @@ struct PatternMatches {
     private(set) var matches: [Match] = []
     /// Of all files below the root, except those in matching folders, which are counted when they are read.
     private(set) var counts = FileCounts(noun: "video")
-    private let pattern: FieldPattern
+    let pattern: FieldPattern
     private let tree: FileTree
+    private var videos: [FolderContents.Item] = []
+    private var candidates: [Candidate] = []
+    private var namesFolders = false
 
     private struct Candidate {
         var path: String
@@ -25,8 +28,10 @@ struct PatternMatches {
         var videos: [FolderContents.Item]
     }
 
+    /// Finds what fits. `matches` stays empty until `read` is called.
+    ///
     /// - Throws: `SuiteError` if nothing fits.
-    init(_ pattern: FieldPattern, options: InputOptions) throws {
+    init(_ pattern: FieldPattern) throws {
         try pattern.requireSeparators()
         guard PathKind(at: pattern.root) == .folder else {
             throw SuiteError.unreadable(file: pattern.root, reason: "no such folder")
@@ -34,11 +39,11 @@ struct PatternMatches {
         self.pattern = pattern
         tree = try FileTree(root: pattern.root)
 
-        let videos = allVideos()
+        videos = allVideos()
         let files = matchingFiles(among: videos)
         let folders = pattern.fields.contains(FieldPattern.sample) ? [] : matchingFolders(around: videos)
-        let namesFolders = folders.flatMap(\.videos).count > files.count
-        let candidates = namesFolders ? folders : files
+        namesFolders = folders.flatMap(\.videos).count > files.count
+        candidates = namesFolders ? folders : files
         guard !candidates.isEmpty else {
             let example = videos.first.map { ", such as \(tree.absolute($0.path))" } ?? ""
             throw SuiteError.unmatched(
@@ -46,15 +51,39 @@ struct PatternMatches {
                     + "\(pattern.root)\(example). A field stands for text within one name; write every folder of the path"
             )
         }
+    }
 
+    /// The full paths of the files or folders that fit.
+    var claims: [String] {
+        let root = fullRoot
+        return candidates.map { root + $0.path }
+    }
+
+    /// With its final slash.
+    var fullRoot: String { tree.root.standardizedPath == "/" ? "/" : tree.root.standardizedPath + "/" }
+
+    /// Leaves files or folders, by their full paths, to another pattern.
+    mutating func cede(_ paths: Set<String>) {
+        let root = fullRoot
+        candidates.removeAll { paths.contains(root + $0.path) }
+    }
+
+    /// Reads the fields of what fits, and counts the files.
+    ///
+    /// - Parameter isCounted: whether another argument accounts for a file that this pattern does not use, by its full path.
+    mutating func read(options: InputOptions, isCounted: (String) -> Bool) throws {
         matches = zip(candidates, chooseReadings(of: candidates)).map { Match(path: $0.path, reading: $1) }
         let matched = candidates.flatMap(\.videos)
         let paths = Set(matched.map(\.path))
-        let strays = videos.filter { !paths.contains($0.path) }
+        let own = Set(matched.flatMap(\.files))
+        let root = fullRoot
+        let counted = Set(tree.files.filter { !own.contains($0) && isCounted(root + $0) })
+        let strays = videos.filter { !paths.contains($0.path) && !$0.files.allSatisfy(counted.contains) }
         if namesFolders {
             counts.seen += strays.count
         } else {
-            try describe(matched, besides: strays, options)
+            let used = try describe(matched, options)
+            counts.see(tree, using: used.union(own).union(strays.flatMap(\.files)), except: counted)
         }
         name(strays)
     }
@@ -119,7 +148,17 @@ struct PatternMatches {
             pattern.fields.reduce(1) { $0 * frequencies[[$1, reading.values[$1] ?? ""], default: 1] }
         }
 
-        let chosen = candidates.map { $0.readings.max { support($0) < support($1) } ?? $0.readings[0] }
+        func isWorse(_ one: FieldPattern.Reading, than other: FieldPattern.Reading) -> Bool {
+            support(one) == support(other)
+                ? one.wildcardLength > other.wildcardLength : support(one) < support(other)
+        }
+
+        let clashing = clashingSamples(among: candidates)
+        let chosen = candidates.map { candidate in
+            let usable = candidate.readings.filter { !clashing.contains($0.values[FieldPattern.sample]) }
+            let fullest = candidate.readings.min { $0.wildcardLength < $1.wildcardLength }
+            return usable.max(by: isWorse) ?? fullest ?? candidate.readings[0]
+        }
         let values = pattern.fields.map { "\($0) “\(chosen[example].values[$0] ?? "")”" }
         counts.note(
             "\(candidates[example].path) fits the pattern in several ways; it was read as \(values.joined(separator: ", "))"
@@ -127,10 +166,20 @@ struct PatternMatches {
         return chosen
     }
 
+    /// The values of `{sample}` that would give two files the same sample, seed and variant, such as `A` for `A_fox_0304` and
+    /// `A_owl_0305` in `{sample}_*`. They are discarded for all variants, so that these keep the same samples.
+    private func clashingSamples(among candidates: [Candidate]) -> Set<String?> {
+        guard pattern.fields.contains(FieldPattern.sample) else { return [] }
+        let possible = candidates.flatMap { Set($0.readings.map(\.values)) }
+        return Set(possible.twins(by: \.self).map { $0[0][FieldPattern.sample] })
+    }
+
     /// Finds the prompts and input images that the videos have as part of their folder.
-    private mutating func describe(
-        _ videos: [FolderContents.Item], besides strays: [FolderContents.Item], _ options: InputOptions
-    ) throws {
+    ///
+    /// - Returns: the files that were used for that.
+    private mutating func describe(_ videos: [FolderContents.Item], _ options: InputOptions) throws -> Set<
+        String
+    > {
         let scan = try FolderScan(describing: videos, in: tree, options: options)
         let samples = Dictionary(scan.samples.map { ($0.video?.standardizedPath, $0) }) { first, _ in first }
         for index in matches.indices {
@@ -140,7 +189,7 @@ struct PatternMatches {
         }
         counts.add(scan.counts)
         counts.samples += videos.count
-        counts.see(tree, using: scan.used.union((videos + strays).flatMap(\.files)))
+        return scan.used
     }
 
     private mutating func name(_ strays: [FolderContents.Item]) {

@@ -22,9 +22,11 @@ package struct SuiteVideos {
         notes = found.counts.notes
         let matcher = VideoMatcher(samples)
         let rule = choice.flatMap { VideoMatch.Rule(rawValue: $0.rawValue) } ?? .automatic
-        for variant in found.variants {
-            let videos = try VideoSet(variant, prompts: nil, images: nil, by: choice, options: InputOptions())
-                .samples
+        let sets = try found.variants.map {
+            try VideoSet($0, prompts: nil, images: nil, by: choice, options: InputOptions()).samples
+        }
+        try found.requireOneModel(forEachOf: sets)
+        for (variant, videos) in zip(found.variants, sets) {
             let source = variant.parts.count == 1 ? variant.parts[0].path : variant.name
             let matched = try matcher.places(
                 of: videos.map { $0.matchingNames[0].text }, by: rule, source: source)

@@ -22,15 +22,17 @@ struct VariantFolders {
         /// The folder that the user named.
         var root = ""
 
-        var seed: Int? {
-            fields[FieldPattern.seed].flatMap { UInt64($0) }.map { Int($0 & UInt64(Int64.max)) }
-        }
+        var seed: Int? { fields[FieldPattern.seed].flatMap(SeededName.number) }
     }
 
     struct Variant {
         var name: String
         var label = VariantLabel()
         var parts: [Part]
+        /// The path or pattern that the user wrote.
+        var source = ""
+        /// What the path calls the model; nil if the user has named it.
+        var foundName: String?
     }
 
     private(set) var variants: [Variant] = []
@@ -59,19 +61,31 @@ struct VariantFolders {
 
         let plain = arguments.filter { $0.name == nil && FieldPattern($0.path) == nil }.map(\.path)
         let guessed = try guess(plain)
+        var patterns = try Self.matches(of: arguments, options)[...]
         for argument in arguments {
-            if let pattern = FieldPattern(argument.path) {
-                let needsName = arguments.count > 1 || isAlwaysModel && pattern.factors.isEmpty
-                try add(pattern, named: argument.name, needsName: needsName, options)
+            let start = variants.count
+            if FieldPattern(argument.path) != nil, let found = patterns.popFirst() {
+                let needsName = arguments.count > 1 || isAlwaysModel && found.pattern.factors.isEmpty
+                try add(found, named: argument.name, needsName: needsName)
             } else if let name = argument.name {
                 variants.append(Variant(name: name, parts: try Self.parts(of: argument.path)))
             } else {
                 variants += guessed.filter { $0.parts[0].path == argument.path }
             }
+            for index in variants.indices[start...] { variants[index].source = argument.path }
         }
+        leaveOutGroundTruth(references: options.references)
         if let twins = variants.twins(by: \.name).first {
             throw SuiteError.sameName(folder: "the models", id: twins[0].name, files: words)
         }
+    }
+
+    /// The reference videos of a pattern, divided by its fields other than those that identify a video.
+    init(references pattern: FieldPattern) throws {
+        var found = try PatternMatches(pattern)
+        // The other files below its root are usually the scored videos.
+        try found.read(options: InputOptions()) { _ in true }
+        try add(found, named: nil, needsName: false)
     }
 
     private static func isPlainFolder(_ argument: VideoArgument) -> Bool {
@@ -100,16 +114,74 @@ struct VariantFolders {
 // MARK: - Patterns
 
 extension VariantFolders {
-    private mutating func add(
-        _ pattern: FieldPattern, named given: String?, needsName: Bool, _ options: InputOptions
-    )
-        throws
+    /// What each pattern among the arguments stands for. A file that fits several belongs to the most specific one.
+    ///
+    /// - Throws: `SuiteError` if two are equally specific, or one is left without a video.
+    private static func matches(of arguments: [VideoArgument], _ options: InputOptions) throws
+        -> [PatternMatches]
     {
+        var all = try arguments.compactMap { FieldPattern($0.path) }.map(PatternMatches.init)
+        let lengths = all.map(\.pattern.fixedLength)
+        var owners: [String: Int] = [:]
+        for index in all.indices.sorted(by: { lengths[$0] > lengths[$1] }) {
+            let claims = all[index].claims
+            let taken = claims.filter { owners[$0] != nil }
+            let tie = taken.first { owners[$0].map { lengths[$0] } == lengths[index] }
+            if let file = tie ?? (taken.count == claims.count ? taken.first : nil), let owner = owners[file] {
+                throw overlap(of: file, all[owner].pattern.text, all[index].pattern.text)
+            }
+            all[index].cede(Set(taken))
+            for file in claims where owners[file] == nil { owners[file] = index }
+        }
+
+        let others = arguments.filter { FieldPattern($0.path) == nil }.flatMap {
+            (try? PathPattern.paths($0.path)) ?? []
+        }
+        let named = Set(owners.keys).union(others.map(\.standardizedPath))
+        for index in all.indices {
+            let earlierRoots = all[..<index].map(\.fullRoot)
+            let root = all[index].fullRoot
+            let own = Set(all[index].claims)
+            try all[index].read(options: options) { file in
+                guard arguments.count > 1 else { return false }
+                let below = sequence(first: file) { $0.parentFolder }.prefix { $0.count >= root.count }
+                return earlierRoots.contains(where: file.hasPrefix)
+                    || below.contains { named.contains($0) && !own.contains($0) }
+            }
+        }
+        return all
+    }
+
+    private static func overlap(of file: String, _ one: String, _ other: String) -> SuiteError {
+        .unmatched(
+            "\(file) belongs to both \(one) and \(other); name each video for one model only, for example with "
+                + "patterns such as 'A=out/{sample}.mp4' 'B=out/{sample}_tuned.mp4', of which the more specific one counts"
+        )
+    }
+
+    /// Rejects folders and shell patterns that overlap. Manifests may share videos, and a folder may be given two names.
+    ///
+    /// - Parameter videos: those of each variant.
+    func requireOneModel(forEachOf videos: [[Sample]]) throws {
+        var owners: [String: String] = [:]
+        for (variant, own) in zip(variants, videos) where !ManifestText.isTable(variant.source) {
+            let sources = variant.parts.filter { $0.video == nil }.map(\.path)
+            if sources.contains(where: { Manifest.file(in: $0) != nil }) { continue }
+            for file in own.compactMap(\.video) {
+                guard let other = owners.updateValue(variant.source, forKey: file.standardizedPath),
+                    other.standardizedPath != variant.source.standardizedPath
+                else { continue }
+                throw Self.overlap(of: file, other, variant.source)
+            }
+        }
+    }
+
+    private mutating func add(_ found: PatternMatches, named given: String?, needsName: Bool) throws {
+        let pattern = found.pattern
         guard given == nil || !pattern.fields.contains(FieldPattern.model) else {
             throw SuiteError.definition(
                 file: pattern.text, reason: "{model} names the models, so remove the name “\(given ?? "")”")
         }
-        let found = try PatternMatches(pattern, options: options)
         counts.add(found.counts)
 
         let common = given ?? (needsName ? pattern.root.standardizedPath.fileName : nil)
@@ -125,7 +197,65 @@ extension VariantFolders {
             }
             let label = VariantLabel(
                 model: settings.isEmpty ? nil : model ?? System.unnamed, settings: settings)
-            variants.append(Variant(name: Self.name(of: model, settings), label: label, parts: parts))
+            let foundName = Self.modelFields.lazy.compactMap { values[$0] }.first
+            variants.append(
+                Variant(
+                    name: Self.name(of: model, settings), label: label, parts: parts, foundName: foundName))
+        }
+    }
+}
+
+// MARK: - Ground truth
+
+extension VariantFolders {
+    /// The fields whose values are names of models.
+    private static let modelFields = [FieldPattern.model, "method", "system"]
+    private static let groundTruthNames: Set<String> = ["gt", "groundtruth"]
+    /// A folder of such a name is often given on purpose, to see how real videos or an earlier version score.
+    private static let realNames: Set<String> = ["real", "reference", "references"]
+
+    /// `groundtruth` for `Ground_Truth_videos`.
+    private static func letters(of name: String) -> String {
+        let words = name.lowercased().split { !$0.isLetter && !$0.isNumber }
+        return words.filter { !["video", "videos", "clip", "clips"].contains($0) }.joined()
+    }
+
+    /// Ground truth beside the models' videos would win their comparison. It is known by its name, or from `--reference`.
+    private mutating func leaveOutGroundTruth(references: [String]) {
+        let paths = references.flatMap { (try? PathPattern.paths(FieldPattern($0)?.glob ?? $0)) ?? [] }
+        let given = Set(paths.map(\.standardizedPath))
+        func isGiven(_ variant: Variant) -> Bool {
+            !given.isEmpty
+                && variant.parts.allSatisfy {
+                    given.contains($0.path.standardizedPath)
+                        || given.contains($0.path.standardizedPath.parentFolder)
+                }
+        }
+        func isReal(_ variant: Variant) -> Bool {
+            guard let name = variant.foundName.map(Self.letters) else { return false }
+            return Self.groundTruthNames.contains(name)
+                || FieldPattern(variant.source) != nil && (Self.realNames.contains(name) || isGiven(variant))
+        }
+        let real = variants.filter(isReal)
+        guard real.count < variants.count else { return }
+        variants.removeAll(where: isReal)
+        for variant in variants where variant.foundName.map(Self.letters) == "real" {
+            counts.note(
+                "“\(variant.name)” is scored as a model; if it is ground truth, pass it with --reference instead"
+            )
+        }
+
+        for variant in real {
+            for part in variant.parts {
+                if part.video == nil { counts.seen += 1 } else { counts.samples -= 1 }
+                counts.leaveOut(part.video == nil ? part.path + "/" : part.path.fileName, .real)
+            }
+            guard !isGiven(variant), let name = variant.foundName else { continue }
+            let values = Dictionary(uniqueKeysWithValues: Self.modelFields.map { ($0, name) })
+            let path = FieldPattern(variant.source)?.filled(with: values) ?? variant.source
+            counts.note(
+                "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "
+                    + "--reference '\(path)'; to score it, add '\(name)=\(path)'")
         }
     }
 }
@@ -172,7 +302,9 @@ extension VariantFolders {
         let jobs = hydraVariants(among: paths)
         let ofJobs = Set(jobs.flatMap(\.parts).map(\.path))
         let others = paths.filter { !ofJobs.contains($0) }
-        let folders = zip(Self.names(of: others), others).map { Variant(name: $0, parts: [Part(path: $1)]) }
+        let folders = zip(Self.names(of: others), others).map {
+            Variant(name: $0, parts: [Part(path: $1)], foundName: $0)
+        }
         return jobs + joiningSeeds(folders)
     }
 

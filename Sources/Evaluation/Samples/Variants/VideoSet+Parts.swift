@@ -52,65 +52,88 @@ extension VideoSet {
         return scan.samples
     }
 
+    /// Reference videos that a pattern with fields names. Each model may have its own copy of a clip.
+    mutating func add(references pattern: FieldPattern) throws {
+        let found = try VariantFolders(references: pattern)
+        counts.add(found.counts)
+        var known: [String: String] = [:]
+        for variant in found.variants {
+            var own = VideoSet()
+            try own.add(variant.parts)
+            counts.add(own.counts)
+            for clip in own.samples {
+                let file = clip.video ?? ""
+                guard let first = known[clip.id] else {
+                    known[clip.id] = file
+                    samples.append(clip)
+                    continue
+                }
+                guard try FileHash.of(first) == FileHash.of(file) else {
+                    throw SuiteError.unmatched(
+                        "\(pattern.text): \(first) and \(file) are different reference videos of “\(clip.id)”; name one "
+                            + "of them, or give each model's in the column “reference” of a manifest")
+                }
+                counts.dismiss(file, as: .duplicate)
+            }
+        }
+    }
+}
+
+// The paths of `--prompts` and `--images`, which may have fields and wildcards.
+extension VideoSet {
     /// Some videos, and the prompts or images that belong to them.
     struct InputPlace {
+        /// With the values of its fields.
         var path: String
+        /// The files or folders that it stands for.
+        var found: [String]
         /// Positions in `samples`.
         var members: [Int]
-        /// Whether the path has the field `{sample}`, so that it is the prompt or image itself.
+        /// Whether the path has the field `{sample}`, so that it leads to the prompt or image itself.
         var isOfOneSample = false
     }
 
-    /// The files that `--prompts` or `--images` stands for, if it has fields of the videos' pattern.
-    ///
-    /// - Throws: `SuiteError` for any other field, and if none of the files exists.
+    /// - Throws: `SuiteError` for a field that the videos do not have, and if none of the files exists.
     mutating func places(of path: String) throws -> [InputPlace] {
         guard let pattern = FieldPattern(path) else {
-            return [InputPlace(path: path, members: Array(samples.indices))]
+            let found = PathPattern.hasWildcards(path) ? try PathPattern.paths(path) : [path]
+            return [InputPlace(path: path, found: found, members: Array(samples.indices))]
         }
-        let values = samples.map { fields[$0.video ?? ""] ?? [:] }
-        if let unknown = pattern.fields.first(where: { name in values.contains { $0[name] == nil } }) {
-            throw SuiteError.definition(
-                file: path, reason: "the pattern of the videos has no field {\(unknown)}")
+        let resolved = try samples.indices.map { try place(ofVideo: $0, in: pattern) }
+        let all = resolved.grouped(by: \.path).map { alike in
+            var place = alike[0]
+            place.members = alike.flatMap(\.members)
+            return place
         }
-
-        let paths = values.map(pattern.filled)
-        let all = samples.indices.grouped { paths[$0] }.map {
-            InputPlace(
-                path: paths[$0[0]], members: $0, isOfOneSample: pattern.fields.contains(FieldPattern.sample))
-        }
-        let missing = all.filter { PathKind(at: $0.path) == nil }.map(\.path)
-        guard let example = missing.first else { return all }
+        let missing = all.filter(\.found.isEmpty)
+        guard let example = missing.first?.path else { return all }
         guard missing.count < all.count else {
             throw SuiteError.unreadable(file: example, reason: "no such file or folder")
         }
         counts.note("\(missing.count) of \(all.count) paths of \(path) do not exist, such as \(example)")
-        return all.filter { !missing.contains($0.path) }
+        return all.filter { !$0.found.isEmpty }
     }
-}
 
-extension SystemFolder {
-    /// Sets the places of videos whose samples a pattern names.
-    ///
-    /// - Returns: false if other videos are among them, or if the variants have no name of a sample in common.
-    static func takeStatedPlaces(_ folders: inout [SystemFolder]) -> Bool {
-        var known: [[String?]: Int] = [:]
-        var all: [[SampleMatching.Place]] = []
-        for folder in folders {
-            var places: [SampleMatching.Place] = []
-            for video in folder.videos {
-                let part = VariantFolders.Part(
-                    path: "", fields: folder.given.fields[video.video ?? ""] ?? [:])
-                guard let sample = part.fields[FieldPattern.sample] else { return false }
-                let key = [part.fields[FieldPattern.category], sample]
-                if known[key] == nil { known[key] = known.count }
-                places.append(.init(sample: known[key] ?? 0, seed: part.seed))
-            }
-            all.append(places)
+    /// Videos in plain folders have a sample and a category, too. `{sample}` is tried with and without the video's seed.
+    private func place(ofVideo index: Int, in pattern: FieldPattern) throws -> InputPlace {
+        let video = samples[index]
+        var values = fields[video.video ?? ""] ?? [:]
+        let names = values[FieldPattern.sample].map { [$0] } ?? [video.id, video.id.fileName]
+        values[FieldPattern.sample] = names[0]
+        values[FieldPattern.category] = values[FieldPattern.category] ?? video.category
+        if let unknown = pattern.fields.first(where: { values[$0] == nil }) {
+            throw SuiteError.definition(
+                file: pattern.text, reason: "the pattern of the videos has no field {\(unknown)}")
         }
-        let total = all.reduce(0) { $0 + Set($1.map(\.sample)).count }
-        guard folders.count == 1 || known.count < total else { return false }
-        for index in folders.indices { folders[index].places = all[index] }
-        return true
+
+        var place = InputPlace(
+            path: pattern.filled(with: values), found: [], members: [index],
+            isOfOneSample: pattern.fields.contains(FieldPattern.sample))
+        for name in (names + names.map(FileName.withoutSeed)).uniqued() where place.found.isEmpty {
+            values[FieldPattern.sample] = name
+            place.found = pattern.existingPaths(with: values)
+            if !place.found.isEmpty { place.path = pattern.filled(with: values) }
+        }
+        return place
     }
 }

@@ -1,3 +1,4 @@
+import Benchmarks
 import Reports
 import Statistics
 
@@ -8,9 +9,12 @@ struct SampleGrouping {
         var name: String
         /// By sample.
         var groups: [String: String]
+        /// Seeds are never independent, however few groups they leave.
+        var areSeeds: Bool
 
         init(_ name: String, _ samples: [SampleRecord], label: (SampleRecord) -> String?) {
             self.name = name
+            areSeeds = PresumedGroup.areLikelySeeds(samples.compactMap(label))
             groups = RelatedSamples.groups([samples.reduce(into: [:]) { $0[$1.id] = label($1) }])
         }
     }
@@ -40,7 +44,7 @@ struct SampleGrouping {
 
     static let stoppingNote = "early stopping ignores the groups, so its verdicts hold for this test set only"
 
-    /// - Parameter declared: returns the group that the manifest gives a sample.
+    /// - Parameter declared: returns the group that a sample has from its manifest, or from the names of its videos.
     init(_ samples: [SampleRecord], declared: (String) -> String?) {
         let needed = PairedPermutationTest.minimumClusters()
         guard samples.count >= needed else { return }
@@ -51,7 +55,7 @@ struct SampleGrouping {
         var used: [String] = []
         for source in Self.sources(of: samples, declared) where !source.groups.isEmpty {
             let joined = RelatedSamples.groups([groups, source.groups])
-            if count(joined) >= needed {
+            if count(joined) >= needed || source.areSeeds {
                 groups = joined
                 used.append(source.name)
             } else {
@@ -73,7 +77,12 @@ struct SampleGrouping {
         return [
             Source("input image", samples, label: \.imageHash),
             Source("UCF-101 group", samples) { $0.id.firstMatch(of: clipName).map { String($0.1) } },
-            Source("manifest group", samples) { declared($0.id) },
+            Source("manifest group", samples) {
+                PresumedGroup.isLabel(declared($0.id)) ? nil : declared($0.id)
+            },
+            Source("presumed prompt", samples) {
+                PresumedGroup.isLabel(declared($0.id)) ? declared($0.id) : nil
+            },
         ]
     }
 }

@@ -1,0 +1,49 @@
+// `--match order`. One option covers prompts, images and reference videos, of which only some may need it. So names that match
+// are used, and the order decides the rest.
+extension Matcher {
+    /// What equal names say. That is nothing if only some numbers of a series are equal: 0 to 3 against 1 to 4 is what the
+    /// option is for.
+    mutating func equalNames() -> Found {
+        var found = steps(areWeakAllowed: false)
+        // What is ambiguous by name is left to the order.
+        try? addPromptsInNames(to: &found)
+        let areNumbered =
+            lists.contains { Series.main(of: items[$0].map(\.bare)) != nil }
+            || lists.contains { Series.main(of: items[$0].map(\.words)) != nil }
+        return isComplete(found.partners) || !areNumbered ? found : nothingFound
+    }
+
+    /// Adds the pairs of the names that are left, if every list has equally many videos or samples left.
+    func restInOrder(after found: Found) -> Columns? {
+        let rest = lists.map { $0.filter { !found.partners.has($0) } }
+        guard !rest.contains(where: \.isEmpty) else { return nil }
+        var columns = found.columns
+        var units = rest.map { names in sorted(names.map { [$0] }) }
+        var seeds: [Int: Word] = [:]
+        if Set(units.map(\.count)).count > 1, lists.count == 2, use != .systems, use != .joined {
+            // The videos come first, except for an import.
+            let videos = use == .import ? 1 : 0
+            let places = SampleMatching.places(inOneFolder: rest[videos].map { items[$0].name.text })
+            let samples = places.indices.grouped { places[$0].sample }
+            units[videos] = sorted(samples.map { $0.map { rest[videos][$0] } })
+            for name in rest[videos] { seeds[name] = items[name].seed }
+        }
+        guard Set(units.map(\.count)).count == 1 else { return nil }
+
+        let firstKey = (columns.keys.max() ?? -1) + 1
+        for (position, names) in units.flatMap({ $0.enumerated() }) {
+            for name in names {
+                columns.keys[name] = firstKey + Int32(position)
+                columns.seeds[name] = seeds[name] ?? -1
+            }
+        }
+        return columns
+    }
+
+    /// In natural order of their first names. The lines of a file stay as they are.
+    private func sorted(_ units: [[Int]]) -> [[Int]] {
+        guard items[units[0][0]].name.path != nil else { return units }
+        var vocabulary = vocabulary
+        return vocabulary.naturalOrder(of: units.map { items[$0[0]].name.text }).map { units[$0] }
+    }
+}

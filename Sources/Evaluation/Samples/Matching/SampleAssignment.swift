@@ -1,0 +1,351 @@
+import Files
+import Foundation
+import Media
+
+/// Decides which sample and seed each finished video has, for folders, patterns and plans alike.
+///
+/// Each model's videos are first gathered by sample: by the field `{seed}`, by their names (``SeedReading``), and by the rows of
+/// a prompt table. Then the samples of the models are matched with each other.
+struct SampleAssignment {
+    struct Video {
+        var place = SampleMatching.Place(sample: 0)
+        /// Shared with the samples that may come from the same prompt.
+        var group: String?
+        /// Equal for the videos of one sample within a model.
+        fileprivate var sample: String
+        fileprivate var seed: Int?
+        /// What is compared with the videos of other models.
+        fileprivate var name: SampleMatching.Name
+        /// nil if the sample is called like the video without its seed.
+        fileprivate var sampleID: String?
+        /// Whether a pattern gives both its sample and its seed, so that nothing is left to decide.
+        fileprivate var isStated = false
+
+        /// The id of its sample, if this is the sample's first video.
+        func id(of video: Sample) -> String {
+            place.seed == nil ? video.id : sampleID ?? FileName.withoutSeed(video.id)
+        }
+
+        /// Spells the seed out, so that matching does not have to guess it again.
+        fileprivate mutating func assign(sample: String, seed: Int) {
+            self.sample = sample
+            self.seed = seed
+            name.path = "\(sample)_seed\(seed)"
+        }
+    }
+
+    /// By model, in the order of its videos.
+    private(set) var videos: [[Video]] = []
+    /// false if the models have no samples in common.
+    private(set) var areMatched = true
+    /// What was guessed, and how names were matched.
+    private(set) var notes: [String] = []
+    private let models: [SystemFolder]
+
+    /// - Parameter references: what `--reference` names.
+    init(_ models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
+        self.models = models
+        let readings = Self.readings(of: models, references: references)
+        videos = zip(models, readings).map(Self.videos)
+        notes += [SeedNote(models, readings)?.text].compactMap(\.self)
+        for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
+        if models.count == 1 || shareStatedSamples {
+            placeByEqualNames()
+        } else {
+            match(by: choice)
+        }
+        separateSeedsWithOwnInputs()
+    }
+}
+
+// MARK: - The samples of one model
+
+extension SampleAssignment {
+    private static func readings(of models: [SystemFolder], references: [String]) -> [SeedReading] {
+        let paths = models.map { $0.videos.map { $0.matchingNames[0].text } }
+        var readings = zip(models, paths).map { SeedReading($1, mayGuess: !$0.areSeedsCategories) }
+        let isRefuted = zip(models, readings).contains { refutes($0.videos, $1, references: references) }
+        guard !isRefuted else { return paths.map { SeedReading($0, mayGuess: false) } }
+
+        let guessed = Set(readings.flatMap(\.seeded).compactMap { $0?.isGuessed == true ? $0?.sample : nil })
+        for index in readings.indices { readings[index].adoptSeeds(of: guessed) }
+        return readings
+    }
+
+    /// Whether videos that were guessed to be seeds of one sample have prompts, images or reference videos of their own.
+    private static func refutes(_ videos: [Sample], _ reading: SeedReading, references: [String]) -> Bool {
+        guard reading.guess != nil else { return false }
+        let keys = zip(reading.seeded, reading.groups).map { $0?.sample ?? $1 }
+        let families = videos.indices.filter { keys[$0] != nil }.twins { keys[$0] }.map {
+            $0.map { videos[$0] }
+        }
+        if families.contains(where: haveDifferentInputs) { return true }
+
+        // Reference videos that cannot be read are reported when the plan reads them.
+        guard !references.isEmpty, let clips = try? VideoSet(references: references).samples else {
+            return false
+        }
+        let names = Set(clips.map { FileName($0.id).leaf })
+        return families.contains { Set($0.map { FileName($0.id).leaf }).intersection(names).count > 1 }
+    }
+
+    private static func haveDifferentInputs(_ videos: [Sample]) -> Bool {
+        guard videos.count > 1 else { return false }
+        // A picture beside a video may be its own first frame, which differs from seed to seed.
+        let images = videos.map { $0.imageGuess == nil ? $0.image : nil }
+        return Set(videos.map(\.prompt)).count > 1 || Set(videos.map(\.reference)).count > 1
+            || Set(images.map { $0.map { (try? FileHash.of($0)) ?? $0 } }).count > 1
+    }
+
+    private static func videos(of model: SystemFolder, _ reading: SeedReading) -> [Video] {
+        model.videos.enumerated().map { index, found in
+            // Where the name is the prompt, it is compared as a name.
+            let isPrompt = PromptName(found.video ?? found.id).map { $0.prompt == found.prompt } ?? false
+            let name = SampleMatching.Name(found.matchingNames[0].path, prompt: isPrompt ? nil : found.prompt)
+            let group = found.group ?? reading.groups[index].map(PresumedGroup.label)
+            var video = Video(group: group, sample: found.id, name: name)
+
+            let fields = model.fields(of: found)
+            if let sample = fields[FieldPattern.sample], let seed = fields[FieldPattern.seed] {
+                video.sample = [fields[FieldPattern.category], sample].compactMap(\.self).joined(
+                    separator: "/")
+                video.sampleID = video.sample
+                video.seed = SeededName.number(seed)
+                video.isStated = true
+            } else if let seeded = reading.seeded[index], let seed = seeded.seed {
+                video.assign(sample: seeded.sample, seed: seed)
+                if !seeded.isGuessed { video.name = name }
+            }
+            return video
+        }
+    }
+
+    /// Makes one sample of the videos that match one row of a prompt table. Those in different folders, or with different
+    /// input images, only stay a group.
+    private mutating func joinRows(of model: Int) {
+        let found = models[model].videos
+        let own = videos[model]
+        let files = found.map { FileName($0.id) }
+        let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !own[$0].isStated }
+            .grouped { [found[$0].group ?? ""] + files[$0].folders }
+            .filter { !Self.haveDifferentInputs($0.map { found[$0] }) }
+        let divided = rows.filter { Set($0.map { own[$0].sample }).count > 1 }
+        guard let example = divided.first else { return }
+
+        let names = files.map { SeededName($0.stem) }
+        let seeds = names.map { $0.seed.flatMap(SeededName.number) }
+        func haveOwnSeeds(_ row: [Int]) -> Bool { Set(row.compactMap { seeds[$0] }).count == row.count }
+        let areStemsShared = divided.allSatisfy {
+            haveOwnSeeds($0) && Set($0.map { names[$0].stem }).count == 1
+        }
+        var taken: Set<String> = []
+        for row in areStemsShared ? divided : rows {
+            let first = row[0]
+            let prompt = found[first].prompt?.replacing("/", with: " ") ?? names[first].stem
+            var sample = (files[first].folders + [areStemsShared ? names[first].stem : prompt])
+                .joined(separator: "/")
+            if !taken.insert(sample).inserted { sample = found[first].id }
+            // Other numbers may be times of day, which would pair no videos of two models.
+            let keepsSeeds = areStemsShared || haveOwnSeeds(row) && row.allSatisfy { names[$0].isCertain }
+            for (position, index) in row.enumerated() {
+                videos[model][index].assign(
+                    sample: sample, seed: keepsSeeds ? seeds[index] ?? position : position)
+                videos[model][index].sampleID = sample
+                if !areStemsShared { videos[model][index].name.prompt = nil }
+            }
+        }
+        guard !notes.contains(where: { $0.hasPrefix(Self.rowNote) }) else { return }
+        notes.append("\(Self.rowNote), such as \(found[example[0]].id) and \(found[example[1]].id)")
+    }
+
+    private static let rowNote = "videos that match the same row of the prompts count as seeds of one sample"
+}
+
+// MARK: - The samples of all models
+
+extension SampleAssignment {
+    /// Whether patterns name all samples, and some name occurs in two models. Then only equal names mean the same sample.
+    private var shareStatedSamples: Bool {
+        let areNamed = models.allSatisfy { model in
+            model.videos.allSatisfy { model.fields(of: $0)[FieldPattern.sample] != nil }
+        }
+        let samples = videos.flatMap { Set($0.map(\.sample)) }
+        return areNamed && Set(samples).count < samples.count
+    }
+
+    private mutating func place(_ place: (_ model: Int, _ video: Video) -> SampleMatching.Place) {
+        for model in videos.indices {
+            for index in videos[model].indices {
+                videos[model][index].place = place(model, videos[model][index])
+            }
+        }
+    }
+
+    private mutating func placeByEqualNames() {
+        // Bytes, because two files may differ only in the Unicode form of an accent.
+        var numbers = Numbering<[UInt8]>()
+        let isAlone = models.count == 1
+        place { _, video in
+            let name = isAlone ? video.sample : video.sample.precomposedStringWithCanonicalMapping
+            return .init(sample: numbers.number(of: Array(name.utf8)), seed: video.seed)
+        }
+    }
+
+    private mutating func match(by choice: SampleMatching.Choice?) {
+        let subject = models.map(\.name).joined(separator: ", ")
+        do {
+            let matching = try SampleMatching(videos.map { $0.map(\.name) }, for: .systems, by: choice)
+            for (model, places) in matching.places.enumerated() {
+                for (index, place) in places.enumerated() { videos[model][index].place = place }
+            }
+            if let text = note(on: matching) { notes.append("\(subject): \(text)") }
+        } catch {
+            notes.append("\(error.text(subject, .systems)). The models are listed without paired tests")
+            areMatched = false
+            var numbers = Numbering<String>()
+            place { model, video in
+                .init(sample: numbers.number(of: "\(model)/\(video.sample)"), seed: video.seed)
+            }
+        }
+    }
+
+    /// How samples were matched, with an example; nil where equal names say it.
+    private func note(on matching: SampleMatching) -> String? {
+        guard let rule = matching.rule, rule != .name else { return nil }
+        if rule == .samples {
+            return "the same samples with different seeds; means are compared, but videos are not paired"
+        }
+        let others = Set(matching.places[1].map(\.sample))
+        let shared = matching.places[0].first { others.contains($0.sample) }?.sample
+        let example = shared.map { sample in
+            zip(models, matching.places).prefix(2).compactMap { model, places in
+                places.firstIndex { $0.sample == sample }.map { model.videos[$0].id }
+            }.joined(separator: " = ")
+        }
+        return "matched \(rule.text)" + (example.map { " (\($0))" } ?? "")
+    }
+
+    /// If a prompt, an input image or a reference video belongs to some seeds of a sample alone, they are samples, not seeds.
+    private mutating func separateSeedsWithOwnInputs() {
+        let holdSamples = zip(models, videos).contains { model, own in
+            let open = own.indices.filter { !own[$0].isStated }
+            return !open.isEmpty && model.areSeedsCategories
+                || open.twins { own[$0].place.sample }.contains {
+                    Self.haveDifferentInputs($0.map { model.videos[$0] })
+                }
+        }
+        guard holdSamples else { return }
+        var numbers = Numbering<SampleMatching.Place>()
+        place { _, video in .init(sample: numbers.number(of: video.place)) }
+    }
+
+    /// Which of a sample's videos each one is: its seed. Only where every sample has seeds of its own they are counted, for all
+    /// models alike.
+    var numbers: [[Int]] {
+        let places = videos.joined().map(\.place)
+        let seeds = Set(places.compactMap(\.seed))
+        var own: [Int: [Int]] = [:]
+        if seeds.count > 10, seeds.count * Set(places.map(\.sample)).count > 4 * places.count {
+            own = Dictionary(grouping: places, by: \.sample).mapValues { Set($0.compactMap(\.seed)).sorted() }
+        }
+        return videos.map { model in
+            let places = model.map(\.place)
+            var taken: Set<SampleMatching.Place> = []
+            let numbers = places.map { place -> Int? in
+                guard let seed = place.seed else { return nil }
+                let number = own[place.sample]?.firstIndex(of: seed) ?? seed
+                return taken.insert(.init(sample: place.sample, seed: number)).inserted ? number : nil
+            }
+            // Videos without a seed, or with one that is there twice, take the next free number.
+            return zip(numbers, places).map { number, place in
+                number ?? (0...).first { taken.insert(.init(sample: place.sample, seed: $0)).inserted } ?? 0
+            }
+        }
+    }
+}
+
+/// A group of samples that no manifest declares: they match one row of a prompt table, or their names look like seeds.
+package enum PresumedGroup {
+    private static let prefix = "presumed: "
+
+    /// The value for `Sample.group`.
+    static func label(_ name: String) -> String { prefix + name }
+
+    package static func isLabel(_ group: String?) -> Bool { group?.hasPrefix(prefix) == true }
+
+    private static let mostLikelySeeds = 5
+
+    /// Whether the groups count even if they are too few for a test. Four names with five numbers each are more likely four
+    /// prompts than four classes of clips; with ten numbers each, it is the other way round.
+    ///
+    /// - Parameter labels: one for each sample in a group.
+    package static func areLikelySeeds(_ labels: [String]) -> Bool {
+        labels.allSatisfy { isLabel($0) && $0.contains("{seed}") }
+            && labels.count <= mostLikelySeeds * Set(labels).count
+    }
+
+    /// Removes the labels that only one sample has.
+    static func removeSingles(from samples: inout [Sample]) {
+        let labelled = samples.indices.filter { isLabel(samples[$0].group) }
+        for members in labelled.grouped(by: { samples[$0].group }) where members.count == 1 {
+            samples[members[0]].group = nil
+        }
+    }
+}
+
+/// Tells the user which numbers were taken for seeds, and the pattern that would state it.
+private struct SeedNote {
+    private let guess: SeedReading.Guess
+    private let example: String
+    private let arguments: String
+
+    init?(_ models: [SystemFolder], _ readings: [SeedReading]) {
+        let guessed = zip(models, readings).compactMap { model, reading in
+            reading.guess.map { (model: model, guess: $0) }
+        }
+        guard let first = guessed.first else { return nil }
+        guess = first.guess
+        example = first.model.videos[guess.example].id
+
+        let patterns = guessed.map { Self.pattern(of: $0.model, $0.guess) }
+        let shared = zip(guessed, patterns).map { entry, pattern in
+            "/\(pattern)".replacing("/\(entry.model.name)/", with: "/{model}/", maxReplacements: 1)
+                .dropFirst()
+        }
+        var words = zip(guessed, patterns).map { "\($0.model.name)=\($1)" }
+        if Set(patterns).count == 1, guessed.count > 1 || !first.model.isNamed {
+            words = [patterns[0]]
+        } else if Set(shared).count == 1, guessed.count > 1 {
+            words = [String(shared[0])]
+        }
+        let shown = words.prefix(Self.shownPatterns).map { "'\($0)'" }
+        arguments = (shown + (words.count > shown.count ? ["…"] : [])).joined(separator: " ")
+    }
+
+    private static let shownPatterns = 3
+
+    private static func pattern(of model: SystemFolder, _ guess: SeedReading.Guess) -> String {
+        let video = model.videos[guess.example]
+        if let pattern = model.pattern, pattern.contains("{sample}") {
+            return pattern.replacing("{sample}", with: guess.form)
+        }
+        let path = video.video ?? video.id
+        var folders = path.split(separator: "/", omittingEmptySubsequences: false).dropLast().map(String.init)
+        if video.id.contains("/"), let index = folders.lastIndex(of: video.category) {
+            folders[index] = "{category}"
+        }
+        let ending = FileKind(path: path).isMedia ? path.dropFirst(path.withoutEnding.count) : ""
+        return (folders + [guess.form + ending]).joined(separator: "/")
+    }
+
+    var text: String {
+        let independent = guess.form.replacing("{sample}", with: "{category}").replacing(
+            "{seed}", with: "{sample}")
+        let reading =
+            guess.areSeeds
+            ? "guessed that names such as \(example) end in a seed"
+            : "names such as \(example) may contain a seed, so they count as related samples"
+        return "\(reading); to state the seeds, use the pattern \(arguments); for independent samples, write "
+            + "\(independent) in it"
+    }
+}

@@ -1,0 +1,225 @@
+import Files
+
+/// What the names of one model's videos say about their samples and seeds.
+///
+/// A name may state its seed, as `cat_seed7` does. Other numbers are judged by all names together. They are taken for seeds if
+/// samples are hardly ever numbered that way. If they could be either, the videos stay samples, but form groups for the tests.
+struct SeedReading {
+    struct Seeded {
+        /// The path without the seed and the ending.
+        var sample: String
+        var seed: Int?
+        /// false if the name states the seed.
+        var isGuessed: Bool
+
+        init(_ name: SeededName, in folders: [String]) {
+            sample = (folders + [name.stem]).joined(separator: "/")
+            seed = name.seed.flatMap(SeededName.number)
+            isGuessed = !name.isCertain
+        }
+    }
+
+    /// What was concluded from numbers that are not called seeds.
+    struct Guess {
+        /// The names as a pattern, such as `{sample}_sample{seed}`.
+        var form: String
+        /// The position of a name of this form.
+        var example: Int
+        /// false if the videos only form groups.
+        var areSeeds: Bool
+    }
+
+    /// By name; nil for one without a seed.
+    private(set) var seeded: [Seeded?]
+    /// By name; equal for those that may be seeds of one sample.
+    private(set) var groups: [String?]
+    private(set) var guess: Guess?
+    private let files: [FileName]
+    private let names: [SeededName]
+
+    /// Few people generate more seeds than this, unless they have even more samples.
+    private static let usualSeeds = 10
+    /// Two groups are more likely two classes of clips than two prompts.
+    private static let fewestGroups = 3
+
+    /// - Parameter mayGuess: false to read only the seeds that names state.
+    init(_ paths: [String], mayGuess: Bool = true) {
+        files = paths.map { FileName($0) }
+        names = files.map { SeededName($0.stem) }
+        seeded = zip(names, files).map { $0.isCertain ? Seeded($0, in: $1.folders) : nil }
+        groups = paths.map { _ in nil }
+        guard mayGuess else { return }
+        readFinalNumbers()
+        if guess == nil { readGroups() }
+        if guess == nil { readRepetitionsOfSeeds() }
+    }
+
+    /// Reads `cat_0` as a seed if `cat` has seeds in another model, even if this model has too few videos to tell.
+    mutating func adoptSeeds(of samples: Set<String>) {
+        guard !samples.isEmpty else { return }
+        for index in names.indices where seeded[index] == nil && names[index].seed != nil {
+            let candidate = Seeded(names[index], in: files[index].folders)
+            guard samples.contains(candidate.sample) else { continue }
+            seeded[index] = candidate
+            groups[index] = nil
+        }
+    }
+
+    private func path(_ index: Int, named name: String) -> String {
+        (files[index].folders + [name]).joined(separator: "/")
+    }
+}
+
+// MARK: - Seeds
+
+extension SeedReading {
+    /// Takes the numbers at the end of names for seeds if several samples have the same few, and their form is one of seeds.
+    private mutating func readFinalNumbers() {
+        let counted = names.indices.filter { !names[$0].isCertain && names[$0].seed != nil }
+        let videos = Set(counted.map { names[$0] })
+        let stems = Set(videos.map(\.stem))
+        let numbers = Set(videos.compactMap(\.seed))
+        let isGrid = 4 * videos.count >= 3 * stems.count * numbers.count
+        guard let example = counted.first, stems.count > 1, numbers.count > 1, isGrid,
+            2 * counted.count > names.count, numbers.count <= max(Self.usualSeeds, stems.count),
+            Self.haveFormOfSeeds(videos, stems: stems, numbers: numbers)
+        else { return }
+
+        for index in counted { seeded[index] = Seeded(names[index], in: files[index].folders) }
+        let ending = files[example].stem.dropFirst(names[example].stem.count)
+        let form = "{sample}" + ending.replacing(names[example].seed ?? "", with: "{seed}")
+        guess = Guess(form: form, example: example, areSeeds: true)
+    }
+
+    /// `cat_01` and `cat_1` do not have it: the clips of a class are numbered like that.
+    private static func haveFormOfSeeds(_ videos: Set<SeededName>, stems: Set<String>, numbers: Set<String>)
+        -> Bool
+    {
+        let values = numbers.compactMap(SeededName.number)
+        let largest = values.max() ?? 0
+        // `cat_sample1`
+        let areMarked = videos.allSatisfy(\.isMarked)
+        // `cat-0`
+        let areIndices = numbers == Set((0..<numbers.count).map(String.init))
+        // `cat__42`
+        let countsNothing = largest > max(usualSeeds, 2 * numbers.count)
+        // `00003-00001`. A shorter first number, as in `3-00001`, is more likely that of a process.
+        let width = numbers.map(\.count).max() ?? 0
+        let followSampleNumbers = stems.allSatisfy { $0.count >= width && $0.allSatisfy(\.isNumber) }
+        return areMarked || areIndices || countsNothing || followSampleNumbers
+    }
+}
+
+// MARK: - Groups
+
+extension SeedReading {
+    /// A name, divided at one of its numbers.
+    private struct Division {
+        var index: Int
+        var before: String
+        var number: String
+        var after: String
+
+        var rest: String { "\(before){seed}\(after)" }
+    }
+
+    /// How many numbers of a name are tried, from its end.
+    private static let triedNumbers = 4
+
+    private mutating func readGroups() {
+        let divisions = names.indices.filter { seeded[$0] == nil }.map(divisions)
+        for position in 0..<Self.triedNumbers {
+            let divided = divisions.compactMap { $0.dropFirst(position).first }
+            let families = divided.twins { path($0.index, named: $0.rest) }
+            guard mayBeSeeds(families, isLastNumber: position == 0) else { continue }
+
+            for division in families.joined() {
+                groups[division.index] = path(division.index, named: division.rest)
+            }
+            guess = Guess(form: Self.form(of: families), example: families[0][0].index, areSeeds: false)
+            return
+        }
+    }
+
+    /// At each number that begins or ends a word of the name, the last one first. `cat_v2` has one, `cat2` and `0a3f` have none.
+    private func divisions(ofName index: Int) -> [Division] {
+        let name = files[index].stem
+        let words = name.split { "-_ .()".contains($0) }
+        return words.reversed().compactMap { word in
+            let number = word.drop(while: \.isLetter)
+            let isFirstWord = word.startIndex == name.startIndex
+            guard !number.isEmpty, number.allSatisfy(\.isNumber), !isFirstWord || number == word else {
+                return nil
+            }
+            return Division(
+                index: index, before: String(name[..<number.startIndex]), number: String(number),
+                after: String(name[number.endIndex...]))
+        }
+    }
+
+    /// - Parameter families: the names that differ in this number alone.
+    private func mayBeSeeds(_ families: [[Division]], isLastNumber: Bool) -> Bool {
+        let rests = Set(families.map { $0[0].rest })
+        let videos = families.reduce(0) { $0 + $1.count }
+        guard rests.count >= Self.fewestGroups, 2 * videos > names.count else { return false }
+
+        // In `boats/boats-0003`, the number counts the samples of a category.
+        let areCategories = families.allSatisfy { family in
+            files[family[0].index].folders.last.map { $0 == family[0].before.dropLast() } ?? false
+        }
+        // `1_left` and `2_left` are two samples. So a number before other words has to have few values.
+        let endsNames = isLastNumber && Set(families.map { $0[0].after }).count == 1
+        let mostVideos = endsNames ? max(Self.usualSeeds, families.count) : families.count - 1
+        // Times of day differ in `out_0304_1107` and `out_0305_0912`, but neither names nor seeds repeat.
+        let numbersRepeat = 2 * Set(families.joined().map(\.number)).count <= videos
+        let wordsDiffer = Set(rests.map { $0.filter(\.isLetter) }).count > 1
+        return !areCategories && videos <= mostVideos * families.count && (numbersRepeat || wordsDiffer)
+    }
+
+    private static func form(of families: [[Division]]) -> String {
+        let examples = families.map { $0[0] }
+        let first = examples[0]
+        func isSeparator(_ character: Character) -> Bool { !character.isLetter && !character.isNumber }
+        let following = first.after.prefix(while: isSeparator)
+        guard examples.contains(where: { $0.before != first.before }) else {
+            return "\(first.before){seed}\(following){sample}"
+        }
+        let reversed = first.before.reversed()
+        let letters = reversed.prefix(while: \.isLetter).count
+        let separator = first.before.suffix(
+            letters + reversed.dropFirst(letters).prefix(while: isSeparator).count)
+        let after = examples.allSatisfy { $0.after == first.after } ? first.after : "\(following)*"
+        return "{sample}\(separator){seed}\(after)"
+    }
+
+    /// In `seed1/cat_sample0`, a second number counts the videos of one prompt.
+    private mutating func readRepetitionsOfSeeds() {
+        let stems = names.map { $0.isCertain ? SeededName($0.stem) : nil }
+        guard Set(stems.compactMap { $0?.isMarked == true ? $0?.stem : nil }).count > 1 else { return }
+        for case (let index, let name?) in stems.enumerated() where name.isMarked {
+            groups[index] = path(index, named: name.stem + "{seed}")
+        }
+    }
+}
+
+extension SampleMatching {
+    /// The samples of the videos in one folder, as far as their names tell.
+    package static func places(inOneFolder names: [String]) -> [Place] {
+        var numbers = Numbering<String>()
+        return zip(names, SeedReading(names).seeded).map { name, seeded in
+            Place(sample: numbers.number(of: seeded?.sample ?? name), seed: seeded?.seed)
+        }
+    }
+}
+
+/// Numbers keys from 0, in the order in which they are first seen.
+struct Numbering<Key: Hashable> {
+    private var numbers: [Key: Int] = [:]
+
+    mutating func number(of key: Key) -> Int {
+        if let known = numbers[key] { return known }
+        let next = numbers.count
+        numbers[key] = next
+        return next
+    }
+}

@@ -1,0 +1,315 @@
+import Files
+import Foundation
+import Media
+import Samples
+import Testing
+
+/// Files in a temporary folder. Each holds its own name, because no video is decoded. `@` stands for the folder.
+private final class Layout: Sendable {
+    let root =
+        FileManager.default.temporaryDirectory.appendingPathComponent("\(UUID().uuidString)/a/b").path + "/"
+
+    deinit { try? FileManager.default.removeItem(atPath: root.parentFolder.parentFolder) }
+
+    func write(_ files: [String], _ text: String? = nil) throws {
+        for file in files {
+            let bytes = Array((text ?? file).utf8)
+            let picture = RGBImage(width: bytes.count, height: 1, pixels: bytes + bytes + bytes)
+            try write(Data(file.hasSuffix(".png") ? PNGWriter.encode(picture) : bytes), to: file)
+        }
+    }
+
+    func write(_ bytes: Data, to file: String) throws {
+        try FileManager.default.createDirectory(
+            atPath: (root + file).parentFolder, withIntermediateDirectories: true)
+        try bytes.write(to: URL(fileURLWithPath: root + file))
+    }
+
+    /// The same videos for the models `A` and `B`.
+    func writeModels(_ names: [String]) throws {
+        try write(["A", "B"].flatMap { model in names.map { "out/\(model)/\($0).mp4" } })
+    }
+
+    func full(_ word: String) -> String { word.replacing("@", with: root) }
+
+    func read(
+        _ words: [String], prompts: String? = nil, images: String? = nil, references: [String] = [],
+        by choice: SampleMatching.Choice? = nil
+    ) throws -> VideoSet {
+        var options = InputOptions()
+        options.references = references.map(full)
+        return try VideoSet(
+            systems: words.map(full), prompts: prompts.map(full), images: images.map(full), by: choice,
+            options: options)
+    }
+}
+
+extension VideoSet {
+    /// The number of units that a test resamples.
+    fileprivate var independentUnits: Int { Set(samples.map { $0.group ?? $0.id }).count }
+    fileprivate var videoCounts: [Int] { systems.map(\.videos.count) }
+}
+
+private let animals = ["bee", "cat", "dog", "eel", "elk", "fox", "hen", "owl"]
+
+/// Eight prompts with five videos each. `W` is the prompt's word, `N` its number, and `#` one of the five numbers.
+private func names(_ form: String, _ numbers: String = "0 1 2 3 4") -> [String] {
+    animals.enumerated().flatMap { index, word in
+        numbers.split(separator: " ").map {
+            form.replacing("W", with: word).replacing("N", with: "0000\(index)").replacing("#", with: $0)
+        }
+    }
+}
+
+@Suite("Samples and seeds of finished videos")
+struct SeedAssignmentTests {
+    private let layout = Layout()
+    private static let spellings = [
+        ["@out/A", "@out/B"], ["@out/{model}/{sample}.mp4"], ["@out/A"], ["@out/{model}"],
+        ["@out/{model}/*.mp4"], ["x=@out/A/{sample}.mp4", "y=@out/B"],
+    ]
+
+    @Test(arguments: [
+        names("W_sample#"), names("N-0000#"), names("W__#", "1 42 77 123 999"), names("a W moves-#"),
+        names("W_seed#"), names("W-#"), names("W_rep#", "1 2 3 4 5"), names("W_#", "42 43 44 45 46"),
+    ])
+    func seedsAreNotSamples(_ names: [String]) throws {
+        try layout.writeModels(names)
+        // The form of the arguments does not depend on that of the seeds.
+        for words in Self.spellings.prefix(names[0] == "bee_sample0" ? .max : 2) {
+            let set = try layout.read(words)
+            #expect(set.samples.count == 8, "\(words)")
+            #expect(Set(set.videoCounts) == [40], "\(words)")
+            #expect(Set(set.systems.map(\.indices.count)) == [5], "\(words)")
+        }
+    }
+
+    @Test(arguments: [
+        names("W_#", "1 2 3 4 5"), names("W_0000#_"), names("W_v#"), names("W (#)"), names("W_#_512x512"),
+        names("#_W"), names("N-#_regular"), names("seed1/W_sample#"),
+    ])
+    func possibleSeedsAreGroups(_ names: [String]) throws {
+        try layout.writeModels(names)
+        for words in [["@out/A", "@out/B"], ["@out/A"]] {
+            let set = try layout.read(words)
+            #expect(set.samples.count == 40)
+            #expect(set.independentUnits == 8)
+        }
+    }
+
+    @Test(arguments: [
+        names("W_sample#"), names("N-0000#"), names("W_v#"), names("#_W"), names("W_#_512x512"),
+    ])
+    func thePrintedPatternStatesTheSeeds(_ names: [String]) throws {
+        try layout.writeModels(names)
+        for words in Self.spellings.prefix(2) {
+            let note = try layout.read(words).counts.notes.joined()
+            let pattern = try #require(note.firstMatch(of: #/'([^']*\{seed\}[^']*)'/#)).1
+            let stated = try layout.read([String(pattern)])
+            #expect(stated.samples.count == 8)
+            #expect(stated.counts.notes.isEmpty)
+        }
+    }
+
+    @Test(arguments: [
+        (0..<40).map { "clip_\($0)" }, (0..<40).map { "\($0)" }, names("W/W-000#"), names("W/clip_#"),
+        names("W/#"),
+        ["cat", "dog", "fox"].flatMap { word in (1...14).map { "\(word)_\($0)" } },
+        (0..<40).map { "out_2026030\($0 / 5)_1\(1000 + 37 * $0)" },
+        ["left", "right", "up", "down"].flatMap { word in (1...10).map { "\($0)_\(word)" } },
+    ])
+    func numberedSamplesStayIndependent(_ names: [String]) throws {
+        try layout.writeModels(names)
+        let set = try layout.read(["@out/A", "@out/B"])
+        #expect(set.independentUnits == names.count)
+        #expect(set.counts.notes.isEmpty)
+    }
+
+    @Test func inputsOfTheirOwnOrAPatternMakeNumbersSamples() throws {
+        let clips = names("W_#")
+        try layout.writeModels(clips)
+        try layout.write(clips.flatMap { ["real/\($0).mp4", "inputs/\($0).png"] })
+        try layout.write(["list.txt"], clips.map { "\($0): about \($0)\n" }.joined())
+
+        let models = ["@out/A", "@out/B"]
+        #expect(try layout.read(models, prompts: "@list.txt").independentUnits == 40)
+        #expect(try layout.read(models, images: "@inputs").independentUnits == 40)
+        #expect(try layout.read(models, references: ["@real"]).independentUnits == 40)
+        #expect(try layout.read(["@out/{model}/{category}_{sample}.mp4"]).independentUnits == 40)
+    }
+
+    @Test func aModelWithOneSeedFollowsTheOthers() throws {
+        try layout.write(names("out/A/W_sample#.mp4") + names("out/B/W_sample#.mp4", "3"))
+        for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}.mp4"]] {
+            let set = try layout.read(words)
+            #expect(set.samples.map(\.id) == animals)
+            #expect(set.systems.map(\.indices) == [[0, 1, 2, 3, 4], [3]])
+        }
+    }
+
+    @Test(arguments: [
+        names("W_#", "1 2 3 4 5"), names("video_output_0_a-W-moves-slowly_17#_512x768x121_0"),
+        names("2026-03-01-10:1#_seed4#_a W moves slowly"),
+    ])
+    func videosOfOneRowAreOneSample(_ names: [String]) throws {
+        try layout.writeModels(names)
+        let isNamed = names[0].hasPrefix("bee")
+        try layout.write(
+            ["list.txt"], animals.map { (isNamed ? "\($0): " : "") + "a \($0) moves slowly\n" }.joined())
+        for words in Self.spellings.prefix(2) {
+            let set = try layout.read(words, prompts: "@list.txt")
+            #expect(set.samples.map(\.prompt) == animals.map { "a \($0) moves slowly" }, "\(words)")
+            #expect(Set(set.systems.map(\.indices.count)) == [5], "\(words)")
+        }
+    }
+
+    @Test func rowsWithTheSamePromptStaySamples() throws {
+        try layout.writeModels(animals)
+        try layout.write(["list.txt"], animals.map { "\($0): it moves\n" }.joined())
+        #expect(try layout.read(["@out/A", "@out/B"], prompts: "@list.txt").independentUnits == 8)
+    }
+
+    @Test func hydrasSeedIsTheOneThatVaries() throws {
+        for job in 0..<4 {
+            try layout.write(["m/\(job)/a.mp4"])
+            try layout.write(
+                ["m/\(job)/.hydra/overrides.yaml"],
+                "- model.seed=3\n- cfg=\(job / 2)\n- seed=\(job % 2 + 1)\n")
+        }
+        let set = try layout.read((0..<4).map { "@m/\($0)" })
+        #expect(set.systems.map(\.name) == ["cfg 0", "cfg 1"])
+        #expect(set.systems.map(\.indices) == [[1, 2], [1, 2]])
+    }
+}
+
+@Suite("The model of each file")
+struct ModelAssignmentTests {
+    private let layout = Layout()
+
+    @Test(arguments: ["ours+{sample}", "{sample}_tuned"])
+    func theMoreSpecificPatternGetsTheFile(_ form: String) throws {
+        try layout.write(
+            animals.flatMap { ["flat/\($0).mp4", "flat/\(form.replacing("{sample}", with: $0)).mp4"] })
+        let words = ["base=@flat/{sample}.mp4", "ours=@flat/\(form).mp4"]
+        for order in [words, words.reversed()] {
+            let set = try layout.read(order)
+            #expect(set.samples.map(\.id) == animals)
+            #expect(set.videoCounts == [8, 8])
+            #expect(set.counts.seen == 16)
+            #expect(set.counts.leftOut.isEmpty)
+        }
+    }
+
+    @Test(arguments: [
+        ["x=@p/a{sample}.mp4", "y=@p/{sample}b.mp4"], ["x=@p/*.mp4", "y=@p/ab*.mp4"], ["@p", "@p/tuned"],
+        ["x=@p", "y=@p/tuned/{sample}.mp4"],
+    ])
+    func otherOverlapsAreRejected(_ words: [String]) throws {
+        try layout.write(["p/abb.mp4", "p/acc.mp4", "p/ccb.mp4", "p/tuned/abb.mp4"])
+        let error = try #require(#expect(throws: SuiteError.self) { try layout.read(words) })
+        for part in words.map({ layout.full(String($0.drop { $0 != "@" })) }) + ["abb.mp4"] {
+            #expect(error.description.contains(part))
+        }
+    }
+
+    @Test func groundTruthIsNoModel() throws {
+        try layout.write(
+            animals.flatMap { word in ["GT", "original", "ours"].map { "page/\(word)/\($0).mp4" } })
+        func models(_ words: [String], references: [String] = []) throws -> [String] {
+            try layout.read(words, references: references).systems.map(\.name).sorted()
+        }
+        let page = "@page/{sample}/{model}.mp4"
+        #expect(try models([page]) == ["original", "ours"])
+        #expect(try layout.read([page]).counts.leftOut.map(\.count) == [8])
+        #expect(try models([page], references: ["@page/{sample}/original.mp4"]) == ["ours"])
+        #expect(try models([page, "GT=@page/{sample}/GT.mp4"]) == ["GT", "original", "ours"])
+
+        try layout.write(["out/ground_truth/a.mp4", "out/ours/a.mp4"])
+        #expect(try models(["@out/ground_truth", "@out/ours"]) == ["ours"])
+    }
+
+    @Test(arguments: [("out/sample.npy", 16), ("out/sample/overview.npy", 64)])
+    func aContactSheetIsNamed(file: String, width: Int) throws {
+        func array(width: Int, grey: Int) -> Data {
+            let header = "{'descr': '|u1', 'fortran_order': False, 'shape': (2, 16, \(width), 3), }\n"
+            return Data([0x93]) + Data("NUMPY".utf8) + Data([1, 0, UInt8(header.utf8.count), 0])
+                + Data(header.utf8)
+                + Data(repeating: UInt8(grey), count: 2 * 16 * width * 3)
+        }
+        for (index, word) in animals.enumerated() {
+            try layout.write(array(width: 16, grey: index), to: "out/sample/\(word).npy")
+        }
+        #expect(try layout.read(["@out"]).counts.notes.isEmpty)
+        try layout.write(array(width: width, grey: 99), to: file)
+        #expect(try layout.read(["@out"]).counts.notes.map { $0.contains(file) } == [true])
+    }
+}
+
+@Suite("Patterns and lists for prompts, images and reference videos")
+struct InputPatternTests {
+    private let layout = Layout()
+
+    @Test(arguments: ["@page/{sample}/input", "@page/{sample}/input/*.png", "@page/{sample}/*/frame_*"])
+    func theOnlyImageOfASampleIsItsInput(_ images: String) throws {
+        let inputs = animals.enumerated().map { "page/\($1)/input/frame_\(7 * $0).png" }
+        try layout.write(inputs + animals.flatMap { ["page/\($0)/a.mp4", "page/\($0)/b.mp4"] })
+        let set = try layout.read(["@page/{sample}/{model}.mp4"], images: images)
+        #expect(set.samples.map(\.image) == inputs.map { layout.root + $0 })
+    }
+
+    @Test(arguments: ["@in/{sample}.png", "@in/*.png", "@i*"])
+    func imagesAreFoundForAllSeeds(_ images: String) throws {
+        try layout.writeModels(names("W_sample#"))
+        try layout.write(animals.map { "in/\($0).png" })
+        for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}.mp4"]] {
+            let set = try layout.read(words, images: images)
+            #expect(set.samples.map(\.image) == animals.map { layout.full("@in/\($0).png") })
+        }
+    }
+
+    @Test func referencesTakeFields() throws {
+        for word in animals { try layout.write(["A", "B"].map { "out/\($0)/\(word)/gt.mp4" }, word) }
+        for pattern in ["@out/A/{sample}/gt.mp4", "@out/{model}/{sample}/g*.mp4"] {
+            #expect(try VideoSet(references: [layout.full(pattern)]).samples.map(\.id) == animals)
+        }
+        try layout.write(["out/B/cat/gt.mp4"], "another")
+        #expect(throws: SuiteError.self) {
+            try VideoSet(references: [layout.full("@out/{model}/{sample}/gt.mp4")])
+        }
+    }
+
+    @Test func namesAreUsedBeforeTheOrder() throws {
+        try layout.write(
+            names("seeds/ours_seed#/W.mp4", "123 456") + (animals + ["ant"]).map { "in/\($0).png" })
+        try layout.write(["lines.txt"], animals.indices.map { "prompt \($0)\n" }.joined())
+        let set = try layout.read(
+            ["@seeds/ours_seed{seed}/{sample}.mp4"], prompts: "@lines.txt", images: "@in", by: .order)
+        #expect(set.samples.map(\.prompt) == animals.indices.map { "prompt \($0)" })
+        #expect(set.samples.map(\.image?.fileName) == animals.map { "\($0).png" })
+    }
+
+    @Test func theOrderDecidesTheRestAndCountsSamples() throws {
+        let lists = [["bee_seed1", "bee_seed2", "cat_seed1", "cat_seed2", "dog_seed1"], ["dog", "x", "y"]]
+        let matching = try SampleMatching(lists.map { $0.map { .init($0) } }, for: .images, by: .order)
+        #expect(matching.partners == [[1], [1], [2], [2], [0]])
+    }
+
+    @Test func aReadingMayNotGiveTwoFilesOneSample() throws {
+        for (index, word) in animals.enumerated() {
+            try layout.write(
+                [3, 5].map { "dated/cfg\($0)/A_\(word)_moves_2026030\($0)_1\(index)073\($0).mp4" })
+        }
+        let set = try layout.read(["@dated/cfg{cfg}/{sample}_*_*.mp4"])
+        #expect(set.samples.map(\.id) == animals.map { "A_\($0)_moves" })
+    }
+
+    @Test func promptsAboveTheModelsAreFound() throws {
+        try layout.writeModels(animals)
+        try layout.write(["out/prompts.txt"], animals.map { "\($0): a \($0)\n" }.joined())
+        for words in [["@out/A", "@out/B"], ["@out/A"], ["x=@out/A/{sample}.mp4"], ["@out/A/*.mp4"]] {
+            #expect(try layout.read(words).samples.map(\.prompt) == animals.map { "a \($0)" }, "\(words)")
+        }
+        try layout.write(["out/prompts.txt"], "sun: the sun\nsea: the sea\n")
+        #expect(try layout.read(["@out/A"]).samples.allSatisfy { $0.prompt == nil })
+    }
+}
