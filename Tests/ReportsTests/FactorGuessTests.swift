@@ -31,6 +31,9 @@ struct FactorGuessTests {
         ("steps=10|steps=25|steps=50", "steps setting 10/25/50"),
         ("step_2000|step_10k|step_1000", "step checkpoint 1000/2000/10000"),
         ("epoch=3|epoch=1|epoch=2", "epoch checkpoint 1/2/3"),
+        ("epoch=0-step=500|epoch=1-step=1000|epoch=2-step=1500", "step checkpoint 500/1000/1500"),
+        ("epoch=0-step=50|epoch=0-step=100|epoch=1-step=150", "step checkpoint 50/100/150"),
+        ("w=2,h=1,cfg=1|w=4,h=3,cfg=1|w=2,h=1,cfg=7|w=4,h=3,cfg=7", "w setting 2/4; cfg setting 1/7"),
         ("500|1000|1500", "step checkpoint 500/1000/1500"),
         ("steps_1000|steps_2000|steps_3000", "step checkpoint 1000/2000/3000"),
     ])

@@ -80,7 +80,7 @@ extension FactorGuess {
             let name = reading.prefix.isEmpty ? System.unnamed : reading.prefix
             assign(settings, to: model, renaming: name)
         }
-        note("\(Phrase.list(varied)) \(varied.count == 1 ? "is a factor" : "are factors")", from: candidates)
+        note("the variants differ in \(Phrase.list(varied))", from: candidates)
     }
 }
 
@@ -224,9 +224,10 @@ extension FactorGuess {
     /// A value that describes finished videos is a factor if it varies.
     private mutating func classifyValues() {
         let described = systems.flatMap { $0.settings ?? [] }.filter(\.isUnclassified)
-        let kinds = Dictionary(grouping: described, by: \.name).compactMapValues { alike in
+        var kinds = Dictionary(grouping: described, by: \.name).compactMapValues { alike in
             Self.kind(ofFactor: alike[0].name, levels: alike.map(\.value).uniqued())
         }
+        joinKeysThatVaryTogether(&kinds)
         for index in systems.indices {
             systems[index].settings = systems[index].settings?.map { setting in
                 guard setting.isUnclassified, let kind = kinds[setting.name] else { return setting }
@@ -235,6 +236,38 @@ extension FactorGuess {
                 factor.kind = kind
                 return factor
             }
+        }
+    }
+
+    /// In `epoch=0-step=500`, `epoch=1-step=1000` and so on, no two variants differ in one key alone. So only one key is a
+    /// factor, and the others describe its levels.
+    private func joinKeysThatVaryTogether(_ kinds: inout [String: VariantSetting.Kind]) {
+        let rows = systems.map { ($0.settings ?? []).filter { $0.origin?.isDescriptive == true } }.filter {
+            !$0.isEmpty
+        }
+        // Between two variants, all keys vary together.
+        guard rows.count >= Self.fewestCheckpoints else { return }
+        func levels(_ keys: String...) -> Int {
+            Set(rows.map { row in keys.map { key in row.first { $0.name == key }?.value } }).count
+        }
+        func isTraining(_ key: String) -> Bool {
+            (Self.checkpointFactors + ["step", "global_step"]).contains(key.lowercased())
+                && rows.joined().allSatisfy { $0.name != key || VariantSetting.position(of: $0.value) != nil }
+        }
+        let varied = rows.joined().map(\.name).uniqued().filter { levels($0) > 1 }
+        let counters = varied.filter(isTraining)
+        // A step is finer than an epoch, so it goes first.
+        let isEpoch = { (key: String) in key.lowercased() == "epoch" }
+        var remaining = (counters.filter { !isEpoch($0) } + counters + varied).uniqued()[...]
+        while let leader = remaining.popFirst() {
+            let isSeries = isTraining(leader) && levels(leader) >= Self.fewestCheckpoints
+            // Several checkpoints may have the same epoch or loss.
+            let followers = remaining.filter {
+                levels(leader, $0) == levels(leader) && (isSeries || levels($0) == levels(leader))
+            }
+            remaining.removeAll(where: followers.contains)
+            for key in followers { kinds[key] = nil }
+            if followers.contains(where: isTraining), kinds[leader] != nil { kinds[leader] = .checkpoint }
         }
     }
 
