@@ -65,6 +65,29 @@ struct FolderDesignTests {
         #expect(try rows("SELECT variant, count(*) FROM current_scores GROUP BY 1") == ["ours|3", "seine|3"])
     }
 
+    /// Five of eight prompts favour A, which is no evidence. Forty independent samples would make it significant.
+    @Test func possibleSeedsAreTestedTogetherAndTheDryRunShowsIt() throws {
+        for (word, gap) in zip(
+            ["bee", "cat", "dog", "eel", "elk", "fox", "hen", "owl"], [7, 6, 5, 4, 3, -2, -3, -4])
+        {
+            for seed in 1...5 {
+                try put("p/A/\(word)_\(seed).npy", flicker: 12 + seed)
+                try put("p/B/\(word)_\(seed).npy", flicker: 12 + seed + gap)
+            }
+        }
+        func json(_ line: String) throws -> [String: Any]? {
+            try JSONSerialization.jsonObject(with: Data(run(line).output.utf8)) as? [String: Any]
+        }
+        let plan = try json("score p/A p/B --metrics flicker --out out --dry-run --json")
+        #expect(plan?["samples"] as? Int == 40)
+        #expect((plan?["inputs"] as? [String: Any])?["independent_groups"] as? Int == 8)
+
+        try run("score p/A p/B --metrics flicker --out out")
+        let report = try JSONSerialization.jsonObject(with: Data(project.text("out/report.json").utf8))
+        let comparisons = (report as? [String: Any])?["comparisons"] as? [[String: Any]]
+        #expect(try #require(comparisons?.first?["p_value"] as? Double) > 0.05)
+    }
+
     @Test func foldersOfOneLetterGetNoAdvice() throws {
         for (index, name) in ["A", "B", "C"].enumerated() { try put("\(name)/a.npy", flicker: index) }
         #expect(try !run("score A B C --metrics flicker").errors.contains("i2vbench score"))

@@ -14,7 +14,7 @@ struct PlanProcessTests {
             ])
         #expect(result.status == 0 && result.errors.isEmpty)
         let stable = result.output.split(separator: "\n").filter {
-            !["time", "memory", "disk", "fixed"].contains($0.prefix { $0 != " " })
+            !["time", "memory", "disk", "fixed", "categories"].contains($0.prefix { $0 != " " })
                 && !$0.contains(", prompt “")
         }
         #expect(result.output.contains("first      balls-0000: image rendered, prompt “a pink ball rolls"))
@@ -31,7 +31,7 @@ struct PlanProcessTests {
                 "           T.Cond (on, off)",
                 "           S.Cond (on, off)",
                 "tests      FrameInit, T.Cond, S.Cond: 3 comparisons",
-                "seeds      0..2",
+                "seeds      3 seeds (0..2)",
                 "encoding   h264-crf10",
                 "metrics    temporal_flickering",
                 "videos     416, 416 still to do",

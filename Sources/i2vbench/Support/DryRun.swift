@@ -35,6 +35,7 @@ struct DryRun {
                 "name": preview.plan.reportFolder, "shared_videos": preview.sharedVideos, "downloads": files,
                 "first_samples": preview.firstRequests, "factors": Design(preview.plan.systems).records,
                 "comparisons": ComparisonFamily.all(of: preview.plan).map(\.record),
+                "inputs": preview.inputs.record,
                 "warnings": PlanText(preview).problems + [diskWarning].compactMap(\.self),
             ]
             return Record(estimate: preview.estimate, more: more)
@@ -73,6 +74,25 @@ struct DryRun {
             .init("memory", ["about \(ByteText.text(estimates.map(\.memory).max() ?? 0))"]),
             .init("disk", ["about \(ByteText.text(sum(\.disk)))\(weights)"]),
         ])
+    }
+}
+
+extension UnderstoodInputs {
+    fileprivate var record: JSONObject {
+        let models = models.map { model -> JSONObject in
+            [
+                "id": model.id, "videos": model.videos, "samples": model.samples,
+                "fewest_seeds": model.seedsPerSample.lowerBound,
+                "most_seeds": model.seedsPerSample.upperBound,
+            ]
+        }
+        let categories = categories.map { category -> JSONObject in
+            ["name": category.name, "samples": category.samples]
+        }
+        return [
+            "models": models, "categories": categories, "independent_groups": independentGroups,
+            "reference_sizes": referenceSizes,
+        ]
     }
 }
 

@@ -61,7 +61,8 @@ struct PlanText {
                     plan.suite.dataName.map { "\($0) (custom test set)" }
                         ?? "\(plan.suite.id) \(plan.suite.version): \(plan.suite.title)"
                 ]),
-            Fact("samples", ["\(estimate.samples)"]),
+            Fact("samples", ["\(estimate.samples)\(groups)"]),
+            Fact("categories", [categories]),
             Fact(
                 "found", [plan.files?.summary] + (plan.files?.notes ?? []).filter { !problems.contains($0) }),
             Fact("first", preview?.firstRequests.map(Self.text) ?? []),
@@ -71,7 +72,8 @@ struct PlanText {
             Fact("differing", settings.differing),
             Fact("fixed", [settings.fixed.isEmpty ? nil : settings.fixed.joined(separator: ", ")]),
             Fact("tests", comparisons),
-            Fact("seeds", [isGenerating ? SeedList.describe(plan.seeds) : nil]),
+            Fact("seeds", [isGenerating ? plannedSeeds : foundSeeds]),
+            Fact("reference", [reference]),
             Fact("encoding", [isGenerating ? plan.encoding : nil]),
             Fact("size", [sizes]),
             Fact("metrics", plan.metrics.map { $0.id + label($0) }),
@@ -86,6 +88,43 @@ struct PlanText {
             Fact("slowest", [slowest]),
         ]
         return Self.table(facts + problems.map { Fact("warning", [$0]) })
+    }
+
+    private var groups: String {
+        guard let count = preview?.inputs.independentGroups, count < estimate.samples else { return "" }
+        return ", in \(CountText.text(count, "independent group"))"
+    }
+
+    private static let shownCategories = 6
+
+    private var categories: String? {
+        guard let all = preview?.inputs.categories, !all.isEmpty else { return nil }
+        let shown = all.prefix(Self.shownCategories).map {
+            "\($0.name.withoutControlCharacters) (\($0.samples))"
+        }
+        return shown.joined(separator: ", ")
+            + (all.count > shown.count ? " and \(all.count - shown.count) more" : "")
+    }
+
+    /// The count comes first, because `seeds: 3` is easily taken for three seeds.
+    private var plannedSeeds: String {
+        "\(CountText.text(plan.seeds.count, "seed")) (\(SeedList.describe(plan.seeds)))"
+    }
+
+    private var foundSeeds: String? {
+        let ranges = preview?.inputs.models.map(\.seedsPerSample) ?? []
+        guard let fewest = ranges.map(\.lowerBound).min(), let most = ranges.map(\.upperBound).max() else {
+            return nil
+        }
+        return (fewest == most ? "\(most)" : "\(fewest) to \(most)") + " for each sample"
+    }
+
+    private var reference: String? {
+        guard let title = plan.reference?.title, plan.reference?.kind != .realClips else { return nil }
+        let sizes = preview?.inputs.referenceSizes ?? []
+        guard let usual = sizes.first else { return title }
+        return
+            "\(title) (\(usual)\(sizes.count > 1 ? " and \(CountText.text(sizes.count - 1, "other size"))" : ""))"
     }
 
     /// What was assumed about a test set's files. Generating takes too long to learn that at the end.
@@ -214,6 +253,9 @@ struct PlanText {
     private static let awaited = " (official weights, to be downloaded)"
 
     private func label(_ system: System) -> String {
+        if let found = preview?.inputs.models.first(where: { $0.id == system.id }) {
+            return " (\(CountText.text(found.videos, "video")) of \(CountText.text(found.samples, "sample")))"
+        }
         guard system.kind == .generated else { return "" }
         if system.isControl == true { return " (control)" }
         if preview?.hasStandInGenerator == true, system.weights == .synthetic { return Self.awaited }

@@ -56,7 +56,7 @@ struct FramePlanner: Sendable {
         if let note = frames.noteOnInputBars { notes.append(note) }
     }
 
-    private static func videos(
+    static func videos(
         of planned: PlannedSystem, at position: Int, samples: [String], _ settings: SuiteProtocol
     )
         -> [Video]

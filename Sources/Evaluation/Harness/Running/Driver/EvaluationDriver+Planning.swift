@@ -24,6 +24,7 @@ package struct PlanPreview: Sendable {
     package var samples: [SampleRecord]
     /// The videos of the plan that the results folder has.
     package var finishedVideos: [RunUnit]
+    package var inputs: UnderstoodInputs
 }
 
 extension EvaluationDriver {
@@ -142,6 +143,8 @@ extension EvaluationDriver {
         warnings += bars.warnings
         draft.resolved.plan.notices += bars.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
+        let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
+        warnings += inputs.warnings
         let shared = try earlier.units(sharedWith: complete)
         try earlier.add(complete)
         let stored = try store?.units(of: complete.request(RunEnvironment())) ?? []
@@ -153,7 +156,7 @@ extension EvaluationDriver {
             samples: complete.members,
             finishedVideos: try stored.filter {
                 try $0.status == .finished && !complete.hasLost($0, in: store)
-            })
+            }, inputs: inputs)
     }
 
     /// Finds what generating would find when it loads the networks, on the CPU.

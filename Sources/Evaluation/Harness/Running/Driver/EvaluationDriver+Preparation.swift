@@ -21,10 +21,8 @@ extension EvaluationDriver {
         var estimates: [PlanEstimate] = []
         for (plan, request) in zip(plans, requests) {
             try takeFeatures(for: plan, of: request, into: store)
-            if plan.plan.reference != nil, !plan.metrics.contains(where: \.descriptor.comparesWithReal),
-                !plan.makesVideos || !request.configuration.reference.isEmpty
-            {
-                observer.note("note: none of these metrics uses the reference videos; add --metrics fvd,fid")
+            if plan.hasUnusedReference(request.configuration) {
+                observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
             }
             if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
             let estimate = try PlanEstimate(

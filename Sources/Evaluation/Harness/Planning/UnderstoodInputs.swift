@@ -1,0 +1,107 @@
+import Benchmarks
+import Files
+import Foundation
+import Media
+import Metrics
+
+/// How a plan has understood the user's files. A dry run shows it, so that a wrong guess is seen before any work.
+package struct UnderstoodInputs: Sendable {
+    /// A model whose videos came finished.
+    package struct Model: Sendable {
+        package var id: String
+        package var videos: Int
+        package var samples: Int
+        /// The fewest and the most videos of one sample.
+        package var seedsPerSample: ClosedRange<Int>
+    }
+
+    package struct Category: Sendable {
+        package var name: String
+        package var samples: Int
+    }
+
+    package private(set) var models: [Model] = []
+    /// Empty if the samples have none.
+    package private(set) var categories: [Category] = []
+    /// The number of units that tests resample: groups of related samples, and the other samples.
+    package private(set) var independentGroups: Int
+    /// The frame sizes of the reference videos, such as `256×256`, the most frequent first.
+    package private(set) var referenceSizes: [String] = []
+    /// What is wrong with the reference videos.
+    private(set) var warnings: [String] = []
+
+    /// Headers that are read for `referenceSizes`. A dataset can have thousands of videos.
+    private static let inspectedReferences = 200
+
+    init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) throws {
+        let plan = resolved.plan
+        for (system, source) in zip(plan.systems, resolved.sources) {
+            guard case .files(let files) = source.producer else { continue }
+            let counts = files.readable(of: plan.selection).grouped(by: \.sample).map(\.count)
+            models.append(
+                Model(
+                    id: system.id, videos: counts.reduce(0, +), samples: counts.count,
+                    seedsPerSample: (counts.min() ?? 0)...(counts.max() ?? 0)))
+        }
+        if resolved.members.contains(where: { $0.category != Manifest.defaultCategory }) {
+            categories = resolved.members.grouped(by: \.category).map {
+                Category(name: $0[0].category, samples: $0.count)
+            }
+        }
+        let groups = SampleGrouping(resolved.members) { plan.declaredGroups?[$0] }.groups
+        independentGroups = resolved.members.count - groups.count + Set(groups.values).count
+
+        var reader = VideoHeader.Reader { nil }
+        if !configuration.reference.isEmpty, case .videos(let videos) = resolved.reference {
+            let sizes = try videos.prefix(Self.inspectedReferences).compactMap {
+                try reader.header(of: $0.path).map(Self.size)
+            }
+            referenceSizes = sizes.grouped(by: \.self).sorted { $0.count > $1.count }.map { $0[0] }
+        }
+        if resolved.hasUnusedReference(configuration) { warnings.append(ResolvedPlan.unusedReferenceNote) }
+        if !configuration.fitting.matchesSize {
+            warnings += try [Self.sizeWarning(resolved, &reader)].compactMap(\.self)
+        }
+    }
+
+    private static func size(_ header: VideoHeader) -> String { "\(header.width)×\(header.height)" }
+
+    /// Paired metrics fail on a reference video of another size, unless it is fitted or either video is cropped.
+    private static func sizeWarning(_ resolved: ResolvedPlan, _ reader: inout VideoHeader.Reader) throws
+        -> String?
+    {
+        guard let clips = resolved.realClips else { return nil }
+        let plan = resolved.plan
+        let samples = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0.sample) })
+        let videos = resolved.sources.enumerated().flatMap {
+            FramePlanner.videos(of: $1, at: $0, samples: plan.selection, plan.suite.settings)
+        }
+        var misfits: [String] = []
+        for video in videos {
+            let selection = plan.frames?.selection(of: video.address) ?? FrameSelection()
+            guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
+                let path = clips.file(at: video.place), let sample = samples[video.address.sample],
+                !clips.isPreparedBySuite(sample, in: path),
+                let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
+                let theirs = try reader.header(of: path), size(own) != size(theirs)
+            else { continue }
+            misfits.append("\(path) is \(size(theirs)), and its video \(size(own))")
+        }
+        guard let example = misfits.first else { return nil }
+        let metrics = plan.metrics.filter { $0.neededInputs.contains(.realClip) }.map(\.id)
+        return
+            "\(metrics.joined(separator: ", ")) will fail for \(misfits.count) of \(CountText.text(videos.count, "video")): "
+            + "the reference video has another size (\(example)); add --match-size"
+    }
+}
+
+extension ResolvedPlan {
+    static let unusedReferenceNote = "none of these metrics uses the reference videos; add --metrics fvd,fid"
+
+    /// A test set's own reference videos do not count if its videos are generated: nobody has asked for them.
+    func hasUnusedReference(_ configuration: RunConfiguration) -> Bool {
+        plan.reference != nil
+            && !plan.metrics.flatMap(\.neededInputs).contains { $0 == .referenceSet || $0 == .realClip }
+            && (!makesVideos || !configuration.reference.isEmpty)
+    }
+}
