@@ -47,8 +47,9 @@ struct SampleAssignment {
         self.models = models
         let readings = Self.readings(of: models, references: references)
         videos = zip(models, readings).map(Self.videos)
-        notes += [SeedNote(models, readings)?.text].compactMap(\.self)
         for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
+        // Rows of prompts are better evidence than names, and their note replaces that about a guess.
+        if notes.isEmpty, let note = SeedNote(models, readings) { notes.append(note.text) }
         if models.count == 1 || shareStatedSamples {
             placeByEqualNames()
         } else {
@@ -154,11 +155,11 @@ extension SampleAssignment {
                 if !areStemsShared { videos[model][index].name.prompt = nil }
             }
         }
-        guard !notes.contains(where: { $0.hasPrefix(Self.rowNote) }) else { return }
-        notes.append("\(Self.rowNote), such as \(found[example[0]].id) and \(found[example[1]].id)")
+        guard notes.isEmpty else { return }
+        notes.append(
+            "videos that match the same row of the prompts count as seeds of one sample, such as "
+                + "\(found[example[0]].id) and \(found[example[1]].id)")
     }
-
-    private static let rowNote = "videos that match the same row of the prompts count as seeds of one sample"
 }
 
 // MARK: - The samples of all models
