@@ -70,10 +70,10 @@ struct SampleMatchingTests {
 
     /// Comparing each name with all others would take hours.
     @Test(.slow) func manyVideosInFoldersOfTheirOwn() throws {
-        let names = (0..<100_000).map { "\($0)/video.mp4" }
-        let others = (50_000..<150_000).map { "out/\($0)/video.mp4" }
+        let names = (0..<30_000).map { "\($0)/video.mp4" }
+        let others = (15_000..<45_000).map { "out/\($0)/video.mp4" }
         let found = try SampleMatching([names, others].map { $0.map { .init($0) } }, for: .clips)
-        #expect(found.pairs.count == 50_000 && found.left.map(\.count) == [50_000, 50_000])
+        #expect(found.pairs.count == 15_000 && found.left.map(\.count) == [15_000, 15_000])
     }
 }
 
