@@ -46,6 +46,16 @@ struct BlackBarTests {
         60 + ((x + frame) / 4 * 37 + y / 4 * 53) % 130
     }
 
+    @Test func aDarkSkyInWhichSomethingHappensIsNoBar() {
+        let flickering = picture { frame, x, y in y < 24 ? frame % 2 * 12 : Self.texture(frame, x, y) }
+        let withPlane = picture { frame, x, y in
+            let isPlane = (8..<11).contains(y) && (3 * frame..<3 * frame + 3).contains(x)
+            return y >= 24 ? Self.texture(frame, x, y) : isPlane ? 255 : 0
+        }
+        #expect(flickering == nil)
+        #expect(withPlane == nil)
+    }
+
     @Test(arguments: ["64x40+0+12", "40x64+12+0", "32x32+16+16", "64x48+0+0", "64x60+0+2"], [0, 128, 255])
     func paddingOfAnyShapeAndGreyIsFound(area: String, level: Int) throws {
         let window = try #require(FrameCrop(area)?.window(width: 64, height: 64))

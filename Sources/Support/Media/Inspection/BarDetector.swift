@@ -72,12 +72,22 @@ package struct BarDetector {
             bars.allSatisfy { $0.lines > 0 } && abs(bars[0].lines - bars[1].lines) <= max(2, side / 50)
         if !areEqual {
             // A table or a horizon can look like a single bar, so that needs more evidence.
-            bars = bars.map { $0.edge == .complete && 16 * $0.lines >= side ? $0 : Margin() }
+            bars = zip(bars, [starts, ends]).map { bar, frames in
+                let isClear = bar.edge == .complete && 16 * bar.lines >= side
+                return isClear && nothingHappens(in: bar, frames) ? bar : Margin()
+            }
         }
         let lines = bars[0].lines + bars[1].lines
         // Thinner borders are common in real footage.
         guard 32 * lines >= side, lines < side else { return 0..<side }
         return bars[0].lines..<side - bars[1].lines
+    }
+
+    /// Padding is the same in every frame, whereas a night sky may flicker, or something may fly through it.
+    private static func nothingHappens(in bar: Margin, _ frames: [Margin]) -> Bool {
+        let levels = frames.map(\.level)
+        let keepsColour = (levels.max() ?? 0) - (levels.min() ?? 0) <= 3
+        return keepsColour && frames.allSatisfy { $0.emptyLines >= bar.lines - Margin.spill }
     }
 
     /// The bar at one border, from its margin in each frame; no lines if there is none.
@@ -144,21 +154,27 @@ private struct Margin {
 
     var lines = 0
     var edge = Edge.gradual
+    /// The brightness of the outermost line.
+    var level = 0
+    /// The lines before the first pixel of another colour.
+    var emptyLines = 0
 }
 
 extension Margin {
     /// How many lines of a bar compression spills the picture into.
-    private static let spill = 3
+    fileprivate static let spill = 3
 
     fileprivate init(_ border: BorderLines) {
         self.init()
         guard border.count > 2, border.hasColourOfBar else { return }
+        level = border.level
         // The mean distance of each line from the border's colour, up to a little behind the plain ones.
         var means: [Double] = []
         var plainLines: Int?
         while means.count < min(border.count - 1, (plainLines ?? border.count) + Self.spill + 1) {
             let distances = border.distances(inLine: means.count)
             let outliers = distances.count { $0 > Int(FrameSummary.black) }
+            if outliers == 0, emptyLines == means.count { emptyLines += 1 }
             if plainLines == nil, 10 * outliers > distances.count { plainLines = means.count }
             guard plainLines != 0 else { return }
             means.append(Double(distances.reduce(0, +)) / Double(distances.count))
@@ -225,6 +241,7 @@ private struct BorderLines {
     }
 
     var points: Int { offsets.count }
+    var level: Int { colour.max() }
 
     /// Plain borders of other colours are more often a sky or a wall.
     var hasColourOfBar: Bool { colour.max() <= Int(FrameSummary.black) || colour.max() - colour.min() <= 12 }
