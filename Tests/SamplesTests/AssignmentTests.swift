@@ -71,7 +71,8 @@ struct SeedAssignmentTests {
 
     @Test(arguments: [
         names("W_sample#"), names("N-0000#"), names("W__#", "1 42 77 123 999"), names("a W moves-#"),
-        names("W_seed#"), names("W-#"), names("W_rep#", "1 2 3 4 5"), names("W_#", "42 43 44 45 46"),
+        names("W_seed#"), names("W-#"), names("W_rep#", "1 2 3 4 5"),
+        names("2025-03-01-12:0#:07_seed4#_a W runs"), names("W_#", "42 43 44 45 46"),
     ])
     func seedsAreNotSamples(_ names: [String]) throws {
         try layout.writeModels(names)
@@ -86,7 +87,8 @@ struct SeedAssignmentTests {
 
     @Test(arguments: [
         names("W_#", "1 2 3 4 5"), names("W_0000#_"), names("W_v#"), names("W (#)"), names("W_#_512x512"),
-        names("#_W"), names("N-#_regular"), names("seed1/W_sample#"),
+        names("#_W"), names("N-#_regular"), names("seed1/W_sample#"), names("run#/W"),
+        names("#/W", "1 42 77 123 999"),
     ])
     func possibleSeedsAreGroups(_ names: [String]) throws {
         try layout.writeModels(names)
@@ -123,6 +125,28 @@ struct SeedAssignmentTests {
         let set = try layout.read(["@out/A", "@out/B"])
         #expect(set.independentUnits == names.count)
         #expect(set.counts.notes.isEmpty)
+    }
+
+    @Test func aSeedMayFollowAFieldWithoutASeparator() throws {
+        try layout.write(["ours", "base"].flatMap { names("flat/W_\($0)#.mp4", "0 1 12") })
+        let set = try layout.read(["@flat/{sample}_{model}{seed}.mp4"])
+        #expect(set.systems.map(\.name) == ["base", "ours"])
+        #expect(set.samples.count == 8 && set.videoCounts == [24, 24])
+    }
+
+    @Test func aRepeatedPromptMakesAGroup() throws {
+        try layout.writeModels((0..<24).map { "\($0)" })
+        try layout.write(["list.txt"], (0..<24).map { "a \(animals[$0 / 3]) runs\n" }.joined())
+        let set = try layout.read(["@out/A", "@out/B"], prompts: "@list.txt")
+        #expect(set.samples.count == 24 && set.independentUnits == 8)
+    }
+
+    @Test func timesOfDayAreNoSeeds() throws {
+        try layout.write(names("out/A/i2v_a_W_runs_far_20250301_10#512.mp4"))
+        try layout.write(names("out/B/i2v_a_W_runs_far_20250302_13#512.mp4"))
+        try layout.write(["list.txt"], animals.map { "a \($0) runs far\n" }.joined())
+        let set = try layout.read(["@out/A", "@out/B"], prompts: "@list.txt")
+        #expect(set.samples.count == 8 && set.videoCounts == [40, 40])
     }
 
     @Test func inputsOfTheirOwnOrAPatternMakeNumbersSamples() throws {
@@ -226,6 +250,14 @@ struct ModelAssignmentTests {
 
         try layout.write(["out/ground_truth/a.mp4", "out/ours/a.mp4"])
         #expect(try models(["@out/ground_truth", "@out/ours"]) == ["ours"])
+        try layout.write(["out/target/a.mp4"])
+        #expect(try models(["@out/ours", "@out/target"], references: ["@out/target"]) == ["ours"])
+
+        try layout.write(["flat/a.mp4", "flat/a_ours.mp4", "flat/a_gt.mp4"])
+        let flat = try layout.read(
+            ["base=@flat/{sample}.mp4", "ours=@flat/{sample}_ours.mp4"], references: ["@flat/{sample}_gt.mp4"]
+        )
+        #expect(flat.videoCounts == [1, 1])
     }
 
     @Test(arguments: [("out/sample.npy", 16), ("out/sample/overview.npy", 64)])

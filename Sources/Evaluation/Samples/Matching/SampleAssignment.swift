@@ -50,6 +50,7 @@ struct SampleAssignment {
         for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
         // Rows of prompts are better evidence than names, and their note replaces that about a guess.
         if notes.isEmpty, let note = SeedNote(models, readings) { notes.append(note.text) }
+        for model in models.indices { groupEqualPrompts(of: model, references: references) }
         if models.count == 1 || shareStatedSamples {
             placeByEqualNames()
         } else {
@@ -80,6 +81,10 @@ extension SampleAssignment {
         let families = videos.indices.filter { keys[$0] != nil }.twins { keys[$0] }.map {
             $0.map { videos[$0] }
         }
+        return areDistinct(families, references: references)
+    }
+
+    private static func areDistinct(_ families: [[Sample]], references: [String]) -> Bool {
         if families.contains(where: haveDifferentInputs) { return true }
 
         // Reference videos that cannot be read are reported when the plan reads them.
@@ -116,8 +121,25 @@ extension SampleAssignment {
             } else if let seeded = reading.seeded[index], let seed = seeded.seed {
                 video.assign(sample: seeded.sample, seed: seed)
                 if !seeded.isGuessed { video.name = name }
+                if seeded.hadTimeStamp { video.sampleID = seeded.sample }
             }
             return video
+        }
+    }
+
+    /// A list may repeat each prompt for its seeds. One or two prompts for all videos say nothing about seeds.
+    private mutating func groupEqualPrompts(of model: Int, references: [String]) {
+        let found = models[model].videos
+        let own = videos[model]
+        let prompted = found.indices.filter {
+            own[$0].group == nil && !own[$0].isStated && found[$0].prompt != nil
+        }
+        let families = prompted.twins { found[$0].prompt }.filter { Set($0.map { own[$0].sample }).count > 1 }
+        guard families.count >= SeedReading.fewestGroups,
+            !Self.areDistinct(families.map { $0.map { found[$0] } }, references: references)
+        else { return }
+        for index in families.joined() {
+            videos[model][index].group = found[index].prompt.map(PresumedGroup.label)
         }
     }
 
@@ -134,7 +156,10 @@ extension SampleAssignment {
         guard let example = divided.first else { return }
 
         let names = files.map { SeededName($0.stem) }
-        let seeds = names.map { $0.seed.flatMap(SeededName.number) }
+        let seeds = zip(names, files).map { name, file in
+            let mayBeTime = !name.isCertain && TimeStamp.removed(from: file.leaf) != file.leaf
+            return mayBeTime ? nil : name.seed.flatMap(SeededName.number)
+        }
         func haveOwnSeeds(_ row: [Int]) -> Bool { Set(row.compactMap { seeds[$0] }).count == row.count }
         let areStemsShared = divided.allSatisfy {
             haveOwnSeeds($0) && Set($0.map { names[$0].stem }).count == 1
@@ -281,7 +306,7 @@ package enum PresumedGroup {
     ///
     /// - Parameter labels: one for each sample in a group.
     package static func areLikelySeeds(_ labels: [String]) -> Bool {
-        labels.allSatisfy { isLabel($0) && $0.contains("{seed}") }
+        labels.allSatisfy(isLabel)
             && labels.count <= mostLikelySeeds * Set(labels).count
     }
 
@@ -328,11 +353,14 @@ private struct SeedNote {
     private static func pattern(of model: SystemFolder, _ guess: SeedReading.Guess) -> String {
         let video = model.videos[guess.example]
         if let pattern = model.pattern, pattern.contains("{sample}") {
+            if let folder = guess.folderForm { return pattern.replacing("{category}", with: folder) }
             return pattern.replacing("{sample}", with: guess.form)
         }
         let path = video.video ?? video.id
         var folders = path.split(separator: "/", omittingEmptySubsequences: false).dropLast().map(String.init)
-        if video.id.contains("/"), let index = folders.lastIndex(of: video.category) {
+        if let folder = guess.folderForm, !folders.isEmpty {
+            folders[folders.count - 1] = folder
+        } else if video.id.contains("/"), let index = folders.lastIndex(of: video.category) {
             folders[index] = "{category}"
         }
         let ending = FileKind(path: path).isMedia ? path.dropFirst(path.withoutEnding.count) : ""
@@ -346,7 +374,9 @@ private struct SeedNote {
             guess.areSeeds
             ? "guessed that names such as \(example) end in a seed"
             : "names such as \(example) may contain a seed, so they count as related samples"
-        return "\(reading); to state the seeds, use the pattern \(arguments); for independent samples, write "
-            + "\(independent) in it"
+        let advice = "\(reading); to state the seeds, use the pattern \(arguments)"
+        // A pattern has only one category.
+        guard guess.folderForm == nil, !arguments.contains("{category}") else { return advice }
+        return "\(advice); for independent samples, write \(independent) in it"
     }
 }

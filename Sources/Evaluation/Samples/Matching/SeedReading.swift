@@ -11,6 +11,17 @@ struct SeedReading {
         var seed: Int?
         /// false if the name states the seed.
         var isGuessed: Bool
+        /// Whether `sample` lacks a time stamp that the name has.
+        var hadTimeStamp = false
+
+        /// The same without the time at which the video was written.
+        var untimed: Seeded {
+            var plain = self
+            plain.sample = TimeStamp.removed(from: sample)
+            plain.hadTimeStamp = plain.sample != sample
+            plain.isGuessed = isGuessed || plain.hadTimeStamp
+            return plain
+        }
 
         init(_ name: SeededName, in folders: [String]) {
             sample = (folders + [name.stem]).joined(separator: "/")
@@ -27,6 +38,8 @@ struct SeedReading {
         var example: Int
         /// false if the videos only form groups.
         var areSeeds: Bool
+        /// For a number in the name of the videos' folder, such as `run{seed}`.
+        var folderForm: String?
     }
 
     /// By name; nil for one without a seed.
@@ -40,7 +53,7 @@ struct SeedReading {
     /// Few people generate more seeds than this, unless they have even more samples.
     private static let usualSeeds = 10
     /// Two groups are more likely two classes of clips than two prompts.
-    private static let fewestGroups = 3
+    static let fewestGroups = 3
 
     /// - Parameter mayGuess: false to read only the seeds that names state.
     init(_ paths: [String], mayGuess: Bool = true) {
@@ -49,14 +62,17 @@ struct SeedReading {
         seeded = zip(names, files).map { $0.isCertain ? Seeded($0, in: $1.folders) : nil }
         groups = paths.map { _ in nil }
         guard mayGuess else { return }
+        removeTimeStamps()
         readFinalNumbers()
         if guess == nil { readGroups() }
+        if guess == nil { readNumberedFolders() }
         if guess == nil { readRepetitionsOfSeeds() }
     }
 
     /// Reads `cat_0` as a seed if `cat` has seeds in another model, even if this model has too few videos to tell.
     mutating func adoptSeeds(of samples: Set<String>) {
         guard !samples.isEmpty else { return }
+        seeded = seeded.map { $0.map { samples.contains($0.untimed.sample) ? $0.untimed : $0 } }
         for index in names.indices where seeded[index] == nil && names[index].seed != nil {
             let candidate = Seeded(names[index], in: files[index].folders)
             guard samples.contains(candidate.sample) else { continue }
@@ -73,6 +89,16 @@ struct SeedReading {
 // MARK: - Seeds
 
 extension SeedReading {
+    /// In `2025-03-01-12:00:07_seed42_a cat`, each seed of a sample has another time.
+    private mutating func removeTimeStamps() {
+        let stated = seeded.compactMap(\.self)
+        let untimed = stated.map(\.untimed)
+        let joinsVideos = Set(untimed.map(\.sample)).count < Set(stated.map(\.sample)).count
+        let keepsThemApart = Set(untimed.map { "\($0.sample) \($0.seed ?? 0)" }).count == untimed.count
+        let leavesNames = untimed.allSatisfy { $0.sample.fileName.contains(where: \.isLetter) }
+        if joinsVideos, keepsThemApart, leavesNames { seeded = seeded.map { $0?.untimed } }
+    }
+
     /// Takes the numbers at the end of names for seeds if several samples have the same few, and their form is one of seeds.
     private mutating func readFinalNumbers() {
         let counted = names.indices.filter { !names[$0].isCertain && names[$0].seed != nil }
@@ -192,6 +218,28 @@ extension SeedReading {
         return "{sample}\(separator){seed}\(after)"
     }
 
+    /// In `run0/cat` and `run1/cat`, or `42/cat` and `123/cat`, folders that differ only in a number have the same names.
+    private mutating func readNumberedFolders() {
+        func folderForm(_ index: Int) -> String? {
+            guard seeded[index] == nil, let folder = files[index].folders.last else { return nil }
+            let digits = folder.reversed().prefix(while: \.isNumber).count
+            return digits == 0 ? nil : folder.dropLast(digits) + "{seed}"
+        }
+        func label(_ index: Int) -> String? {
+            folderForm(index).map {
+                (files[index].folders.dropLast() + [$0, files[index].stem]).joined(separator: "/")
+            }
+        }
+        let families = names.indices.filter { label($0) != nil }.twins(by: label)
+        // `0/clip_1` and `1/clip_1` are more likely the clips of numbered classes.
+        let words = Set(families.map { files[$0[0]].stem.filter(\.isLetter) })
+        guard words.count >= Self.fewestGroups, 2 * families.joined().count > names.count else { return }
+
+        for index in families.joined() { groups[index] = label(index) }
+        let example = families[0][0]
+        guess = Guess(form: "{sample}", example: example, areSeeds: false, folderForm: folderForm(example))
+    }
+
     /// In `seed1/cat_sample0`, a second number counts the videos of one prompt.
     private mutating func readRepetitionsOfSeeds() {
         let stems = names.map { $0.isCertain ? SeededName($0.stem) : nil }
@@ -221,5 +269,23 @@ struct Numbering<Key: Hashable> {
         let next = numbers.count
         numbers[key] = next
         return next
+    }
+}
+
+/// A date with a time of day in a file's name, such as `20250301_100512` or `2025-03-01-12:00:07`.
+enum TimeStamp {
+    private static var syntax: Regex<Substring> {
+        #/[-_ ]?20[0-9]{2}-?[01][0-9]-?[0-3][0-9][-_T ][0-2][0-9][-_:.]?[0-5][0-9](?:[-_:.]?[0-5][0-9])?[-_ ]?/#
+    }
+
+    static func removed(from name: String) -> String {
+        // Most names have none, and a regular expression is slow.
+        guard name.utf8.count(where: { $0 &- UInt8(ascii: "0") < 10 }) >= 12,
+            let match = name.firstMatch(of: syntax)
+        else { return name }
+        let before = name[..<match.range.lowerBound]
+        let after = name[match.range.upperBound...]
+        let needsSeparator = !before.isEmpty && !before.hasSuffix("/") && !after.isEmpty
+        return String(before) + (needsSeparator ? "_" : "") + String(after)
     }
 }

@@ -24,6 +24,10 @@ package struct FieldPattern: Sendable {
         case literal([UInt8])
         case field(String)
         case wildcard(coversSlashes: Bool)
+
+        var isLiteral: Bool {
+            if case .literal = self { true } else { false }
+        }
     }
 
     let text: String
@@ -103,12 +107,12 @@ package struct FieldPattern: Sendable {
         }
     }
 
-    /// - Throws: `SuiteError.definition` if nothing separates two fields.
+    /// - Throws: `SuiteError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last digits.
     func requireSeparators() throws {
-        let isOpen = tokens.map { token in
-            if case .literal = token { false } else { true }
+        let isAmbiguous = zip(tokens, tokens.dropFirst()).contains { first, second in
+            !first.isLiteral && !second.isLiteral && second != .field(Self.seed)
         }
-        guard zip(isOpen, isOpen.dropFirst()).contains(where: { $0 && $1 }) else { return }
+        guard isAmbiguous else { return }
         throw SuiteError.definition(
             file: text,
             reason: "two fields or wildcards follow each other; write the text that separates them")
@@ -139,7 +143,7 @@ package struct FieldPattern: Sendable {
         }
 
         let longest = longestText(for: token, in: path)
-        for end in longest.startIndex...longest.endIndex where mayFollow(following.first, at: path[end...]) {
+        for end in longest.startIndex...longest.endIndex where mayFollow(following.first, in: path, at: end) {
             let value = String(decoding: path[..<end], as: UTF8.self)
             var extended = reading
             if case .field(let name) = token {
@@ -155,13 +159,18 @@ package struct FieldPattern: Sendable {
     private func longestText(for token: Token, in path: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         switch token {
         case .wildcard(coversSlashes: true): path
-        case .field(Self.seed): path.prefix { UInt8(ascii: "0")...UInt8(ascii: "9") ~= $0 }
+        case .field(Self.seed): path.prefix(while: Self.isDigit)
         default: path.prefix { $0 != Self.slash }
         }
     }
 
-    private func mayFollow(_ token: Token?, at rest: ArraySlice<UInt8>) -> Bool {
-        guard case .literal(let bytes)? = token else { return rest.isEmpty }
-        return rest.first == bytes.first
+    private func mayFollow(_ token: Token?, in path: ArraySlice<UInt8>, at position: Int) -> Bool {
+        switch token {
+        case .literal(let bytes)?: path[position...].first == bytes.first
+        case .field(Self.seed)?: path[..<position].last.map(Self.isDigit) != true
+        default: position == path.endIndex
+        }
     }
+
+    private static func isDigit(_ byte: UInt8) -> Bool { UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte }
 }

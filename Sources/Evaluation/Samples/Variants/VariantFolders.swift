@@ -122,6 +122,12 @@ extension VariantFolders {
     {
         var all = try arguments.compactMap { FieldPattern($0.path) }.map(PatternMatches.init)
         let lengths = all.map(\.pattern.fixedLength)
+        // `out/{sample}.mp4` also fits the files of `--reference 'out/{sample}_gt.mp4'`.
+        let references = paths(ofReferences: options.references)
+        for index in all.indices where Set(modelFields).isDisjoint(with: all[index].pattern.fields) {
+            if !all[index].claims.allSatisfy(references.contains) { all[index].cede(references) }
+        }
+
         var owners: [String: Int] = [:]
         for index in all.indices.sorted(by: { lengths[$0] > lengths[$1] }) {
             let claims = all[index].claims
@@ -143,6 +149,7 @@ extension VariantFolders {
             let root = all[index].fullRoot
             let own = Set(all[index].claims)
             try all[index].read(options: options) { file in
+                if references.contains(file), !own.contains(file) { return true }
                 guard arguments.count > 1 else { return false }
                 let below = sequence(first: file) { $0.parentFolder }.prefix { $0.count >= root.count }
                 return earlierRoots.contains(where: file.hasPrefix)
@@ -220,10 +227,15 @@ extension VariantFolders {
         return words.filter { !["video", "videos", "clip", "clips"].contains($0) }.joined()
     }
 
+    private static func paths(ofReferences words: [String]) -> Set<String> {
+        let paths = words.flatMap { (try? PathPattern.paths(FieldPattern($0)?.glob ?? $0)) ?? [] }
+        return Set(paths.map(\.standardizedPath))
+    }
+
     /// Ground truth beside the models' videos would win their comparison. It is known by its name, or from `--reference`.
     private mutating func leaveOutGroundTruth(references: [String]) {
-        let paths = references.flatMap { (try? PathPattern.paths(FieldPattern($0)?.glob ?? $0)) ?? [] }
-        let given = Set(paths.map(\.standardizedPath))
+        let given = Self.paths(ofReferences: references)
+        let hasOthers = variants.count > 2
         func isGiven(_ variant: Variant) -> Bool {
             !given.isEmpty
                 && variant.parts.allSatisfy {
@@ -233,8 +245,13 @@ extension VariantFolders {
         }
         func isReal(_ variant: Variant) -> Bool {
             guard let name = variant.foundName.map(Self.letters) else { return false }
-            return Self.groundTruthNames.contains(name)
-                || FieldPattern(variant.source) != nil && (Self.realNames.contains(name) || isGiven(variant))
+            if Self.groundTruthNames.contains(name) { return true }
+            if FieldPattern(variant.source) != nil {
+                return Self.realNames.contains(name) || isGiven(variant)
+            }
+            // `score A B --reference B` asks how far one model is from the other.
+            return isGiven(variant)
+                && (hasOthers || name == "target" || Self.realNames.contains(name))
         }
         let real = variants.filter(isReal)
         guard real.count < variants.count else { return }
@@ -250,12 +267,18 @@ extension VariantFolders {
                 if part.video == nil { counts.seen += 1 } else { counts.samples -= 1 }
                 counts.leaveOut(part.video == nil ? part.path + "/" : part.path.fileName, .real)
             }
-            guard !isGiven(variant), let name = variant.foundName else { continue }
+            guard let name = variant.foundName else { continue }
             let values = Dictionary(uniqueKeysWithValues: Self.modelFields.map { ($0, name) })
             let path = FieldPattern(variant.source)?.filled(with: values) ?? variant.source
-            counts.note(
-                "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "
-                    + "--reference '\(path)'; to score it, add '\(name)=\(path)'")
+            if !isGiven(variant) {
+                counts.note(
+                    "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "
+                        + "--reference '\(path)'; to score it, add '\(name)=\(path)'")
+            } else if FieldPattern(variant.source) == nil {
+                counts.note(
+                    "“\(name)” is the reference and is not scored as a model; to score it, write '\(name)=\(path)'"
+                )
+            }
         }
     }
 }
