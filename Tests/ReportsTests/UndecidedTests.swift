@@ -107,6 +107,18 @@ import Testing
         #expect((0.65...0.97).contains(Double(shown) / Double(pilots)), "\(shown) of \(pilots)")
     }
 
+    @Test func aDifferenceInThePrintedIntervalIsNotRuledOut() throws {
+        let content = PlantedScores.content(samples: 10) { system, _, sample in
+            system.id == "new" && sample == 0 ? -3 : 0
+        }
+        let report = try PlantedScores.report(content)
+        let bound = try #require(FirstPage(report).claims.compactMap(\.bound).first)
+        let printed = try #require(
+            report.comparisons.assessment(of: "new", against: "old", in: Self.metrics[0]))
+        let interval = try #require(printed.interval)
+        #expect(bound >= abs(interval.lower))
+    }
+
     @Test func thePageAndTheDetailsGiveTheLimitsAndTheEstimate() throws {
         let report = try PlantedScores.report(content(samples: 16, difference: 0, seed: 1))
         let finding = try #require(FirstPage(report).findings.first { $0.kind == .undecided })

@@ -13,9 +13,10 @@ struct OpenQuestion {
 
     /// - Parameters:
     ///   - tests: nil for a comparison that was not made.
+    ///   - printed: the intervals of the same comparisons in the details. They are not corrected, but follow a long tail further.
     ///   - isOfMeans: false for a distribution metric, whose value and margin change with the number of samples.
     /// - Returns: nil if none is undecided.
-    init?(_ tests: [Assessment?], in metric: MetricInfo, isOfMeans: Bool) {
+    init?(_ tests: [Assessment?], printed: [Interval], in metric: MetricInfo, isOfMeans: Bool) {
         let tested = tests.compactMap(\.self).filter(\.isTested)
         let undecided = tested.filter { $0.verdict == .notEnoughData }
         guard !undecided.isEmpty else { return nil }
@@ -24,7 +25,7 @@ struct OpenQuestion {
 
         let intervals = tested.compactMap(\.correctedInterval)
         if intervals.count == tests.count {
-            bound = intervals.map { max(-$0.lower, $0.upper) }.max()
+            bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
         let estimates = undecided.compactMap(\.samplesForAnyVerdict)
         if isOfMeans, estimates.count == undecided.count { samplesNeeded = estimates.max() }

@@ -127,7 +127,11 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     static func values(of differences: [BasisDifference]) -> String? {
         guard let first = differences.first else { return nil }
         let units: [Kind: String] = [.rate: " fps", .length: " frames", .size: ""]
-        guard let unit = units[first.kind] else { return first.valuesText }
+        guard let unit = units[first.kind] else {
+            // Often only a few videos have bars.
+            guard first.kind == .bars, let videos = first.videos else { return first.valuesText }
+            return first.valuesText.map { "\($0), in \(CountText.text(videos, "video"))" }
+        }
         // A set of videos has a list of values.
         let lists = differences.flatMap { [$0.baselineValue, $0.value] }
         let values = lists.flatMap { $0.split(separator: ", ") }.map(String.init).uniqued()

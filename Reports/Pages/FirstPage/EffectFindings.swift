@@ -243,7 +243,7 @@ extension EffectFindings {
         let close = standing.rivals.filter { !beaten.contains($0) }.map { suite.name(of: $0, along: factor) }
         if !close.isEmpty {
             result.remark =
-                "The lead of \(winner) over \(Phrase.list(close, atMost: 1, of: suite.context.rowNoun)) is small or may be chance."
+                "Any lead of \(winner) over \(Phrase.list(close, atMost: 1, of: suite.context.rowNoun)) is small or may be chance."
         }
         return result
     }

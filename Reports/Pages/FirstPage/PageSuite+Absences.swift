@@ -85,8 +85,14 @@ extension PageSuite {
         let omitted: [Assessment?] = factors.allSatisfy(canPairAllLevels) ? [] : [nil]
         let ofMeans = context.videoMetrics
         return metrics.compactMap { metric in
-            OpenQuestion(
-                compared.map { test($0, metric) } + omitted, in: metric, isOfMeans: ofMeans.contains(metric))
+            let printed = compared.filter(\.isPair).compactMap { pair in
+                context.report.comparisons.assessment(
+                    of: pair.variants[0], against: pair.baselines[0], in: metric.id)
+            }
+            return OpenQuestion(
+                compared.map { test($0, metric) } + omitted, printed: printed.compactMap(\.interval),
+                in: metric,
+                isOfMeans: ofMeans.contains(metric))
         }
     }
 

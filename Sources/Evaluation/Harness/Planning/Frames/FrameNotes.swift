@@ -246,7 +246,7 @@ extension FrameNotes {
             let remedy = plan.suite.id == "videos" ? "; skip such files with --exclude PATTERN" : ""
             return
                 "\(Self.subject(found.map(\.video))): all or most frames are \(colour), as after a failed generation. "
-                + "Such videos are counted, and get the best flickering and consistency scores\(remedy)"
+                + "Such videos are counted, and can get the best flickering and consistency scores\(remedy)"
         }
         notes += removedBars + scoredBars
         let panels = having(\.panel)

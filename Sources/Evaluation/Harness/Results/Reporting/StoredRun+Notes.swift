@@ -26,11 +26,14 @@ extension StoredRun {
     }
 
     private var unevenSeeds: [String] {
-        let few = units.samplesWithFewerSeeds
+        // Samples may have seeds of their own, and still equally many.
+        let seeds = units.filter { !$0.isAbsent }.grouped(by: \.sample).map { Set($0.map(\.seed)).count }
+        let most = seeds.max() ?? 0
+        let few = units.samplesWithFewerSeeds.filter { $0.value.count < most }
         guard let example = few.min(by: { $0.key < $1.key }) else { return [] }
         return [
             "\(few.count) of \(samples.count) samples have fewer videos than others, such as “\(example.key)” with "
-                + "\(example.value.count) of \(Set(units.map(\.seed)).count) seeds; every video has the same weight in the means"
+                + "\(example.value.count) of \(most) seeds; every video has the same weight in the means"
         ]
     }
 
