@@ -141,6 +141,16 @@ struct SeedAssignmentTests {
         #expect(set.samples.count == 24 && set.independentUnits == 8)
     }
 
+    @Test func thePromptOfASamplesFolderHoldsForAllModels() throws {
+        for word in animals {
+            try layout.write(["page/\(word)/ours.mp4", "page/\(word)/other.mp4"])
+            try layout.write(["page/\(word)/prompt.txt"], "a \(word) runs\n")
+        }
+        let set = try layout.read(["@page/{sample}/{model}.mp4"])
+        #expect(set.samples.map(\.prompt) == animals.map { "a \($0) runs" })
+        #expect(set.independentUnits == 8)
+    }
+
     @Test func timesOfDayAreNoSeeds() throws {
         try layout.write(names("out/A/i2v_a_W_runs_far_20250301_10#512.mp4"))
         try layout.write(names("out/B/i2v_a_W_runs_far_20250302_13#512.mp4"))

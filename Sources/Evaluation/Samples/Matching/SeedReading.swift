@@ -101,7 +101,9 @@ extension SeedReading {
 
     /// Takes the numbers at the end of names for seeds if several samples have the same few, and their form is one of seeds.
     private mutating func readFinalNumbers() {
-        let counted = names.indices.filter { !names[$0].isCertain && names[$0].seed != nil }
+        let counted = names.indices.filter {
+            !names[$0].isCertain && names[$0].seed != nil && !TimeStamp.ends(files[$0].stem)
+        }
         let videos = Set(counted.map { names[$0] })
         let stems = Set(videos.map(\.stem))
         let numbers = Set(videos.compactMap(\.seed))
@@ -269,23 +271,5 @@ struct Numbering<Key: Hashable> {
         let next = numbers.count
         numbers[key] = next
         return next
-    }
-}
-
-/// A date with a time of day in a file's name, such as `20250301_100512` or `2025-03-01-12:00:07`.
-enum TimeStamp {
-    private static var syntax: Regex<Substring> {
-        #/[-_ ]?20[0-9]{2}-?[01][0-9]-?[0-3][0-9][-_T ][0-2][0-9][-_:.]?[0-5][0-9](?:[-_:.]?[0-5][0-9])?[-_ ]?/#
-    }
-
-    static func removed(from name: String) -> String {
-        // Most names have none, and a regular expression is slow.
-        guard name.utf8.count(where: { $0 &- UInt8(ascii: "0") < 10 }) >= 12,
-            let match = name.firstMatch(of: syntax)
-        else { return name }
-        let before = name[..<match.range.lowerBound]
-        let after = name[match.range.upperBound...]
-        let needsSeparator = !before.isEmpty && !before.hasSuffix("/") && !after.isEmpty
-        return String(before) + (needsSeparator ? "_" : "") + String(after)
     }
 }
