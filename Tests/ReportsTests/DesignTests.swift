@@ -26,6 +26,16 @@ struct DesignTests {
         }
     }
 
+    @Test func aSettingOfOneModelIsNotFixedForAll() {
+        let systems = ["frames", "num_frames"].enumerated().map { index, name in
+            var system = System(id: "model\(index)")
+            system.settings = [VariantSetting("width", "64"), VariantSetting(name, "\(16 + index)")]
+            return system
+        }
+        let fixed = SettingsSummary(systems, Design(systems)).fixed
+        #expect(fixed == ["width 64", "frames 16 (model0)", "num_frames 17 (model1)"])
+    }
+
     private func guidance(of system: System) -> Double { Double(system.settings?[0].value ?? "") ?? 0 }
 
     /// Scores that peak at a guidance of 4, with a little noise.

@@ -52,12 +52,15 @@ package struct SettingsSummary {
         }
     }
 
-    /// `steps 50` for each setting with one value.
+    /// `steps 50` for each setting with one value, or `steps 50 (Wan)` if other models lack it.
     package var fixed: [String] { fixed { _ in true } }
 
     func fixed(where isIncluded: (Row) -> Bool) -> [String] {
-        rows.filter { !$0.isFactor && $0.values.count == 1 && isIncluded($0) }.map {
-            "\($0.name) \($0.values[0].text)"
+        let models = Set(rows.flatMap(\.values).flatMap(\.models))
+        return rows.filter { !$0.isFactor && $0.values.count == 1 && isIncluded($0) }.map { row in
+            let value = row.values[0]
+            let owners = value.models.count < models.count ? " (\(Self.list(value.models)))" : ""
+            return "\(row.name) \(value.text)\(owners)"
         }
     }
 
