@@ -52,7 +52,9 @@ struct BlackBarTests {
             let isPlane = (8..<11).contains(y) && (3 * frame..<3 * frame + 3).contains(x)
             return y >= 24 ? Self.texture(frame, x, y) : isPlane ? 255 : 0
         }
+        let grainy = picture { frame, x, y in y < 24 ? (7 * x + 11 * frame) % 23 : Self.texture(frame, x, y) }
         #expect(flickering == nil)
+        #expect(grainy == nil)
         #expect(withPlane == nil)
     }
 

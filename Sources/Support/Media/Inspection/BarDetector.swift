@@ -180,6 +180,9 @@ extension Margin {
             means.append(Double(distances.reduce(0, +)) / Double(distances.count))
         }
 
+        // The grain of a filmed sky, which padding lacks.
+        if means[0] > 4 { emptyLines = 0 }
+
         // A dark picture differs from black by little, so steps are measured against the noise of the lines before them.
         var noise = 0.0
         var steepest = 0.0
