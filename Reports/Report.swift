@@ -9,26 +9,30 @@ public struct Report: Sendable {
         set { boxedContent = newValue }
     }
     public var aggregates: Aggregates { analysis.aggregates }
-    public var comparisons: Comparisons { ranking?.comparisons.value ?? Comparisons() }
-    public var curves: [MeanCurve] { analysis.curves }
+    public var comparisons: Comparisons { shownComparisons?.value ?? Comparisons() }
+    public var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.system) }
     /// Makes the intervals.
     public var bootstrap: ClusterBootstrap { analysis.bootstrap }
     /// What the systems differ in.
-    package var design: Design { analysis.design }
+    package var design: Design { shownDesign }
     /// nil for a single system.
-    package var ranking: Ranking? { analysis.ranking }
-    package var totals: [VBenchTotals] { analysis.totals }
-    package var vbenchScores: [VBenchScores] { analysis.vbenchScores }
+    package var ranking: Ranking? { shownRanking }
+    package var totals: [VBenchTotals] { selection.chosen(analysis.totals, by: \.system) }
+    package var vbenchScores: [VBenchScores] { selection.chosen(analysis.vbenchScores, by: \.system) }
     /// nil for a report without videos.
     package var events: EventSummary? { analysis.events }
-    package var drifts: [Drift] { analysis.drifts.value }
+    package var drifts: [Drift] { selection.chosen(analysis.drifts.value, by: \.variant) }
     var frameMeasures: [FrameMeasure] { analysis.frameMeasures }
     var worstCases: WorstCases { analysis.worstCases.value }
     /// The videos and frames to look at first.
-    package var worstVideos: [WorstCase] { worstCases.cases }
+    package var worstVideos: [WorstCase] {
+        worstCases.cases.filter {
+            selection.shows($0.video.system) && selection.shows($0.loss?.baseline ?? $0.video.system)
+        }
+    }
     /// Their pictures, as paths below the report's folder.
     package var worstCasePictures: [ReportContent.VideoKey: String] = [:]
-    var seedScatter: [SeedScatter] { analysis.seedScatter }
+    var seedScatter: [SeedScatter] { selection.chosen(analysis.seedScatter, by: \.system) }
     var correlations: [MetricCorrelation] { analysis.correlations.value }
     /// Ids of the systems whose videos are behind the correlations.
     var pooled: [String] { analysis.pooled }
@@ -38,8 +42,15 @@ public struct Report: Sendable {
     package var keepsUsualDecimals = false
     /// Which numbers are bold.
     public var bold = Bold.best
+    package var style = TableStyle.full
+    private(set) var selection = Selection()
 
     @Boxed private var boxedContent: ReportContent
+    /// Before any selection.
+    @Boxed private var wholeContent: ReportContent
+    @Boxed private var shownDesign: Design
+    @Boxed private var shownRanking: Ranking?
+    private var shownComparisons: Deferred<Comparisons>?
     private let analysis: ReportAnalysis
 
     /// Which numbers of a column are bold.
@@ -65,7 +76,33 @@ public struct Report: Sendable {
         let content = content.withFactors
         analysis = ReportAnalysis(content, bootstrap, isRanked: isRanked)
         boxedContent = content
+        wholeContent = content
+        shownDesign = analysis.design
+        shownRanking = analysis.ranking
+        shownComparisons = analysis.ranking?.comparisons
     }
+
+    /// The report with a selection in place of any earlier one. Its means and tests remain those of the whole.
+    package func showing(_ selection: Selection) -> Report {
+        guard selection != self.selection else { return self }
+        var report = self
+        report.selection = selection
+        report.content = wholeContent.showing(selection)
+        report.shownDesign = analysis.design.showing(selection)
+        report.shownRanking = analysis.ranking?.showing(selection)
+
+        let usual = wholeContent.systems.withShortTitles
+        let titles = report.content.systems.reduce(into: [String: String]()) { titles, system in
+            for earlier in usual where earlier.id == system.id { titles[earlier.title] = system.title }
+        }
+        report.shownComparisons = analysis.ranking.map { ranking in
+            Deferred { ranking.comparisons.value.showing(selection, titles: titles) }
+        }
+        return report
+    }
+
+    /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
+    var withAllVariants: Report { showing(selection.withAllVariants) }
 
     /// The report with a part of its content. Its means and tests remain those of the whole.
     func narrowed(to part: ReportContent) -> Report {
@@ -81,7 +118,7 @@ public struct Report: Sendable {
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
     func isNoise(_ metric: MetricInfo) -> Bool {
-        content.hasSmallSets(in: metric) || ranking?.leaders[metric.id]?.isNoise == true
+        wholeContent.hasSmallSets(in: metric) || analysis.ranking?.leaders[metric.id]?.isNoise == true
     }
 
     /// The pairs that were not scored alike. In most reports, all videos of a sample have one basis, and no pair needs a look.
@@ -104,6 +141,8 @@ public struct Report: Sendable {
 
     /// The content under the names that tables and charts show.
     public var shown: ReportContent {
+        // A selection has named them already.
+        guard selection == Selection() else { return content }
         var shown = content
         shown.systems = content.systems.withShortTitles
         return shown
@@ -113,24 +152,16 @@ public struct Report: Sendable {
     var titled: Report {
         var report = self
         report.content = shown
+        let whole = withAllVariants
         for (place, metric) in content.metrics.enumerated() {
             report.videoDecimals[metric.id] = metric.decimals
-            report.content.metrics[place].decimals = decimals(for: metric)
+            report.content.metrics[place].decimals = whole.decimals(for: metric)
         }
         return report
     }
 
     /// The whole text of the report after its first page, independent of the output format.
     public var document: Document { DetailsPage(context: ReportContext(self)).document }
-
-    /// The same with only these metrics, in this order. The numbers, tests and marks are those of the whole report.
-    package func document(metrics ids: [String]) -> Document { showing(metrics: ids).document }
-
-    package func showing(metrics ids: [String]) -> Report {
-        var report = self
-        report.content.metrics = ids.compactMap { id in content.metrics.first { $0.id == id } }
-        return report
-    }
 
     /// The label of the weights and the table of means, for a run that goes on.
     package var overview: [Block] { SummarySection(context: ReportContext(self)).overview }

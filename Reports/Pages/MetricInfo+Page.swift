@@ -63,3 +63,15 @@ extension Direction {
         }
     }
 }
+
+extension [MetricInfo] {
+    /// Names the metrics that are multiplied by 100, or the others if they are fewer; nil if none is.
+    var scaling: String? {
+        let metrics = uniqued(by: \.title)
+        let scaled = metrics.filter { $0.scale == 100 }
+        let others = metrics.filter { $0.scale != 100 }
+        guard !scaled.isEmpty else { return nil }
+        guard scaled.count > others.count else { return "× 100: \(Phrase.names(scaled))" }
+        return "values are × 100" + (others.isEmpty ? "" : ", except \(Phrase.names(others))")
+    }
+}

@@ -9,7 +9,9 @@ final class ReportContext {
     private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
     private(set) lazy var costTradeOff = CostTradeOff(report, metrics: pageMetrics)
     /// Finding them reads every score, and many tables ask.
-    private lazy var unlike = report.unlike
+    private(set) lazy var unlike = report.unlike
+    /// nil if no variant is hidden or moved.
+    private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
@@ -30,6 +32,7 @@ final class ReportContext {
         var mostVideos: Int?
     }
 
+    var withAllVariants: ReportContext { whole ?? self }
     var aggregates: Aggregates { report.aggregates }
     var comparisons: Comparisons { report.comparisons }
     var design: Design { report.design }
@@ -38,6 +41,9 @@ final class ReportContext {
     var leaders: [String: Leaders] { report.ranking?.leaders ?? [:] }
 
     init(_ report: Report) {
+        let whole = report.withAllVariants
+        comparesVariants =
+            !whole.content.systems.variedComponents.isEmpty || !whole.design.variedSettings.isEmpty
         let report = report.titled
         self.report = report
         content = report.content
@@ -45,7 +51,6 @@ final class ReportContext {
         scoredMetrics = report.content.metrics.filter { metric in
             systems.contains { report.aggregates.group(system: $0.id, metric: metric.id) != nil }
         }
-        comparesVariants = !systems.variedComponents.isEmpty || !report.design.variedSettings.isEmpty
         systemsByID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
         let scored = Dictionary(
             grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
@@ -53,7 +58,7 @@ final class ReportContext {
             videoCounts[system.id] = videos(of: system, scored: scored[system.id]?.count ?? 0)
         }
         for metric in scoredMetrics {
-            let ranked = aggregates.common[metric.id]?.systems ?? []
+            let ranked = rankedSystems(in: metric)
             columnFacts[metric.id] = ColumnFacts(
                 differs: Set(ranked.map { printedMean($0, metric) }).count > 1, rangeEnd: rangeEnd(metric),
                 mostVideos: content.setValues.filter { $0.metric == metric.id }.map(\.videos).max())
@@ -160,7 +165,8 @@ extension ReportContext {
 
     /// Ids of the ranked systems, whether or not their order is significant. Means of runs that stop early are not ranked.
     func bestFirst(in metric: MetricInfo) -> [String] {
-        content.isSequential(metric.id) ? [] : aggregates.bestFirst(in: metric).map(\.system)
+        content.isSequential(metric.id)
+            ? [] : aggregates.bestFirst(in: metric).map(\.system).filter(report.selection.shows)
     }
 
     /// Ids of the metrics in which some variant differs from the best, or else from the baseline.
@@ -178,7 +184,9 @@ extension ReportContext {
 
     /// The metrics that the page shows if it has room.
     var pageMetrics: [MetricInfo] {
-        guard scoredMetrics.count > Self.fewMetrics else { return scoredMetrics }
+        guard scoredMetrics.count > Self.fewMetrics, report.selection.metrics == nil else {
+            return scoredMetrics
+        }
         let ids = content.mainMetrics.isEmpty ? MetricInfo.usualIDs : content.mainMetrics
         let named = ids.uniqued().compactMap { id in scoredMetrics.first { $0.id == id } }
         let main = named.isEmpty ? Array(scoredMetrics.prefix(Self.fewMetrics)) : named
@@ -215,11 +223,15 @@ extension ReportContext {
         var cell = number(
             printedMean(system.id, metric, category: category), metric, system, category: category)
         let facts = category == nil ? columnFacts[metric.id] : nil
-        if facts?.differs == true, let leaders = leaders[metric.id], marksBest(in: metric) {
+        if report.emphasisRule == .places {
+            cell.emphasis = report.emphasisByPlace(of: system.id, in: metric, category: category) {
+                printedMean($0, metric, category: category)
+            }
+        } else if facts?.differs == true, let leaders = leaders[metric.id], marksBest(in: metric) {
             cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }
             cell.remarks.isUntested = cell.emphasis == .none && leaders.untested.contains(system.id)
         }
-        if let end = facts?.rangeEnd {
+        if let end = facts?.rangeEnd, !report.style.isPlain {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
         }
         if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
@@ -254,8 +266,10 @@ extension ReportContext {
     }
 
     /// The confidence interval of a value; nil if it has none, or one that is narrower than the last printed digit.
-    func margin(_ metric: MetricInfo, _ system: System) -> Table.Margin? {
-        guard let group = group(system, metric), let interval = group.interval else { return nil }
+    func margin(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Margin? {
+        guard report.style.hasIntervals, let group = group(system, metric, category),
+            let interval = aggregates.interval(system: system.id, metric: metric, category: category)
+        else { return nil }
         let margin = Table.Margin(interval, around: group.summary.mean, of: metric)
         return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
     }
@@ -271,10 +285,14 @@ extension ReportContext {
         return cell
     }
 
+    private func rankedSystems(in metric: MetricInfo) -> [String] {
+        (aggregates.common[metric.id]?.systems ?? []).filter(report.selection.shows)
+    }
+
     /// The end of the range that all systems are stuck at, unless they differ significantly.
     private func rangeEnd(_ metric: MetricInfo) -> RangeEnd? {
         let best = leaders[metric.id]?.systems.count ?? 0
-        guard best == 0 || best == aggregates.common[metric.id]?.systems.count else { return nil }
+        guard best == 0 || best == rankedSystems(in: metric).count else { return nil }
         let means = content.systems.compactMap { group($0, metric)?.summary.mean }
         return RangeEnd.reached(by: means, range: metric.range)
     }
@@ -364,7 +382,7 @@ extension ReportContext {
         var cell = Table.Cell(
             [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
             weights: content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights])
-        if assessment.isTested, let interval = assessment.interval {
+        if report.style.hasIntervals, assessment.isTested, let interval = assessment.interval {
             cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)
         }
         return cell

@@ -99,7 +99,7 @@ import Testing
 
     @Test func chosenMetricsKeepTheirNumbers() throws {
         let report = try Report(SampleContent.demo)
-        let narrowed = files(report.document(metrics: ["clipsim"]))
+        let narrowed = files(report.showing(Selection(metrics: ["clipsim"])).document)
         for name in ["summary", "ablation", "categories"] {
             let text = try #require(narrowed["tables/\(name).md"])
             #expect(text.contains("CLIPSIM"), "\(name)")

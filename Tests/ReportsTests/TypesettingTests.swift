@@ -8,10 +8,12 @@ import Testing
     static let program = "/usr/bin/pdflatex"
     static let isPresent =
         FileManager.default.isExecutableFile(atPath: program)
-        && (try? ChildProcess.run(["/usr/bin/kpsewhich", "float.sty", "booktabs.sty"]))?.status == 0
+        && (try? ChildProcess.run([
+            "/usr/bin/kpsewhich", "float.sty", "booktabs.sty", "tikz.sty", "ptmr7t.tfm",
+        ]))?.status == 0
 
     static let missing: Comment =
-        "needs pdflatex with booktabs (texlive-latex-base and texlive-latex-recommended), which is not installed"
+        "needs pdflatex with TikZ and Times (texlive-pictures and texlive-fonts-recommended), which is not installed"
 
     @Test(.enabled(if: isPresent, missing))
     func theArticleIsSetWithoutAnythingBeyondTheMargins() throws {
@@ -66,6 +68,58 @@ import Testing
         #expect(!result.output.contains("Overfull") && !result.output.contains("Float too large"))
         let summary = try String(contentsOf: tables.appendingPathComponent("summary.tex"), encoding: .utf8)
         #expect(summary.contains("$-$") && !summary.contains(" -"))
+    }
+
+    /// The page is that of CVPR's style. TeX reports every table that is wider than we have estimated.
+    @Test(.enabled(if: isPresent, missing))
+    func plainTablesAndChartsFitTheirWidths() throws {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent("tex-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let report = try Report(SampleContent.small)
+        var selection = Selection()
+        let names = ["[a]_b 50% & #1", "*x^2 {\\y} ~$", "猫 Кот α ą é «þ» 🙂"]
+        selection.names.variants = Dictionary(
+            uniqueKeysWithValues: zip(report.content.systems.map(\.id), names))
+
+        var pages: [String] = []
+        func add(_ files: ExcerptFiles, width: PageWidth) {
+            guard !files.warnings.contains(where: { $0.contains("does not fit") }) else { return }
+            let text = files.text.replacing(
+                "\\centering\n", with: "\\hsize=\(width.points)pt\\linewidth=\\hsize\\centering\n")
+            pages.append(text + "\\clearpage")
+        }
+        for (selection, style) in [
+            (Selection(), TableStyle.plain(hasIntervals: true, hasMarks: true)),
+            (selection, .plainWithoutMarks),
+        ] {
+            let results = SelectedResults(report, selection, style: style)
+            for width in [PageWidth.column, .neurips, try #require(.named("300"))] {
+                for name in ["main", "categories", "categories-subject-consistency"] {
+                    add(try results.files(ofTable: name, in: .latex, width: width), width: width)
+                }
+            }
+        }
+        #expect(pages.count > 6)
+        for chart in SelectedResults(report, selection).charts {
+            add(try chart.figure.files(in: .latex, ExcerptOptions(name: chart.name)), width: .column)
+        }
+
+        let paper = """
+            \\documentclass{article}
+            \\usepackage{times,booktabs,tikz}
+            \\textwidth=6.875in
+            \\begin{document}
+            \(pages.joined(separator: "\n"))
+            \\end{document}
+            """
+        let file = folder.appendingPathComponent("paper.tex")
+        try Report.write(paper, to: file)
+        let result = try ChildProcess.run([
+            Self.program, "-interaction=nonstopmode", "-halt-on-error", "-output-directory=\(folder.path)",
+            file.path,
+        ])
+        #expect(result.status == 0, "\(result.output.suffix(2000))")
+        #expect(result.output.split(separator: "\n").filter { $0.hasPrefix("Overfull") } == [])
     }
 
     /// More categories than a page has lines, odd names, and a long command.

@@ -98,6 +98,22 @@ public struct Comparisons: Sendable {
         }
     }
 
+    /// The comparisons among the selected variants.
+    ///
+    /// - Parameter titles: their new names, by the usual ones.
+    func showing(_ selection: Selection, titles: [String: String]) -> Comparisons {
+        var shown = self
+        shown.pairs.removeAll { !selection.shows($0.system) || !selection.shows($0.baseline) }
+        shown.unlike = unlike.compactMap { pair in
+            guard let system = titles[pair.system], let baseline = titles[pair.baseline] else { return nil }
+            var renamed = pair
+            renamed.system = system
+            renamed.baseline = baseline
+            return renamed
+        }
+        return shown
+    }
+
     /// The system with the best mean against every other ranked one.
     ///
     /// A correction over these alone is enough to say who is worse than the best: the truly best system is excluded only if

@@ -17,6 +17,7 @@ package struct Ranking: Sendable {
     @Boxed private var content: ReportContent
     @Boxed private var design: Design
     private let bootstrap: ClusterBootstrap
+    private var selection = Selection()
 
     /// - Returns: nil where there is nothing to compare.
     init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
@@ -33,11 +34,7 @@ package struct Ranking: Sendable {
         comparisons = Deferred {
             Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
         }
-        for metric in content.metrics {
-            leaders[metric.id] = Leaders(metric, in: nil, content, aggregates) {
-                evidence.test(of: $0, against: $1, in: metric.withNeutralMotion)
-            }
-        }
+        findLeaders()
         var few: [MetricInfo] = []
         for metric in content.metrics {
             switch leaders[metric.id]?.undecided {
@@ -54,13 +51,31 @@ package struct Ranking: Sendable {
             + "no difference can be significant; at least \(needed) are needed."
     }
 
+    /// The same with the leaders among the selected variants, by the tests of the whole.
+    func showing(_ selection: Selection) -> Ranking {
+        guard selection.variants != nil else { return self }
+        var ranking = self
+        ranking.selection = selection
+        ranking.findLeaders()
+        return ranking
+    }
+
+    private mutating func findLeaders() {
+        for metric in content.metrics {
+            leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
+                [evidence] in
+                evidence.test(of: $0, against: $1, in: metric.withNeutralMotion)
+            }
+        }
+    }
+
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }
 
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
     func leaders(of metric: MetricInfo, in category: String?) -> Leaders? {
         guard let category else { return leaders[metric.id] }
         let comparisons = Comparisons([metric], in: category, content, design, aggregates, bootstrap)
-        return Leaders(metric, in: category, content, aggregates) {
+        return Leaders(metric, in: category, among: selection, content, aggregates) {
             comparisons.assessment(of: $0, against: $1, in: metric.id)
         }
     }
@@ -108,12 +123,13 @@ package struct Leaders: Sendable {
 
     /// - Parameter category: nil for all videos; the tests are of the same videos.
     fileprivate init(
-        _ metric: MetricInfo, in category: String?, _ content: ReportContent, _ aggregates: Aggregates,
+        _ metric: MetricInfo, in category: String?, among selection: Selection, _ content: ReportContent,
+        _ aggregates: Aggregates,
         test: (_ system: String, _ baseline: String) -> Assessment?
     ) {
         // Means over different numbers of samples are not ranked.
         guard !content.isSequential(metric.id) else { return }
-        let order = aggregates.bestFirst(in: metric, category: category)
+        let order = aggregates.bestFirst(in: metric, category: category).filter { selection.shows($0.system) }
         guard order.count > 1 else { return }
         let sets = order.compactMap { aggregates.set($0.system, metric.id) }
         let leads = order.dropFirst().compactMap { test(order[0].system, $0.system) }

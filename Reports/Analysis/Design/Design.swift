@@ -33,16 +33,18 @@ package struct Design: Sendable {
     }
 
     /// The systems that compete, in the order of the tables.
-    package let variants: [Variant]
+    package private(set) var variants: [Variant]
     /// The model first, if there are several beside other factors; then settings, then components.
-    package let factors: [Factor]
+    package private(set) var factors: [Factor]
     /// The planned comparisons, by model and factor.
     package private(set) var steps: [Step] = []
     /// The same, divided into the groups that are corrected together in each metric.
     package private(set) var families: [[Step]] = []
     /// Every set of eight variants that has all combinations of three components.
     private(set) var factorials: [Factorial] = []
-    private let places: [String: Int]
+    /// The names that a selection gives to factors.
+    private(set) var titles: [String: String] = [:]
+    private var places: [String: Int]
     /// Ids of the variants that take part in a planned comparison.
     private var compared: Set<String> = []
     private var stepsByPair: [Comparisons.Pair: Step] = [:]
@@ -58,6 +60,32 @@ package struct Design: Sendable {
         steps = Array(families.joined())
         compared = Set(steps.flatMap { [$0.baseline, $0.variant] })
         stepsByPair = Dictionary(steps.map { (Comparisons.Pair($0), $0) }) { first, _ in first }
+    }
+
+    /// The selected variants with their levels, and the comparisons that the whole design plans among them.
+    func showing(_ selection: Selection) -> Design {
+        var design = self
+        design.titles = selection.names.factors
+        design.variants = selection.chosen(variants, by: \.id).map { variant in
+            var renamed = variant
+            // A model without levels is its only variant.
+            let ownName = variant.levels.isEmpty ? selection.names.variants[variant.id] : nil
+            renamed.model = ownName ?? selection.names.models[variant.model] ?? variant.model
+            return renamed
+        }
+        design.places = Dictionary(design.variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        for (index, factor) in factors.enumerated() {
+            let used = design.variants.compactMap { design.level(of: $0.id, in: factor) }.uniqued()
+            design.factors[index].levels =
+                factor.kind == .model
+                ? used.map { Factor.Level(name: $0) } : factor.levels.filter { used.contains($0.name) }
+        }
+        design.factors.removeAll(where: \.levels.isEmpty)
+        design.families = families.map {
+            $0.filter { selection.shows($0.baseline) && selection.shows($0.variant) }
+        }
+        design.steps = Array(design.families.joined())
+        return design
     }
 
     /// The planned comparison of two variants in this direction, if there is one.

@@ -40,8 +40,9 @@ public struct Document: Sendable, Equatable {
     package var tablesByName: [NamedTables] {
         let sourceBlocks: [Block] = source.isEmpty ? [] : [.paragraph(source)]
         return tables.grouped(by: \.names.name).map { tables in
-            NamedTables(
-                name: tables[0].names.name, document: Document(tables.map(Block.table) + sourceBlocks))
+            var document = Document(tables.map(Block.table) + sourceBlocks)
+            document.source = source
+            return NamedTables(name: tables[0].names.name, document: document)
         }
     }
 
@@ -56,17 +57,19 @@ public struct Document: Sendable, Equatable {
     }
 
     /// Removes the sentence about weights from all captions, for a document that has it once.
-    mutating func removeWeightsNotes() {
-        func shortened(_ block: Block) -> Block {
+    mutating func removeWeightsNotes() { changeTables { $0.weightsNote = "" } }
+
+    mutating func changeTables(_ change: (inout Table) -> Void) {
+        func changed(_ block: Block) -> Block {
             switch block {
             case .table(var table):
-                table.weightsNote = ""
+                change(&table)
                 return .table(table)
-            case .details(let title, let blocks): return .details(title, blocks.map(shortened))
+            case .details(let title, let blocks): return .details(title, blocks.map(changed))
             default: return block
             }
         }
-        blocks = blocks.map(shortened)
+        blocks = blocks.map(changed)
     }
 }
 

@@ -5,6 +5,7 @@ extension Table {
     /// Splits the table into parts that each fit a page, with the key columns repeated. The parts are as few, and then as
     /// even, as possible. Only the first has the caption, and only the last has the note.
     package func split(toFit width: Double = Table.pageWidth) -> [Table] {
+        guard !isPlain else { return [self] }
         guard !turnsToFit else {
             return [narrowestWidth > width && transposed.narrowestWidth < narrowestWidth ? transposed : self]
         }

@@ -2,7 +2,13 @@
 public struct Table: Sendable, Equatable {
     package enum Alignment: Sendable, Equatable { case leading, centre, trailing }
 
-    package enum Emphasis: Sendable, Equatable { case none, best, second }
+    package enum Emphasis: Sendable, Hashable {
+        case none, best
+        /// Not significantly worse than the best.
+        case second
+        /// The second best value, in a plain table.
+        case runnerUp
+    }
 
     package struct Column: Sendable, Equatable {
         package var title: String
@@ -11,6 +17,13 @@ public struct Table: Sendable, Equatable {
         package var link: String?
         /// The title in CSV files, where programs rely on an earlier one.
         var csvTitle: String?
+        /// A title over neighbouring columns, such as their test set.
+        package var group: String?
+        /// For a table that has no room for the title.
+        var shortTitle: String?
+
+        /// For formats with one row of titles.
+        var titleWithGroup: String { group.map { "\($0): \(title)" } ?? title }
 
         package init(_ title: String, _ alignment: Alignment = .leading, link: String? = nil) {
             (self.title, self.alignment, self.link) = (title, alignment, link)
@@ -120,6 +133,10 @@ public struct Table: Sendable, Equatable {
     var csvRows: [[Cell]]?
     /// Whether Markdown exchanges rows and columns, instead of splitting the table, if it is too wide.
     var turnsToFit = false
+    /// Whether it is printed as in a paper, and never split.
+    var isPlain = false
+    /// The room that it has in a paper; nil for the least that it needs.
+    var width: PageWidth?
     /// The first sentence of the caption.
     package var title: [Span]
     /// The rest, from the space on: says N and what the marks mean.
@@ -175,11 +192,13 @@ extension Table {
     }
 
     /// What bold and italic numbers are; nothing where none is.
-    func legend(_ bold: Report.Bold) -> String {
+    func legend(_ rule: Report.EmphasisRule) -> String {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
         let untested =
             rows.joined().contains(where: \.remarks.isUntested) ? " °: not tested against the best." : ""
-        return switch bold {
+        let hasRunnersUp = rows.joined().contains { $0.emphasis == .runnerUp }
+        return switch rule {
+        case .places: hasRunnersUp ? " Bold: best; underlined: second best." : " Bold: best."
         case .best: " Bold: best; italics: not significantly worse." + untested
         case .ties: " Bold: best, or not significantly worse." + untested
         }
@@ -188,7 +207,7 @@ extension Table {
     /// Marks numbers whose weights are not those of all others.
     ///
     /// - Returns: the sentence that explains the marks; empty without any.
-    private mutating func markWeights() -> String {
+    mutating func markWeights() -> String {
         let weights = rows.joined().map(\.remarks.weights).filter { !$0.isEmpty }
         let kinds = weights.map { Provenance.warning($0) }
         let warnings = Provenance.warnings.filter(kinds.contains)
@@ -219,12 +238,12 @@ extension Table {
 
     /// With one notation for all intervals, and the meaning of all marks at the end of the caption.
     ///
-    /// - Parameter bold: nil where the caption says itself what is bold.
-    func explained(_ bold: Report.Bold?) -> Table {
+    /// - Parameter rule: nil where the caption says itself what is bold.
+    func explained(_ rule: Report.EmphasisRule?) -> Table {
         var table = self
         let hasCounts = rows.joined().contains { $0.remarks.count != nil }
         let sentences = [
-            bold.map(legend) ?? "", table.unifyIntervals(),
+            rule.map(legend) ?? "", table.unifyIntervals(),
             hasCounts ? " (n=…): fewer videos have a value." : "", saturationNote, table.markWeights(),
         ].joined()
         if !sentences.isEmpty { table.explanation.append(.text(sentences)) }

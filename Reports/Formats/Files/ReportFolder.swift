@@ -11,6 +11,8 @@ package final class ReportFolder {
         /// The files of the `ReportFormat` with the same name.
         case markdown, json, csv, tables, latex, html, vbench, npz, frames
         case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan
+        /// Single tables and figures, which have a record of their own.
+        case excerpts
 
         /// Pictures of videos. They have no numbers, and their names follow from their contents.
         package static let pictures: Set<Group> = [.contactSheets, .worstFrames, .animation]
@@ -27,6 +29,20 @@ package final class ReportFolder {
         var group: Group
         /// nil while the file is being written, and for files of versions that kept no record.
         var sha256: String?
+        /// nil for the files of a report.
+        var origin: Origin?
+    }
+
+    /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.
+    package struct Origin: Codable, Equatable, Sendable {
+        package var name: String
+        /// The options that changed the plan.
+        package var options: [String]
+
+        package init(_ name: String, options: [String] = []) {
+            self.name = name
+            self.options = options
+        }
     }
 
     /// The first line of the record. Each further line is an entry, and later ones replace earlier ones.
@@ -53,11 +69,19 @@ package final class ReportFolder {
     private var newSource: String?
     private var note: ((String) -> Void)?
 
+    private let origin: Origin?
+    private var recordName: String { origin == nil ? Self.recordName : ".i2vbench-paper" }
+
     /// Reads the record. Nothing is written.
-    package init(_ url: URL) {
+    ///
+    /// - Parameter origin: nil for the files of a report.
+    package init(_ url: URL, origin: Origin? = nil) {
         self.url = url
-        guard let text = try? String(contentsOf: file(Self.recordName), encoding: .utf8) else {
-            for entry in UnrecordedReport(folder: url).entries { entries[entry.path] = entry }
+        self.origin = origin
+        guard let text = try? String(contentsOf: file(recordName), encoding: .utf8) else {
+            for entry in origin == nil ? UnrecordedReport(folder: url).entries : [] {
+                entries[entry.path] = entry
+            }
             return
         }
 
@@ -103,6 +127,13 @@ package final class ReportFolder {
         entries.values.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
     }
 
+    /// The options with which the existing files of its origin were made; nil if there are none.
+    package var earlierOptions: [String]? {
+        entries.keys.sorted().filter(exists).compactMap { entries[$0]?.origin }.first {
+            $0.name == origin?.name
+        }?.options
+    }
+
     package func file(_ path: String) -> URL { url.appendingPathComponent(path) }
 
     /// - Throws: `ReportError.unwritable` if a file of the user's has one of these names.
@@ -138,7 +169,8 @@ extension ReportFolder {
     ///
     /// - Parameter note: is told about the user's files that are in the way. Without it, they are errors.
     package static func update<Result>(
-        _ url: URL, replacing groups: Set<Group>, subject: String? = nil, note: ((String) -> Void)? = nil,
+        _ url: URL, replacing groups: Set<Group>, subject: String? = nil, origin: Origin? = nil,
+        note: ((String) -> Void)? = nil,
         _ body: (ReportFolder) throws -> Result
     ) throws -> Result {
         try translating(url) {
@@ -152,7 +184,7 @@ extension ReportFolder {
             close(descriptor)
         }
 
-        let folder = ReportFolder(url)
+        let folder = ReportFolder(url, origin: origin)
         folder.note = note
         let result = try body(folder)
         try folder.finish(replacing: groups, subject: subject)
@@ -170,8 +202,17 @@ extension ReportFolder {
 
     /// The same, but a file that would not change keeps its date.
     package func writeIfChanged(_ text: String, as path: String, in group: Group) throws {
-        guard hash(of: path) == SHA256.hex(of: text.utf8) else { return try write(text, as: path, in: group) }
+        try writeIfChanged(Array(text.utf8), as: path, in: group)
+    }
+
+    package func writeIfChanged(_ bytes: [UInt8], as path: String, in group: Group) throws {
+        guard hash(of: path) == SHA256.hex(of: bytes) else { return try write(bytes, as: path, in: group) }
         keep(path, in: group)
+    }
+
+    /// Leaves the files of an excerpt as they are, although this update has not written them.
+    package func spareExcerpt(named name: String) {
+        renewed.formUnion(entries.keys.filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") })
     }
 
     /// Has `body` create or replace a file.
@@ -184,7 +225,7 @@ extension ReportFolder {
         try setAsideIfEdited(path)
 
         // The file is recorded first, so that it is still ours if the process is killed.
-        try append(Entry(path: path, group: group))
+        try append(Entry(path: path, group: group, origin: origin))
         try Self.translating(file(path)) {
             try FileManager.default.createDirectory(
                 at: file(path).deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -211,7 +252,7 @@ extension ReportFolder {
 
     /// Records a file that is there already as part of the report.
     package func keep(_ path: String, in group: Group) {
-        entries[path] = Entry(path: path, group: group, sha256: hash(of: path))
+        entries[path] = Entry(path: path, group: group, sha256: hash(of: path), origin: origin)
         renewed.insert(path)
     }
 
@@ -236,13 +277,13 @@ extension ReportFolder {
         }
 
         for entry in entries.values where groups.contains(entry.group) && !renewed.contains(entry.path) {
-            try remove(entry.path)
+            if entry.origin?.name == origin?.name { try remove(entry.path) }
         }
         header.subject = subject
         // Files such as the papers' tables are added to a report that is complete without them.
         if !groups.isEmpty { header.source = newSource }
         guard entries.isEmpty else { return try save() }
-        unlink(file(Self.recordName).path)
+        unlink(file(recordName).path)
     }
 
     private func remove(_ path: String) throws {
@@ -260,8 +301,8 @@ extension ReportFolder {
     }
 
     private func append(_ entry: Entry) throws {
-        let record = file(Self.recordName)
-        if header.subject != nil || !exists(Self.recordName) {
+        let record = file(recordName)
+        if header.subject != nil || !exists(recordName) {
             // Until the update has ended, the folder shows neither the old results nor the new ones.
             header.subject = nil
             try save()
@@ -277,7 +318,7 @@ extension ReportFolder {
     private func save() throws {
         let lines = try entries.keys.sorted().map { try CanonicalJSON.text(entries[$0]) }
         let text = try ([CanonicalJSON.text(header)] + lines).joined(separator: "\n")
-        let record = file(Self.recordName)
+        let record = file(recordName)
         if (try? String(contentsOf: record, encoding: .utf8)) != text { try Report.write(text, to: record) }
     }
 

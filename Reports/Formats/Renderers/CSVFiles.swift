@@ -62,15 +62,18 @@ package struct TablesCSV: Sendable {
         }
     }
 
-    package func render(_ table: Table) -> String {
-        var header = table.columns.map { $0.csvTitle ?? $0.title }
+    package func render(_ table: Table) -> String { CSVText.lines(lines(table)) }
+
+    /// The header, then the rows.
+    func lines(_ table: Table) -> [[String]] {
+        var header = table.columns.map { $0.csvTitle ?? $0.titleWithGroup }
         var rows = (table.csvRows ?? table.rows).map { $0.map(\.csvText) }
         if let additions = table.csvAdditions {
             header += additions.titles
             rows = zip(rows, additions.cells).map(+) + additions.rows
         }
-        guard let sources = table.rowSources else { return CSVText.lines([header] + rows) }
-        return CSVText.lines([header + ["Source"]] + zip(rows, sources).map { $0 + [$1] })
+        guard let sources = table.rowSources else { return [header] + rows }
+        return [header + ["Source"]] + zip(rows, sources).map { $0 + [$1] }
     }
 
     /// `aggregates.csv`: a row for every system, metric and category, unscaled; no category means all videos.

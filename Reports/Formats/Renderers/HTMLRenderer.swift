@@ -231,7 +231,7 @@ package struct HTMLRenderer: DocumentRenderer {
             }
         }
         let header = zip(table.columns, sides).map { column, side in
-            let title = HTMLText.escaped(column.title)
+            let title = HTMLText.escaped(column.titleWithGroup)
             let text = column.link.map { "<a href=\"\(target($0))\">\(title)</a>" } ?? title
             return "<th\(side)>\(text)</th>"
         }
@@ -262,6 +262,7 @@ package struct HTMLRenderer: DocumentRenderer {
         case .none: return text + suffix
         case .best: return "<strong>\(text)</strong>" + suffix
         case .second: return "<em>\(text)</em>" + suffix
+        case .runnerUp: return "<u>\(text)</u>" + suffix
         }
     }
 

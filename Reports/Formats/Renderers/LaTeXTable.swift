@@ -11,31 +11,37 @@ struct LaTeXTable {
     private static let pageRows = 40
     /// Width of the text of LaTeX's `article`, in points.
     private static let textWidth = 345.0
-    /// Most points of a table. It may reach a little into the margins of an article with one column; those with two have
-    /// that much room, and our own article has more.
+    /// Most points of a table. Unless it is told its room, it may reach a little into the margins of an article with one
+    /// column; those with two have that much room, and our own article has more.
     private let widest: Double
     /// Names a file to `\input`; nil for a table that stands in its place in our article.
     private let label: String?
 
     init(_ table: Table, label: String?) {
-        (self.table, self.label, widest) = (table, label, (label == nil ? 1.4 : 1.2) * Self.textWidth)
+        self.table = table
+        self.label = label
+        widest = table.width?.points ?? (label == nil ? 1.4 : 1.2) * Self.textWidth
         let rows = table.rows.indices.filter { !table.isTitle($0) }.map { table.rows[$0] }
         columns = table.columns.enumerated().map { place, head in Column(head, rows.map { $0[place] }) }
     }
 
-    var text: String {
+    var float: LaTeXRenderer.Float {
         let hasProse = columns.contains { $0.letters > 60 }
         let sizes = Size.all[(hasProse ? 2 : 0)...]
         func size(within points: Double) -> Size? {
             sizes.first { width(Array(columns.indices), at: $0) <= points }
         }
-        let size = size(within: Self.textWidth) ?? size(within: widest) ?? Size.all[Size.all.count - 1]
+        let size =
+            size(within: table.width?.points ?? Self.textWidth) ?? size(within: widest)
+            ?? Size.all[Size.all.count - 1]
         let title = table.title.map(\.plain).joined()
         let notes = [table.details, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
             .map { "\n  \\par\\smallskip\\parbox{\\linewidth}{\\footnotesize\\raggedright \($0)}" }.joined()
         // With a star, a table is as wide as the page where an article has two columns.
-        let (kind, place) = label == nil ? ("table", "H") : ("table*", "t")
-        return parts(at: size).enumerated().map { number, tabulars in
+        let points = width(Array(columns.indices), at: size)
+        let kind = label != nil && min(points, widest) > PageWidth.column.points ? "table*" : "table"
+        let place = label == nil ? "H" : "t"
+        let floats = parts(at: size).enumerated().map { number, tabulars in
             let isFirst = number == 0
             let name = label.map { "\n  \\label{tab:\($0)}" } ?? ""
             return """
@@ -46,7 +52,11 @@ struct LaTeXTable {
                 \(tabulars.joined(separator: "\n  \\par\\medskip\n"))\(isFirst ? notes : "")
                 \\end{\(kind)}
                 """
-        }.joined(separator: "\n")
+        }
+        let warning =
+            "it is wider than \(Int(widest)) pt and was split; the plain style keeps it in one tabular"
+        return LaTeXRenderer.Float(
+            text: floats.joined(separator: "\n"), warning: points > widest ? warning : nil)
     }
 
     // MARK: - What fits
@@ -221,7 +231,7 @@ struct LaTeXTable {
             """
     }
 
-    private static func cell(_ cell: Table.Cell) -> String {
+    static func cell(_ cell: Table.Cell) -> String {
         let text = LaTeXText.inline(cell.spans.map(withMinus))
         let (remarks, margin) = (cell.remarks, cell.remarks.margin)
         // Intervals are set as an index.
@@ -229,27 +239,24 @@ struct LaTeXTable {
             $0.showsEnds ? "$_{[\($0.lower),\\,\($0.upper)]}$" : "$_{\\pm \($0.halfWidth)}$"
         }
         let suffix =
-            LaTeXText.escaped(remarks.signs) + (spread ?? "") + LaTeXText.escaped(withMinus(remarks.other))
+            LaTeXText.escaped(remarks.signs) + (spread ?? "")
+            + LaTeXText.escaped(LaTeXText.withMinus(remarks.other))
             + (remarks.count == nil ? "" : "{\\tiny\(LaTeXText.escaped(remarks.countText))}")
         switch cell.emphasis {
         // A bracket at the start of a row would be read as an option of the line break above it.
         case .none: return (text.hasPrefix("[") || text.hasPrefix("*") ? "{}" : "") + text + suffix
         case .best: return "\\textbf{\(text)}" + suffix
         case .second: return "\\textit{\(text)}" + suffix
+        case .runnerUp: return "\\underline{\(text)}" + suffix
         }
     }
 
-    /// Numbers below zero have a minus instead of a hyphen.
     private static func withMinus(_ span: Span) -> Span {
         switch span {
-        case .text(let text): .text(withMinus(text))
-        case .strong(let text): .strong(withMinus(text))
+        case .text(let text): .text(LaTeXText.withMinus(text))
+        case .strong(let text): .strong(LaTeXText.withMinus(text))
         default: span
         }
-    }
-
-    private static func withMinus(_ text: String) -> String {
-        text.contains("-") ? text.replacing(#/(^|[ \[(])-(?=[0-9])/#) { "\($0.output.1)−" } : text
     }
 }
 

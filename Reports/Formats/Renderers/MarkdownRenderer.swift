@@ -44,7 +44,8 @@ package struct MarkdownRenderer: DocumentRenderer {
     private func table(_ table: Table) -> String {
         let header = table.columns.map { column in
             inline(
-                [column.link.map { .reference(column.title, to: $0) } ?? .text(column.title)], inTable: true)
+                [column.link.map { .reference(column.title, to: $0) } ?? .text(column.titleWithGroup)],
+                inTable: true)
         }
         let rows = [header] + table.rows.map { $0.map(cell) }
         let widths = header.indices.map { column in
@@ -75,9 +76,12 @@ package struct MarkdownRenderer: DocumentRenderer {
 
     private func cell(_ cell: Table.Cell) -> String {
         guard cell.emphasis != .none else { return inline(cell.spans + [.text(cell.suffix)], inTable: true) }
-        let fence = cell.emphasis == .best ? "**" : "*"
-        return fence + inline(cell.spans, inTable: true) + fence
-            + MarkdownText.escaped(cell.suffix, also: "|")
+        let text = inline(cell.spans, inTable: true)
+        // GitHub removes the tag `u`.
+        let marked =
+            cell.emphasis == .runnerUp
+            ? "<ins>\(text)</ins>" : cell.emphasis == .best ? "**\(text)**" : "*\(text)*"
+        return marked + MarkdownText.escaped(cell.suffix, also: "|")
     }
 
     /// Text at the start of a line, where more characters have a meaning.

@@ -9,12 +9,28 @@ public struct Chart: Sendable, Equatable {
     public var description: String
     /// Printed below the picture; empty where the picture says it all.
     public var caption: String
+    /// For other widths and formats.
+    let drawing: any Drawing
+
+    init(_ drawing: any Drawing, path: String, caption: String = "") {
+        self.path = path
+        self.caption = caption
+        self.drawing = drawing
+        svg = SVGRenderer.render(drawing)
+        description = drawing.description
+    }
+
+    public static func == (one: Chart, other: Chart) -> Bool {
+        [one.path, one.svg, one.description, one.caption] == [
+            other.path, other.svg, other.description, other.caption,
+        ]
+    }
 }
 
 struct ChartSet {
     private(set) var overview: Chart?
     /// By metric id.
-    private(set) var bars: [String: Chart] = [:]
+    private(set) var categories: [String: Chart] = [:]
     /// Of a report without videos, which has no drift.
     private(set) var curves: [Chart] = []
     private(set) var drifts: [Chart] = []
@@ -29,7 +45,7 @@ struct ChartSet {
     var all: [Chart] {
         [overview].compactMap(\.self) + factors + costs + metrics.compactMap { extrapolations[$0.id] }
             + drifts + curves
-            + metrics.compactMap { bars[$0.id] }
+            + metrics.compactMap { categories[$0.id] }
     }
 
     private let report: Report
@@ -40,7 +56,7 @@ struct ChartSet {
         (self.report, metrics) = (report, report.content.metrics)
         tradeOffs = TradeOff.all(in: report)
         overview = OverviewChart(report).map {
-            Chart(path: names.path("overview"), svg: $0.svg, description: $0.description, caption: "")
+            Chart($0, path: names.path("overview"))
         }
         factors = metrics.filter { !report.isNoise($0) }.compactMap { overFactors($0) }
         factors += tradeOffs.map { $0.chart(&names, report) }
@@ -48,7 +64,9 @@ struct ChartSet {
         for metric in metrics where !report.content.hasSmallSets(in: metric) {
             extrapolations[metric.id] = extrapolation(metric)
         }
-        for metric in metrics where extrapolations[metric.id] == nil { bars[metric.id] = categories(metric) }
+        for metric in metrics where extrapolations[metric.id] == nil {
+            categories[metric.id] = byCategory(metric)
+        }
         if report.content.timelines.isEmpty {
             curves = report.curves.grouped(by: \.id).map { overFrames($0) }
         }
@@ -64,9 +82,7 @@ struct ChartSet {
         guard report.drifts.contains(where: { $0.metric == measure.metric.id }) else { return nil }
         let label = Self.label([measure.metric.weights] + report.content.systems.map(\.weights))
         let chart = DriftChart(measure, report, label: label)
-        return Chart(
-            path: names.path("drift-" + measure.id), svg: chart.svg, description: chart.description,
-            caption: "")
+        return Chart(chart, path: names.path("drift-" + measure.id))
     }
 
     /// A heat map if two settings vary, and a curve if one ordered setting does.
@@ -76,17 +92,13 @@ struct ChartSet {
         if varied.count > 1,
             let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, label: label)
         {
-            return Chart(
-                path: names.path("heat-map-" + metric.id), svg: map.svg, description: map.description,
-                caption: "")
+            return Chart(map, path: names.path("heat-map-" + metric.id))
         }
         guard let factor = varied.first(where: \.isOrdered),
             let curve = FactorCurve(metric, over: factor, report, label: label)
         else { return nil }
         let prefix = factor.kind == .checkpoint ? "checkpoints" : "by-\(factor.name)"
-        return Chart(
-            path: names.path("\(prefix)-\(metric.id)"), svg: curve.svg, description: curve.description,
-            caption: "")
+        return Chart(curve, path: names.path("\(prefix)-\(metric.id)"))
     }
 
     /// Marks what was made with weights that say nothing about a published model.
@@ -117,35 +129,34 @@ struct ChartSet {
             subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : "") + label,
             axisTitle: metric.titleWithUnit, series: series, decimals: metric.decimals)
         return Chart(
-            path: names.path("extrapolation-" + metric.id), svg: chart.svg, description: chart.description,
+            chart, path: names.path("extrapolation-" + metric.id),
             caption: "\(metric.title) of smaller sets"
                 + (hasLine ? ", extrapolated to infinitely many videos." : "."))
     }
 
-    private mutating func categories(_ metric: MetricInfo) -> Chart? {
+    private mutating func byCategory(_ metric: MetricInfo) -> Chart? {
         func mean(_ system: System, _ category: String?) -> Double? {
             report.aggregates.group(system: system.id, metric: metric.id, category: category)?.summary.mean
         }
-        let isSet = report.content.setValues.contains { $0.metric == metric.id }
-        let systems = report.content.systems.filter { mean($0, nil) != nil }
-        guard !isSet, !systems.isEmpty else { return nil }
-        let groups = (report.content.suite.categories.map(\.name) + [nil]).map { category in
-            let found = systems.map { mean($0, category) }
-            return BarChart.Group(
-                title: category ?? "All videos", values: found.map { $0.map { $0 * metric.scale } },
-                texts: found.map { NumberFormat.cell($0, of: metric) }, isTotal: category == nil)
+        let content = report.content
+        let isSet = content.setValues.contains { $0.metric == metric.id }
+        let scored = content.systems.filter { mean($0, nil) != nil }
+        guard !isSet, !scored.isEmpty, content.suite.categories.count > 1 else { return nil }
+        let rows = (content.suite.categories.map(\.name) + [nil]).map { category in
+            CategoryChart.Row(
+                title: category ?? "All videos",
+                values: content.systems.map { mean($0, category).map { $0 * metric.scale } },
+                isTotal: category == nil)
         }
-        let label = Self.label([metric.weights] + systems.map(\.weights))
-        let description =
-            "Bars: \(metric.title) of \(Phrase.quoted(systems.map(\.title))), by category and over all "
-            + "videos. The numbers are in the table above."
-        let chart = BarChart(
-            title: metric.title + " by category", subtitle: "means over videos, bars from zero" + label,
-            axisTitle: metric.titleWithUnit, description: description,
-            series: systems.map(\.title), groups: groups)
-        return Chart(
-            path: names.path("categories-" + metric.id), svg: chart.svg, description: description,
-            caption: "\(metric.title), means over videos; bars start at zero.")
+        let chart = CategoryChart(
+            title: metric.title + " by category",
+            subtitle: "means over videos" + Self.label([metric.weights] + scored.map(\.weights)),
+            axisTitle: metric.titleWithUnit,
+            description:
+                "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
+                + "videos. The numbers are in the table above.",
+            series: content.systems.map { scored.contains($0) ? $0.title : "" }, rows: rows)
+        return Chart(chart, path: names.path("categories-" + metric.id))
     }
 
     /// - Parameter curves: of one kind, a system each.
@@ -156,7 +167,7 @@ struct ChartSet {
         let used = content.curves.filter { $0.id == first.id }.map(\.weights)
         let chart = DriftChart(curves, content, label: Self.label(used + systems.map(\.weights)))
         return Chart(
-            path: names.path("curve-" + first.id), svg: chart.svg, description: chart.description,
+            chart, path: names.path("curve-" + first.id),
             caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")
     }
 }

@@ -141,7 +141,7 @@ struct CostTradeOff {
         chart.named = points.indices.filter {
             points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)
         }
-        return Chart(path: path, svg: chart.svg, description: description, caption: "")
+        return Chart(chart, path: path)
     }
 }
 

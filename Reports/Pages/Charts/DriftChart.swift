@@ -1,7 +1,7 @@
 import Statistics
 
 /// Curves along the video: a measure over seconds with its confidence band, and the motion of the same models beside it.
-struct DriftChart {
+struct DriftChart: Drawing {
     private struct Point {
         /// In seconds, or the number of a frame.
         var time: Double
@@ -23,8 +23,6 @@ struct DriftChart {
         var lowest: Double?
         var highest: Double?
         var includesZero = false
-        var left = LinePlot.left
-        var right = LinePlot.right
 
         init(axisTitle: String, lines: [Line]) {
             self.axisTitle = axisTitle
@@ -49,13 +47,11 @@ struct DriftChart {
     }
 
     let description: String
-    private let content: ReportContent
-    private let title: String
-    private let subtitle: String
+    let title: String
+    let subtitle: String
+    private let systems: [System]
     private let countsFrames: Bool
     private var panels: [Panel]
-
-    private static let height = 230.0
 
     /// - Parameter label: says which weights are not the official ones.
     init(_ measure: FrameMeasure, _ report: Report, label: String) {
@@ -68,7 +64,7 @@ struct DriftChart {
             "\(report.content.title(of: drift.variant)): \(NumberFormat.cell(drift.start, of: metric)) at the start, "
                 + "\(NumberFormat.cell(drift.end, of: metric)) at the end."
         }
-        content = report.content
+        systems = report.content.systems
         title = metric.title + " over time"
         subtitle =
             "means over \(Self.videos(estimates.map(\.videos)))"
@@ -76,11 +72,7 @@ struct DriftChart {
         description = (["Lines over seconds: \(metric.title)."] + ends).joined(separator: " ")
         countsFrames = false
         panels = [Panel(metric, own)]
-        if !motion.isEmpty, own != motion {
-            panels[0].right = 520
-            panels.append(Panel(FrameMeasure.motion.metric, motion))
-            panels[1].left = 590
-        }
+        if !motion.isEmpty, own != motion { panels.append(Panel(FrameMeasure.motion.metric, motion)) }
     }
 
     /// For curves that come without their videos. They have no frame rate, so they are drawn over frames.
@@ -98,7 +90,7 @@ struct DriftChart {
             "\(name): \(NumberFormat.fixed(line.points.first?.mean, decimals: 3)) in the first frame, "
                 + "\(NumberFormat.fixed(line.points.last?.mean, decimals: 3)) in the last."
         }
-        self.content = content
+        systems = content.systems
         title = curves[0].title
         subtitle = "means over \(Self.videos(curves.flatMap(\.counts))) per model" + label
         description =
@@ -117,54 +109,73 @@ struct DriftChart {
         return fewest == most ? CountText.text(most, "video") : "\(fewest) to \(most) videos"
     }
 
-    var svg: String {
+    /// The motion is to the right of the measure, or below it in a narrow chart.
+    func draw(width: Double) -> Canvas {
         let shown = Set(panels.flatMap(\.lines).map(\.variant))
-        let legend = Legend(content.systems.map { shown.contains($0.id) ? $0.title : "" }, .point)
-        let top = legend.bottom + 36
-        var canvas = SVGCanvas(
-            height: top + Self.height + 58, title: title, subtitle: subtitle, description: description)
+        let legend = Legend(systems.map { shown.contains($0.id) ? $0.title : "" }, width: width)
+        let isStacked = width < 700
+        let height = isStacked ? 130.0 : 230.0
+        let rowHeight = height + 78
+        var canvas = Canvas(
+            width: width, height: legend.bottom + rowHeight * Double(isStacked ? panels.count : 1) + 6)
         legend.draw(on: &canvas)
-        for panel in panels { draw(panel, top: top, on: &canvas) }
-        return canvas.svg
+
+        let whole = 66...width - 30
+        let halves = [
+            whole.lowerBound...0.58 * width, min(0.58 * width + 70, whole.upperBound)...whole.upperBound,
+        ]
+        for (index, panel) in panels.enumerated() {
+            let top = legend.bottom + 32 + (isStacked ? rowHeight * Double(index) : 0)
+            let span = isStacked || panels.count == 1 ? whole : halves[index]
+            draw(panel, across: span, down: top...top + height, on: &canvas)
+        }
+        return canvas
     }
 
-    private func draw(_ panel: Panel, top: Double, on canvas: inout SVGCanvas) {
-        let bottom = top + Self.height
+    private func draw(
+        _ panel: Panel, across: ClosedRange<Double>, down: ClosedRange<Double>, on canvas: inout Canvas
+    ) {
+        let left = across.lowerBound
+        let right = across.upperBound
+        let top = down.lowerBound
+        let bottom = down.upperBound
         let points = panel.lines.flatMap(\.points)
         let band = Self.band(in: panel)
         let ends = points.flatMap { [$0.mean, band($0).lowerBound, band($0).upperBound] }
         let vertical = Scale(
             covering: ends.map { $0 * panel.scale }, includeZero: panel.includesZero, start: bottom, end: top)
         let horizontal = Scale(
-            covering: points.map(\.time), includeZero: true, start: panel.left, end: panel.right)
+            covering: points.map(\.time), includeZero: true, start: left, end: right)
         canvas.verticalAxis(
-            vertical, panel.axisTitle, left: panel.left, right: panel.right, top: top,
-            titleAt: panel.left - 46)
-        canvas.line((panel.left, bottom), (panel.right, bottom), style: "axis")
+            vertical, panel.axisTitle, left: left, right: right, top: top,
+            titleAt: left - 46)
+        canvas.line([(left, bottom), (right, bottom)], .axis)
         for tick in horizontal.ticks where !countsFrames || abs(tick - tick.rounded()) < 1e-9 {
             let x = horizontal.position(tick)
             let label = countsFrames ? "\(Int(tick.rounded()))" : horizontal.label(tick)
-            canvas.line((x, bottom), (x, bottom + 4), style: "axis")
-            canvas.text(label, x: x, y: bottom + 20, anchor: .middle, style: "muted")
+            canvas.line([(x, bottom), (x, bottom + 4)], .axis)
+            canvas.text(label, x: x, y: bottom + 20, anchor: .middle, style: .muted)
         }
         canvas.text(
-            countsFrames ? "Frame" : "Seconds", x: (panel.left + panel.right) / 2, y: bottom + 42,
+            countsFrames ? "Frame" : "Seconds", x: (left + right) / 2, y: bottom + 38,
             anchor: .middle)
         func position(_ point: Point, _ value: Double) -> (x: Double, y: Double) {
             (horizontal.position(point.time), vertical.position(value * panel.scale))
         }
-        let series = panel.lines.map { line in content.systems.firstIndex { $0.id == line.variant } ?? 0 }
+        let series = panel.lines.map { line in systems.firstIndex { $0.id == line.variant } ?? 0 }
         for (line, place) in zip(panel.lines, series)
         where line.points.contains(where: { $0.interval != nil }) {
             let upper = line.points.map { position($0, band($0).upperBound) }
             let lower = line.points.map { position($0, band($0).lowerBound) }
-            canvas.band(upper + lower.reversed(), style: ChartStyle.series(place))
+            canvas.area(upper + lower.reversed(), colour: place, opacity: 0.14)
         }
         for (line, place) in zip(panel.lines, series) {
             let path = line.points.map { position($0, $0.mean) }
-            canvas.path(path, style: "line " + ChartStyle.stroke(place))
-            for point in path {
-                canvas.marker(place, x: point.x, y: point.y, radius: 2.6, style: ChartStyle.series(place))
+            canvas.line(path, .curve(place))
+            // More markers would hide the line.
+            let step = max(1, Int((Double(path.count) * 24 / (right - left)).rounded(.up)))
+            for (index, point) in path.enumerated() where index % step == place % step {
+                canvas.marker(series: place, x: point.x, y: point.y, radius: 3.6)
             }
         }
     }

@@ -1,7 +1,7 @@
 import Statistics
 
 /// A distance against 1/N, with the line that extrapolates it to infinitely many videos.
-package struct ExtrapolationChart: Sendable {
+package struct ExtrapolationChart: Drawing {
     package struct Series: Sendable, Equatable {
         package var title: String
         /// Index of the system, which decides colour and marker.
@@ -62,16 +62,19 @@ package struct ExtrapolationChart: Sendable {
         return text(intercept) + (series.interceptError.map { " ± " + text($0) } ?? "")
     }
 
-    package var svg: String {
+    package var svg: String { SVGRenderer.render(self) }
+
+    func draw(width: Double) -> Canvas {
         let counts = Set(series.flatMap { $0.points.map(\.count) }).sorted(by: >)
         let smallest = Double(max(counts.last ?? 1, 1))
         func x(_ inverse: Double) -> Double {
-            Self.infinity + inverse * smallest * (LinePlot.right - 12 - Self.infinity)
+            Self.infinity + inverse * smallest * (width - 42 - Self.infinity)
         }
-        var plot = LinePlot(
-            title, subtitle, description,
-            names: series.map { one in (one.place, one.title + (limit(one).map { ": \($0) at N → ∞" } ?? ""))
-            })
+        let names = (0...series.map(\.place).reduce(0, max)).map { place -> String in
+            guard let one = series.first(where: { $0.place == place }) else { return "" }
+            return one.title + (limit(one).map { ": \($0) at N → ∞" } ?? "")
+        }
+        var plot = LinePlot(width: width, [Legend(names, width: width)])
         let vertical = plot.drawVerticalAxis(
             axisTitle,
             covering: series.flatMap { series -> [Double] in
@@ -96,28 +99,24 @@ package struct ExtrapolationChart: Sendable {
         }
         plot.drawHorizontalTitle("Videos, N (spaced by 1/N)")
         for one in series {
-            let stroke = "line " + ChartStyle.stroke(one.place)
             func drawBar(_ value: Double, _ spread: Double?, at x: Double) {
                 guard let spread else { return }
-                plot.canvas.path(
-                    [value - spread, value + spread].map { (x, vertical.position($0)) }, style: stroke)
+                plot.canvas.line(
+                    [value - spread, value + spread].map { (x, vertical.position($0)) }, .curve(one.place))
             }
             if let intercept = one.intercept, let last = one.value(at: smallest) {
                 let start = (x: Self.infinity, y: vertical.position(intercept))
                 let end = (x: x(1 / smallest), y: vertical.position(last))
-                plot.canvas.path([start, end], style: stroke)
+                plot.canvas.line([start, end], .curve(one.place))
                 drawBar(intercept, one.interceptError, at: start.x)
-                // An open marker: nobody measured there.
-                plot.canvas.marker(one.place, x: start.x, y: start.y, radius: 5, style: stroke)
             }
             for point in one.points {
                 let place = x(1 / Double(point.count))
                 drawBar(point.value, point.spread, at: place)
                 plot.canvas.marker(
-                    one.place, x: place, y: vertical.position(point.value), radius: 3.2,
-                    style: ChartStyle.series(one.place))
+                    series: one.place, x: place, y: vertical.position(point.value), radius: 3.6)
             }
         }
-        return plot.canvas.svg
+        return plot.canvas
     }
 }

@@ -33,7 +33,7 @@ private struct Slice {
 
 /// One metric over the levels of an ordered factor, with confidence intervals: a line for each combination of the others.
 /// A model without the factor is a horizontal line.
-struct FactorCurve {
+struct FactorCurve: Drawing {
     private struct Point {
         var level: String
         var position: Double
@@ -54,7 +54,8 @@ struct FactorCurve {
 
     private let metric: MetricInfo
     private let factor: Factor
-    private let subtitle: String
+    private let factorTitle: String
+    let subtitle: String
     private let lines: [Line]
     private let constants: [Constant]
 
@@ -64,6 +65,7 @@ struct FactorCurve {
     init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, label: String) {
         self.metric = metric
         self.factor = factor
+        factorTitle = report.design.titles[factor.name] ?? factor.name
         let slices = Slice.all(along: [factor], in: report.design)
         let all = slices.map { slice in
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
@@ -98,7 +100,7 @@ struct FactorCurve {
 
     private var hasLegend: Bool { lines.count + constants.count > 1 }
 
-    private var title: String { "\(metric.title) by \(factor.name)" }
+    var title: String { "\(metric.title) by \(factorTitle)" }
 
     var description: String {
         let texts = lines.map { line in
@@ -113,9 +115,11 @@ struct FactorCurve {
         return "\(title): \((texts + others).joined(separator: "; "))."
     }
 
-    var svg: String {
-        let legend = Legend(lines.map(\.title) + constants.map(\.title), .point)
-        var plot = LinePlot(title, subtitle, description, hasLegend ? [legend] : [])
+    func draw(width: Double) -> Canvas {
+        let legend = Legend(lines.map(\.title) + constants.map(\.title), width: width)
+        var plot = LinePlot(width: width, hasLegend ? [legend] : [])
+        let left = plot.left
+        let right = plot.right
         let points = lines.flatMap(\.points)
         let ends = points.compactMap(\.interval).flatMap { [$0.lowerBound, $0.upperBound] }
         let vertical = plot.drawVerticalAxis(
@@ -123,7 +127,7 @@ struct FactorCurve {
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
         func x(_ point: Point) -> Double {
-            LinePlot.left + 40 + (point.position - first) / span * (LinePlot.right - LinePlot.left - 80)
+            left + 30 + (point.position - first) / span * (right - left - 60)
         }
         var labelEnd = -Double.infinity
         for point in points.uniqued(by: \.level).sorted(by: { $0.position < $1.position }) {
@@ -133,46 +137,40 @@ struct FactorCurve {
             plot.drawTick(hasRoom ? text : "", at: x(point))
             if hasRoom { labelEnd = x(point) + half }
         }
-        plot.drawHorizontalTitle(factor.kind == .checkpoint ? factor.name.withCapital : factor.name)
+        plot.drawHorizontalTitle(factor.kind == .checkpoint ? factorTitle.withCapital : factorTitle)
         for (index, constant) in zip(lines.count..., constants) {
             let y = vertical.position(constant.value)
-            plot.canvas.path(
-                [(LinePlot.left, y), (LinePlot.right, y)], style: "line d1 " + ChartStyle.stroke(index))
-            plot.canvas.marker(index, x: LinePlot.right, y: y, radius: 4, style: ChartStyle.series(index))
+            plot.canvas.line([(left, y), (right, y)], .dashed(index))
+            plot.canvas.marker(series: index, x: right, y: y, radius: 4)
         }
         for (index, line) in lines.enumerated() {
             // Lines are shifted a little, so that their intervals do not cover each other.
             let shift = 6 * (Double(index) - Double(lines.count - 1) / 2)
-            let stroke = ChartStyle.stroke(index)
-            plot.canvas.path(
-                line.points.map { (x($0) + shift, vertical.position($0.value)) }, style: "line " + stroke)
+            plot.canvas.line(line.points.map { (x($0) + shift, vertical.position($0.value)) }, .curve(index))
             for point in line.points {
                 let x = x(point) + shift
                 if let interval = point.interval {
                     let ends = [interval.lowerBound, interval.upperBound].map(vertical.position)
-                    plot.canvas.line((x, ends[0]), (x, ends[1]), style: stroke)
-                    for y in ends { plot.canvas.line((x - 3, y), (x + 3, y), style: stroke) }
+                    plot.canvas.line(ends.map { (x, $0) }, .thin(index))
+                    for y in ends { plot.canvas.line([(x - 3, y), (x + 3, y)], .thin(index)) }
                 }
-                plot.canvas.marker(
-                    index, x: x, y: vertical.position(point.value), radius: 4, style: ChartStyle.series(index)
-                )
+                plot.canvas.marker(series: index, x: x, y: vertical.position(point.value), radius: 4)
             }
         }
-        return plot.canvas.svg
+        return plot.canvas
     }
 }
 
 /// One metric over the levels of two factors. Any further factor is at its first level.
-struct FactorHeatMap {
+struct FactorHeatMap: Drawing {
     private let metric: MetricInfo
     private let rows: Factor
     private let columns: Factor
     private let names: FactorNames
-    private let subtitle: String
+    let subtitle: String
     /// Unscaled means, by row and column.
     private let values: [[Double?]]
 
-    private static let left = 170.0
     private static let top = 104.0
 
     /// Returns nil if fewer than two cells have a value.
@@ -196,46 +194,45 @@ struct FactorHeatMap {
         guard values.joined().count(where: { $0 != nil }) > 1 else { return nil }
     }
 
-    private var title: String {
-        "\(metric.title) by \(names.title(of: rows)) and \(names.title(of: columns))"
+    var title: String {
+        "\(metric.title) by \(names.title(of: rows)) and \(names.title(of: columns))" + metric.unitSuffix
     }
 
     var description: String { "Heat map: \(title). The numbers are in the table above." }
 
-    var svg: String {
-        let width = min(120, (LinePlot.right - Self.left) / Double(columns.levels.count))
+    func draw(width canvasWidth: Double) -> Canvas {
+        let rowTitles = [names.title(of: rows)] + rows.levels.map(\.name)
+        let left = min(canvasWidth / 2, 36 + (rowTitles.map { ChartStyle.width(of: $0) }.max() ?? 0))
+        let width = min(120, (canvasWidth - 10 - left) / Double(columns.levels.count))
         let height = rows.levels.count > 16 ? 16.0 : 34.0
-        var canvas = SVGCanvas(
-            height: Self.top + height * Double(rows.levels.count) + 20,
-            title: title + metric.unitSuffix,
-            subtitle: subtitle, description: description)
-        canvas.text(names.title(of: rows), x: Self.left - 10, y: Self.top - 8, anchor: .end, style: "strong")
-        canvas.text(names.title(of: columns), x: Self.left, y: Self.top - 28, style: "strong")
+        var canvas = Canvas(width: canvasWidth, height: Self.top + height * Double(rows.levels.count) + 14)
+        canvas.text(names.title(of: rows), x: left - 10, y: Self.top - 8, anchor: .end, style: .strong)
+        canvas.text(names.title(of: columns), x: left, y: Self.top - 28, style: .strong)
         let widest = columns.levels.map { ChartStyle.width(of: $0.name) + 6 }.max() ?? 0
         let labelStep = max(1, Int((widest / width).rounded(.up)))
         for (index, level) in columns.levels.enumerated() where index.isMultiple(of: labelStep) {
             canvas.text(
-                level.name, x: Self.left + (Double(index) + 0.5) * width, y: Self.top - 8, anchor: .middle)
+                level.name, x: left + (Double(index) + 0.5) * width, y: Self.top - 8, anchor: .middle)
         }
         let found = values.joined().compactMap(\.self)
         let lowest = found.min() ?? 0
         let range = (found.max() ?? 0) - lowest
         for (row, level) in rows.levels.enumerated() {
             let y = Self.top + Double(row) * height
-            canvas.text(level.name, x: Self.left - 10, y: y + height / 2 + 4, anchor: .end)
+            canvas.text(level.name, x: left - 10, y: y + height / 2 + 4, anchor: .end)
             for case (let column, let value?) in values[row].enumerated() {
-                let x = Self.left + Double(column) * width
+                let x = left + Double(column) * width
                 let fraction = range > 0 ? (value - lowest) / range : 0.5
                 // Text stays readable on the strongest colour.
                 let opacity = 0.06 + 0.54 * (metric.direction == .lower ? 1 - fraction : fraction)
                 canvas.rectangle(
                     x: x, y: y, width: max(width - 1, width / 2), height: height - 1,
-                    style: ChartStyle.series(0), opacity: opacity)
+                    colour: 0, opacity: opacity)
                 let text = NumberFormat.cell(value, of: metric)
                 guard ChartStyle.width(of: text, size: 11) < width - 2 else { continue }
-                canvas.text(text, x: x + width / 2, y: y + height / 2 + 4, anchor: .middle, style: "value")
+                canvas.text(text, x: x + width / 2, y: y + height / 2 + 4, anchor: .middle, style: .value)
             }
         }
-        return canvas.svg
+        return canvas
     }
 }

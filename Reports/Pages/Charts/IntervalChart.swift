@@ -1,7 +1,7 @@
 import Statistics
 
 /// A grid of values with their confidence intervals, better to the right.
-struct IntervalChart {
+struct IntervalChart: Drawing {
     struct Point {
         var metric: MetricInfo
         var value: Double
@@ -27,8 +27,7 @@ struct IntervalChart {
     /// Differences have a line at zero and one scale for each row. Means have one scale for each panel.
     var showsDifferences: Bool
 
-    private static let left = 220.0
-    private static let rowHeight = 34.0
+    private static let narrowestPanel = 150.0
     private static let gap = 22.0
 
     /// How a verdict is drawn and named.
@@ -58,60 +57,101 @@ struct IntervalChart {
 
     var description: String { "\(title): \(Phrase.list(panels))." }
 
-    var svg: String {
-        let width = (SVGCanvas.width - 10 - Self.left) / Double(panels.count)
-        let headings = panels.map { ChartStyle.wrapped($0, to: Int(width / 8.6)) }
-        let top = 84 + ChartStyle.lineHeight * Double((headings.map(\.count).max() ?? 1) - 1)
-        let bottom = top + 8 + Self.rowHeight * Double(rows.count)
-        var canvas = SVGCanvas(
-            height: bottom + (showsDifferences ? 56 : 30), title: title, subtitle: subtitle,
-            description: description)
-        for (row, name) in rows.enumerated() {
-            let lines = ChartStyle.wrapped(name, to: 27).prefix(2)
-            let y =
-                top + Self.rowHeight * Double(row + 1) - ChartStyle.lineHeight * Double(lines.count - 1) / 2
-            canvas.text(lines: Array(lines), x: Self.left - 10, y: y, anchor: .end)
-        }
+    /// Panels that do not fit beside each other go below.
+    func draw(width: Double) -> Canvas {
+        let left = min(220, 0.3 * width)
+        let names = rows.map { ChartStyle.wrapped($0, to: Int((left - 20) / 7.2)) }
+        let rowHeight = max(34, ChartStyle.lineHeight * Double(names.map(\.count).max() ?? 1) + 2)
+        let room = width - 10 - left
+        let columns = max(1, min(panels.count, Int(room / Self.narrowestPanel)))
+        let panelWidth = room / Double(columns)
+        let headings = panels.map { ChartStyle.wrapped($0, to: Int(panelWidth / 8.6)) }
+        let headingHeight = ChartStyle.lineHeight * Double(headings.map(\.count).max() ?? 1)
+        let height = headingHeight + rowHeight * Double(rows.count) + 34
+        let bottom = Canvas.titleHeight + height * Double((panels.count + columns - 1) / columns)
+        let legend = legendEntries(width: width)
+        var canvas = Canvas(width: width, height: bottom + (legend.last.map { $0.y + 18 } ?? 6))
+
         for (panel, heading) in headings.enumerated() {
-            let start = Self.left + width * Double(panel) + Self.gap
-            let span = start...start + width - 2 * Self.gap
-            let middle = (span.lowerBound + span.upperBound) / 2
-            canvas.text(lines: heading, x: middle, y: 84, anchor: .middle, style: "strong")
-            if showsDifferences { canvas.line((middle, top + 10), (middle, bottom), style: "axis") }
-            // A row of differences says itself if it has no better side.
-            let metrics = points.compactMap { $0[panel]?.metric }
-            let hasBetterSide = metrics.contains(where: \.measuresQuality)
+            let top = Canvas.titleHeight + height * Double(panel / columns)
+            let start = left + panelWidth * Double(panel % columns) + Self.gap
+            let span = start...start + panelWidth - 2 * Self.gap
             canvas.text(
-                hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 16, anchor: .end,
-                style: "muted")
-            canvas.text(
-                hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 16, style: "muted")
-            for row in rows.indices {
-                draw(row, panel, in: span, y: top + Self.rowHeight * Double(row + 1) - 4, on: &canvas)
+                lines: heading, x: start + panelWidth / 2 - Self.gap, y: top + 14, anchor: .middle,
+                style: .strong)
+            draw(panel, in: span, top: top + headingHeight, rowHeight: rowHeight, on: &canvas)
+            for (row, lines) in names.enumerated() where panel.isMultiple(of: columns) {
+                let middle = top + headingHeight + rowHeight * (Double(row) + 0.5) + 17
+                canvas.text(
+                    lines: lines, x: left, y: middle - ChartStyle.lineHeight * Double(lines.count - 1) / 2,
+                    anchor: .end)
             }
         }
-        if showsDifferences { drawLegend(y: bottom + 42, on: &canvas) }
-        return canvas.svg
-    }
-
-    private func drawLegend(y: Double, on canvas: inout SVGCanvas) {
-        let drawn = points.joined().compactMap(\.self)
-        let used = Verdict.allCases.filter { verdict in drawn.contains { $0.verdict == verdict } }
-        var x = 24.0
-        for style in used.map({ Style($0) }).uniqued(by: \.meaning) {
-            canvas.marker(style.shape, x: x, y: y - 4, radius: 4, style: ChartStyle.series(style.colour))
-            canvas.text(style.meaning, x: x + 10, y: y, style: "muted")
-            x += ChartStyle.width(of: style.meaning) + 28
+        for entry in legend {
+            let y = bottom + entry.y
+            if let style = entry.style {
+                canvas.marker(shape: style.shape, colour: style.colour, x: entry.x - 10, y: y - 4, radius: 4)
+            }
+            canvas.text(entry.text, x: entry.x, y: y, style: .muted)
         }
-        if drawn.contains(where: { $0.interval == nil }) {
-            canvas.text("no line: a distribution metric, or not tested", x: x, y: y, style: "muted")
-        }
+        return canvas
     }
 
     private func draw(
-        _ row: Int, _ panel: Int, in span: ClosedRange<Double>, y: Double, on canvas: inout SVGCanvas
+        _ panel: Int, in span: ClosedRange<Double>, top: Double, rowHeight: Double, on canvas: inout Canvas
     ) {
-        canvas.line((span.lowerBound, y), (span.upperBound, y), style: "grid")
+        let middle = (span.lowerBound + span.upperBound) / 2
+        let bottom = top + 8 + rowHeight * Double(rows.count)
+        if showsDifferences { canvas.line([(middle, top + 10), (middle, bottom)], .axis) }
+        // A row of differences says itself if it has no better side.
+        let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
+        canvas.text(
+            hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end, style: .muted)
+        canvas.text(hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 14, style: .muted)
+        for row in rows.indices {
+            draw(row, panel, in: span, y: top + rowHeight * (Double(row) + 0.5) + 13, on: &canvas)
+        }
+    }
+
+    private struct LegendEntry {
+        var text: String
+        var style: Style?
+        var x = 0.0
+        /// Below the panels.
+        var y = 0.0
+    }
+
+    private func legendEntries(width: Double) -> [LegendEntry] {
+        guard showsDifferences else { return [] }
+        let drawn = points.joined().compactMap(\.self)
+        let used = Verdict.allCases.filter { verdict in drawn.contains { $0.verdict == verdict } }
+        var entries = used.map { Style($0) }.uniqued(by: \.meaning).map {
+            LegendEntry(text: $0.meaning, style: $0)
+        }
+        if drawn.contains(where: { $0.interval == nil }) {
+            entries.append(LegendEntry(text: "no line: a distribution metric, or not tested"))
+        }
+
+        let left = 34.0
+        var x = left
+        var y = 10.0
+        for index in entries.indices {
+            let textWidth = ChartStyle.width(of: entries[index].text)
+            if x > left, x + textWidth > width {
+                x = left
+                y += ChartStyle.lineHeight
+            }
+            entries[index].x = x
+            entries[index].y = y
+            x += textWidth + 28
+        }
+        return entries
+    }
+
+    private func draw(
+        _ row: Int, _ panel: Int, in span: ClosedRange<Double>, y: Double, on canvas: inout Canvas
+    ) {
+        canvas.line([(span.lowerBound, y), (span.upperBound, y)], .grid)
         guard let point = points[row][panel] else { return }
         let ends = (showsDifferences ? points[row] : points.map { $0[panel] }).flatMap { $0?.ends ?? [] }
         let margins = points[row].compactMap { $0?.margin }
@@ -124,17 +164,17 @@ struct IntervalChart {
         if let margin = point.margin {
             canvas.rectangle(
                 x: x(-margin), y: y - 6, width: x(margin) - x(-margin), height: 12,
-                style: ChartStyle.series(Style(.equivalent).colour), opacity: 0.15)
+                colour: Style(.equivalent).colour, opacity: 0.15)
         }
         let style = Style(point.verdict)
         let centre = x(point.metric.sign * point.value)
-        canvas.path(point.ends.map { (x($0), y) }, style: "line " + ChartStyle.stroke(style.colour))
-        canvas.marker(style.shape, x: centre, y: y, radius: 4, style: ChartStyle.series(style.colour))
+        canvas.line(point.ends.map { (x($0), y) }, .curve(style.colour))
+        canvas.marker(shape: style.shape, colour: style.colour, x: centre, y: y, radius: 4)
         // The text of a difference stays clear of the line at zero.
         let isNearZero = showsDifferences && abs(centre - x(0)) < 30
         let isLeft = centre <= x(0)
         canvas.text(
             point.text, x: isNearZero ? centre + (isLeft ? -5 : 5) : centre, y: y - 8,
-            anchor: isNearZero ? (isLeft ? .end : .start) : .middle, style: "value")
+            anchor: isNearZero ? (isLeft ? .end : .start) : .middle, style: .value)
     }
 }

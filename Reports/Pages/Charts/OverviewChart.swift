@@ -1,11 +1,9 @@
 import Statistics
 
-/// All systems over all metrics at a glance: a row for each metric, better to the right, as far apart as the confidence
-/// intervals say.
+/// All systems over all metrics at a glance: a row for each metric, better to the right.
 ///
-/// Every row has a scale of its own, from the lowest to the highest end of an interval, so rows compare systems and not
-/// metrics.
-struct OverviewChart {
+/// Every row has an axis of its own that covers its confidence intervals, so rows compare systems and not metrics.
+struct OverviewChart: Drawing {
     private struct Point {
         var series: Int
         var value: Double
@@ -20,55 +18,62 @@ struct OverviewChart {
         var points: [Point]
     }
 
+    let title = "Overview of the metrics"
+    let subtitle: String
     let description: String
-    private let subtitle: String
     private let series: [String]
     private let families: [(title: String, rows: [Row])]
 
-    private static let left = 250.0
-    private static let right = 830.0
-    private static let rowHeight = 24.0
+    private static let headingHeight = 22.0
+    /// Points are shifted by this many pixels against each other, so that their intervals stay apart.
+    private static let shift = 4.5
 
-    var svg: String {
-        let legend = Legend(series, .point)
-        var y = legend.bottom + 24
-        let rows = families.reduce(0) { $0 + $1.rows.count + 1 }
-        var canvas = SVGCanvas(
-            height: y + Double(rows) * Self.rowHeight + 16, title: "All models at a glance",
-            subtitle: subtitle, description: description)
+    private var spread: Double { min(36, Self.shift * Double(series.count { !$0.isEmpty } - 1)) }
+    private var rowHeight: Double { spread + 32 }
+
+    func draw(width: Double) -> Canvas {
+        let legend = Legend(series, width: width)
+        let left = min(250, 0.34 * width)
+        let right = width - 30
+        var y = legend.bottom + 16
+        let rows = families.reduce(0) { $0 + $1.rows.count }
+        var canvas = Canvas(
+            width: width,
+            height: y + Double(rows) * rowHeight + Double(families.count) * Self.headingHeight - 6)
         legend.draw(on: &canvas)
-        canvas.text("← worse", x: Self.left, y: y, style: "muted")
-        canvas.text("better →", x: Self.right, y: y, anchor: .end, style: "muted")
+        canvas.text("better →", x: right, y: y, anchor: .end, style: .muted)
         for family in families {
-            canvas.text(family.title, x: 20, y: y, style: "strong")
-            y += Self.rowHeight
+            canvas.text(family.title, x: 20, y: y, style: .strong)
             for row in family.rows {
-                draw(row, y: y, on: &canvas)
-                y += Self.rowHeight
+                draw(row, across: left...right, top: y + 6, on: &canvas)
+                y += rowHeight
             }
+            y += Self.headingHeight
         }
-        return canvas.svg
+        return canvas
     }
 
-    private func draw(_ row: Row, y: Double, on canvas: inout SVGCanvas) {
-        canvas.text(row.title, x: Self.left - 14, y: y + 4, anchor: .end)
-        canvas.line((Self.left, y), (Self.right, y), style: "grid")
-        let (lowest, highest) = (row.points.map(\.lower).min() ?? 0, row.points.map(\.upper).max() ?? 1)
-        func place(_ value: Double) -> Double {
-            guard highest > lowest else { return (Self.left + Self.right) / 2 }
-            let share = (value - lowest) / (highest - lowest)
-            return Self.left + (row.isHigherBetter ? share : 1 - share) * (Self.right - Self.left)
+    private func draw(_ row: Row, across span: ClosedRange<Double>, top: Double, on canvas: inout Canvas) {
+        let left = span.lowerBound
+        let right = span.upperBound
+        let bottom = top + spread + 14
+        let lines = ChartStyle.wrapped(row.title, to: Int((left - 34) / ChartStyle.width(of: "m")))
+        let firstLine = (top + bottom) / 2 + 4 - Double(lines.count - 1) * ChartStyle.lineHeight / 2
+        canvas.text(lines: lines, x: left - 14, y: firstLine, anchor: .end)
+
+        let scale = Scale(
+            covering: row.points.flatMap { [$0.lower, $0.upper] }, includeZero: false,
+            start: row.isHigherBetter ? left : right, end: row.isHigherBetter ? right : left)
+        canvas.line([(left, bottom), (right, bottom)], .axis)
+        for tick in scale.ticks {
+            let x = scale.position(tick)
+            canvas.line([(x, top + 2), (x, bottom)], .grid)
+            canvas.text(scale.label(tick), x: x, y: bottom + 13, anchor: .middle, style: .value)
         }
-        // Systems of one value stay visible beside each other.
-        let step = min(4, 14 / Double(max(1, row.points.count)))
         for (order, point) in row.points.enumerated() {
-            let height = y + (Double(order) - Double(row.points.count - 1) / 2) * step
-            canvas.line(
-                (place(point.lower), height), (place(point.upper), height),
-                style: ChartStyle.stroke(point.series))
-            canvas.marker(
-                point.series, x: place(point.value), y: height, radius: 4.5,
-                style: ChartStyle.series(point.series))
+            let y = top + 7 + spread * Double(order) / Double(row.points.count - 1)
+            canvas.line([point.lower, point.upper].map { (scale.position($0), y) }, .thin(point.series))
+            canvas.marker(series: point.series, x: scale.position(point.value), y: y, radius: 4)
         }
     }
 }
@@ -78,7 +83,9 @@ extension OverviewChart {
     ///
     /// - Returns: nil for fewer than two systems or metrics.
     init?(_ report: Report) {
-        let (content, ranked) = (report.content, report.ranked)
+        let (content, ranked) = (
+            report.content, report.content.systems.map(\.id).filter(report.ranked.contains)
+        )
         guard ranked.count > 1 else { return nil }
         let noisy = content.metrics.filter(report.isNoise)
         families = MetricFamily.allCases.map { family -> (title: String, rows: [Row]) in
@@ -92,6 +99,7 @@ extension OverviewChart {
         subtitle =
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
             + (noisy.isEmpty ? "" : "; without noisy metrics")
+            + ChartSet.label(content.metrics.map(\.weights) + content.systems.map(\.weights))
         description =
             "For every metric, the values of \(Phrase.quoted(ranked.map(content.title(of:)))) with their "
             + "intervals, better values to the right. The numbers are in the summary table."
@@ -103,17 +111,18 @@ extension OverviewChart {
             guard report.ranked.contains(system.id),
                 let group = report.aggregates.group(system: system.id, metric: metric.id)
             else { return nil }
-            let value = group.summary.mean
+            let mean = group.summary.mean
             return Point(
-                series: place, value: value, lower: group.interval?.lower ?? value,
-                upper: group.interval?.upper ?? value)
+                series: place, value: mean * metric.scale,
+                lower: (group.interval?.lower ?? mean) * metric.scale,
+                upper: (group.interval?.upper ?? mean) * metric.scale)
         }
         guard points.count > 1 else { return nil }
         // Differences that no table shows would look like large ones.
-        if Set(points.map { NumberFormat.cell($0.value, of: metric) }).count == 1 {
+        if Set(points.map { NumberFormat.fixed($0.value, decimals: metric.decimals) }).count == 1 {
             let value = points[0].value
             points = points.map { Point(series: $0.series, value: value, lower: value, upper: value) }
         }
-        return Row(title: metric.title, isHigherBetter: metric.direction == .higher, points: points)
+        return Row(title: metric.titleWithArrow, isHigherBetter: metric.direction == .higher, points: points)
     }
 }

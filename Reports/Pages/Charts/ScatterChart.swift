@@ -1,5 +1,5 @@
 /// Points of two quantities, those that no other beats joined by a line. Colour and marker tell two settings apart.
-struct ScatterChart {
+struct ScatterChart: Drawing {
     struct Point {
         var name: String
         /// Place among the colours and among the markers.
@@ -23,35 +23,40 @@ struct ScatterChart {
     /// Places of the points that get their names; nil for those of the front.
     var named: [Int]?
 
-    var svg: String {
-        let colours = Legend(colours)
+    func draw(width: Double) -> Canvas {
+        // If the markers have no meaning of their own, they repeat that of the colours.
+        let colours = Legend(colours, shapes.isEmpty ? .series : .colour, width: width)
         var plot = LinePlot(
-            title, subtitle, description, [colours, Legend(shapes, .shape, y: colours.bottom + 14)])
+            width: width, [colours, Legend(shapes, .shape, below: colours.bottom, width: width)])
         let vertical = plot.drawVerticalAxis(verticalTitle, covering: points.map(\.y))
         let horizontal = Scale(
-            covering: points.map(\.x), includeZero: false, start: LinePlot.left + 14, end: LinePlot.right - 14
+            covering: points.map(\.x), includeZero: false, start: plot.left + 14, end: plot.right - 14
         )
         for tick in horizontal.ticks {
             plot.drawTick(horizontal.label(tick), at: horizontal.position(tick))
         }
         plot.drawHorizontalTitle(horizontalTitle)
         let places = points.map { (x: horizontal.position($0.x), y: vertical.position($0.y)) }
-        if front.count > 1 { plot.canvas.path(front.map { places[$0] }, style: "line front") }
-        for (point, place) in zip(points, places) where place.x.isFinite && place.y.isFinite {
-            plot.canvas.marker(
-                point.shape, x: place.x, y: place.y, radius: 6, style: ChartStyle.series(point.colour))
+        if front.count > 1 { plot.canvas.line(front.map { places[$0] }, .front) }
+        for (point, place) in zip(points, places) {
+            if shapes.isEmpty {
+                plot.canvas.marker(series: point.colour, x: place.x, y: place.y, radius: 5.5)
+            } else {
+                plot.canvas.marker(
+                    shape: point.shape, colour: point.colour, x: place.x, y: place.y, radius: 5.5)
+            }
         }
         drawNames(places, on: &plot.canvas)
-        return plot.canvas.svg
+        return plot.canvas
     }
 
     /// Points are named beside them, above or below where names would meet.
-    private func drawNames(_ places: [(x: Double, y: Double)], on canvas: inout SVGCanvas) {
+    private func drawNames(_ places: [(x: Double, y: Double)], on canvas: inout Canvas) {
         var taken: [(left: Double, right: Double, y: Double)] = []
         for index in named ?? front {
             let (x, y) = places[index]
             let width = ChartStyle.width(of: points[index].name, size: 11) + 4
-            let isLate = x + 10 + width > LinePlot.right
+            let isLate = x + 10 + width > canvas.width - 30
             let left = isLate ? x - 10 - width : x + 10
             // A front falls to the right: the free side is above it, and below where names stand to the left.
             let around = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
@@ -63,7 +68,7 @@ struct ScatterChart {
             taken.append((left, left + width, height))
             canvas.text(
                 points[index].name, x: isLate ? x - 10 : x + 10, y: height, anchor: isLate ? .end : .start,
-                style: "value")
+                style: .value)
         }
     }
 }

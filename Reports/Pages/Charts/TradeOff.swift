@@ -92,7 +92,7 @@ struct TradeOff {
                     x: entry.motion * motion.scale, y: entry.consistency * consistency.scale)
             }, front: front, colours: colours, shapes: shapes)
         return Chart(
-            path: files.path("grid-" + consistency.id), svg: chart.svg, description: description,
+            chart, path: files.path("grid-" + consistency.id),
             caption: "\(title): one point for each \(names.noun); the line is the Pareto front\(label).")
     }
 }

@@ -98,11 +98,14 @@ package struct FirstPage {
     }
 
     /// The main table on its own, as Markdown, with N and the label of the weights.
-    package var tableText: String {
-        let document = Document([tableBlock(details: nil), .paragraph(Self.introduction(table.suites))])
+    package var tableText: String { MarkdownRenderer(splitsTables: false).render(tableDocument) }
+
+    var tableDocument: Document {
+        var document = Document([tableBlock(details: nil), .paragraph(Self.introduction(table.suites))])
+        document.source = Self.introduction(table.suites)
         // The rows of several suites have their statuses.
         let status = table.suites.count == 1 ? table.suites[0].status : nil
-        return MarkdownRenderer(splitsTables: false).render(document.marked(status))
+        return document.marked(status)
     }
 
     private func tableBlock(details: String?) -> Block {

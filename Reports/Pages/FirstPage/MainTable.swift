@@ -26,6 +26,8 @@ package struct MainTable {
     }
 
     let suites: [PageSuite]
+    /// The same with the variants that a selection hides. The marks come from these.
+    private let markedSuites: [PageSuite]
     package let measures: [Measure]
     package let systems: [System]
     package let labels: VariantLabels
@@ -55,6 +57,14 @@ package struct MainTable {
                 source.name, source.context, metrics: measures.filter { $0.source == index }.map(\.metric),
                 columns: systems, labels: labels)
         }
+        markedSuites = suites.map { suite in
+            guard suite.context.report.selection.variants != nil else { return suite }
+            let whole = suite.context.withAllVariants
+            let all = whole.content.systems
+            return PageSuite(
+                suite.name, whole, metrics: suite.metrics, columns: all,
+                labels: VariantLabels(all, whole.design))
+        }
         allSystems = Set(sources.flatMap { $0.context.content.systems.map(\.id) }).count
         hasOneVariant = systems.count(where: \.competes) == 1
         untestedMeasures = Set(
@@ -65,16 +75,26 @@ package struct MainTable {
     package init(whole report: Report) { self.init(whole: ReportContext(report)) }
 
     init(whole context: ReportContext) {
-        let systems = context.content.systems
-        self.init(
-            [Source(context: context)], context.content.metrics.map { Measure(source: 0, metric: $0) },
-            systems,
-            VariantLabels(systems, context.design), .named)
+        self.init(whole: [Source(context: context)], design: context.design)
+    }
+
+    init(whole sources: [Source], design: Design) {
+        let systems = Self.systems(of: sources)
+        let measures = sources.enumerated().flatMap { index, source in
+            source.context.content.metrics.map { Measure(source: index, suite: source.name, metric: $0) }
+        }
+        self.init(sources, measures, systems, VariantLabels(systems, design), .named)
+    }
+
+    private static func systems(of sources: [Source]) -> [System] {
+        let all = sources.flatMap(\.context.content.systems).uniqued(by: \.id)
+        return sources[0].context.report.selection.chosen(all, by: \.id)
     }
 
     /// - Parameter design: of the systems of all suites.
     init(_ sources: [Source], design: Design) {
-        let all = sources.flatMap(\.context.content.systems).uniqued(by: \.id)
+        let all = Self.systems(of: sources)
+        let selection = sources[0].context.report.selection
         let comparesModels = sources.contains { Set($0.context.design.variants.map(\.model)).count > 1 }
         let labels = VariantLabels(all, design, comparesModels: comparesModels)
         let candidates = sources.enumerated().map { index, source in
@@ -83,16 +103,21 @@ package struct MainTable {
         let byPriority = Self.byPriority(candidates, sources)
         func table(measures count: Int, _ layout: Layout) -> MainTable {
             let measures = candidates.joined().filter(byPriority.prefix(count).contains)
-            return MainTable(
-                sources, measures, Self.chosen(among: all, for: measures, sources), labels, layout)
+            let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
+            return MainTable(sources, measures, systems, labels, layout)
         }
-        let count = min(byPriority.count, Self.mostMeasures)
+        let count = selection.metrics == nil ? min(byPriority.count, Self.mostMeasures) : byPriority.count
         let named = table(measures: count, .named)
         var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(named.systems) ? [.named] : []
         if labels.keysIdentify(named.systems) { layouts.append(.levels) }
+        if !selection.names.variants.isEmpty { layouts = [.named] }
         // A table reads better tall than wide.
         layouts.insert(.variantRows, at: named.systems.count > max(5, count) ? 0 : layouts.count)
         let complete = layouts.lazy.map { table(measures: count, $0) }.first(where: \.fits)
+        guard selection.metrics == nil else {
+            self = complete ?? table(measures: count, layouts[0])
+            return
+        }
         let narrowed = (1..<max(1, count)).reversed().lazy.map { table(measures: $0, .variantRows) }
         self = complete ?? narrowed.first(where: \.fits) ?? table(measures: 1, .variantRows)
     }
@@ -153,7 +178,7 @@ extension MainTable {
 
     /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
     package func mark(_ measure: Measure, _ system: System) -> Mark? {
-        let suite = suites[measure.source]
+        let suite = markedSuites[measure.source]
         let metric = measure.metric
         guard suite.variants.count > 1, suite.hasVariant(system.id),
             suite.mean(system.id, metric) != nil
@@ -193,7 +218,9 @@ extension MainTable {
         suites[measure.source].context.group(system, measure.metric)
     }
 
-    package func report(of measure: Measure) -> Report { suites[measure.source].context.report }
+    func context(of measure: Measure) -> ReportContext { suites[measure.source].context }
+
+    package func report(of measure: Measure) -> Report { context(of: measure).report }
 
     /// The mean, in bold if it is the best, and its mark.
     package func cell(_ measure: Measure, _ system: System) -> Table.Cell {
@@ -239,7 +266,8 @@ extension MainTable {
         var table = Table(Table.Names("main"), title: [], columns: [], rows: [])
         let keys = labels.keys
         guard layout != .variantRows else {
-            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation
+            let isRenamed = !suites[0].context.report.selection.names.variants.isEmpty
+            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation && !isRenamed
             let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
             table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
             table.rows = systems.map { system in
@@ -294,18 +322,9 @@ extension MainTable {
             higher.contains(where: \.measuresQuality) ? "↑ higher is better" : nil,
             higher.contains(where: \.measuresMotion) ? "a higher dynamic degree only means more motion" : nil,
             metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
-            scaling(of: metrics.uniqued(by: \.title)),
+            metrics.scaling,
         ].compactMap(\.self)
         return arrows.isEmpty ? "" : arrows.joined(separator: "; ").withCapital + "."
-    }
-
-    /// Names the metrics that are multiplied by 100, or the others if they are fewer.
-    private func scaling(of metrics: [MetricInfo]) -> String? {
-        let scaled = metrics.filter { $0.scale == 100 }
-        let others = metrics.filter { $0.scale != 100 }
-        guard !scaled.isEmpty else { return nil }
-        guard scaled.count > others.count else { return "× 100: \(Phrase.names(scaled))" }
-        return "values are × 100" + (others.isEmpty ? "" : ", except \(Phrase.names(others))")
     }
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
@@ -342,7 +361,8 @@ extension MainTable {
     ///   - previous: where the variant before it is.
     func markLegend(of measures: [Measure], unit: String, previous: String) -> [String] {
         let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
-        let compared = suites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
+        let isSelected = suites[0].context.report.selection.variants != nil
+        let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
         let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
@@ -357,17 +377,19 @@ extension MainTable {
         let references = compared.grouped(by: \.reference).map { alike in
             let text =
                 switch alike[0].reference {
-                case .previous: previous
-                case .baseline(let id): labels[id]
+                case .previous: isSelected ? "the variant with one more component" : previous
+                case .baseline(let id): alike[0].labels[id]
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
+                        + (alike[0].systems.count > systems.count
+                            ? " among all \(alike[0].context.noun)s" : "")
                         + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
                 }
             let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
             return alike.count == compared.count ? text : "\(text) (\(names))"
         }
-        let isChain = compared.contains { $0.reference == .previous }
+        let isChain = !isSelected && compared.contains { $0.reference == .previous }
         var sentences =
             isChain ? ["Each \(unit) removes one more component."] : []
         if !explained.isEmpty {
@@ -377,7 +399,7 @@ extension MainTable {
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         if used.contains(.untested) {
             let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
-                .uniqued(by: isNoise).map { suites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
+                .uniqued(by: isNoise).map { markedSuites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
             sentences.append("°\u{A0}Not tested: \(reasons.joined(separator: ". Also, ")).")
         }
         return sentences
@@ -385,7 +407,7 @@ extension MainTable {
 
     private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
         let texts = measures.flatMap { measure -> [String] in
-            let suite = suites[measure.source]
+            let suite = markedSuites[measure.source]
             let metric = measure.metric
             return systems.filter { mark(measure, $0) == .otherSamples }.compactMap { system in
                 guard let change = suite.change(to: system.id, in: metric),

@@ -29,13 +29,16 @@ extension PageSuite {
             let metric = findings.first(where: { $0.factor == factor })?.metric ?? featured.first,
             let curve = FactorCurve(metric, over: factor, context.report, label: label)
         {
-            return Chart(path: Self.chartPath, svg: curve.svg, description: curve.description, caption: "")
+            return Chart(curve, path: Self.chartPath)
         }
         if variants.count == 1, let drift = context.charts.drifts.first {
-            return Chart(path: Self.chartPath, svg: drift.svg, description: "Drift over time", caption: "")
+            var chart = drift
+            chart.path = Self.chartPath
+            chart.description = "Drift over time"
+            return chart
         }
         guard let chart = effectsChart(label) ?? meansChart(featured, label) else { return nil }
-        return Chart(path: Self.chartPath, svg: chart.svg, description: chart.description, caption: "")
+        return Chart(chart, path: Self.chartPath)
     }
 
     private func effectsChart(_ label: String) -> IntervalChart? {

@@ -36,7 +36,7 @@ package struct VariantLabels {
                 texts[variant.id] = components.map { variant.lacks($0.name) ? "✗" : "✓" }
                     .joined(separator: "\u{A0}")
             }
-            keys.append(Key(title: components.map(\.name).joined(separator: ", "), texts: texts))
+            keys.append(Key(title: components.map(names.title).joined(separator: ", "), texts: texts))
         }
         for system in systems {
             // The middle of a name with levels says what sets it apart.

@@ -11,7 +11,9 @@ struct PaperTable {
     let rows: [PaperRow]
     /// Whether our rows are of other suites than the paper's; they are printed where columns mean the same on any.
     let isGuest: Bool
-    private let bold: Report.Bold
+    private let rule: Report.EmphasisRule
+    private let style: TableStyle
+    private let selection: Selection
     private let naming: Naming
     private let showsPublished: Bool
 
@@ -29,13 +31,20 @@ struct PaperTable {
         withPublished: Bool = true
     ) {
         self.naming = naming
-        (self.table, self.results, bold) = (table, results, runs.first?.bold ?? .best)
+        self.table = table
+        self.results = results
+        rule = runs.first?.emphasisRule ?? .best
+        style = runs.first?.style ?? .full
+        let selection = runs.first?.selection ?? Selection()
+        self.selection = selection
         let home = runs.filter { table.suites.isEmpty || table.suites.contains($0.content.suite.id) }
         let isGuest = home.isEmpty && table.suite != nil && table.metric == nil
         self.isGuest = isGuest
         showsPublished = withPublished || !home.isEmpty && !table.suites.isEmpty
-        let metrics = table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)
-        let hasCosts = !isGuest && table.columns.contains { $0.cost != nil }
+        let metrics = (table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)).filter {
+            selection.metrics?.contains($0) ?? true
+        }
+        let hasCosts = !isGuest && selection.metrics == nil && table.columns.contains { $0.cost != nil }
         rows = PaperRow.rows(isGuest ? runs : home).filter { row in
             row.members.contains { member in
                 metrics.contains { member.run.aggregates.group(system: member.system.id, metric: $0) != nil }
@@ -46,7 +55,11 @@ struct PaperTable {
         }
     }
 
-    var block: Table { (table.metric.map(byCategory) ?? byModel).explained(nil) }
+    var block: Table {
+        var block = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
+        block.isPlain = style.isPlain
+        return block
+    }
 
     /// The paper's title names its own data. Rows of other data get a title that names theirs.
     private var title: String {
@@ -90,12 +103,14 @@ extension PaperTable {
             zip(marked(found), rows).map { $0 ?? derived(column, $1) }
         }
         let shown = table.columns.indices.filter { column in
-            showsPublished || cells[column].contains { $0.plain != NumberFormat.missing }
+            let isSelected = selection.metrics?.contains { $0 == table.columns[column].metric } ?? true
+            return isSelected
+                && (showsPublished || cells[column].contains { $0.plain != NumberFormat.missing })
         }
         let ours = rows.indices.map { place in
             [Table.Cell(rows[place].title)] + shown.map { cells[$0][place] }
         }
-        let theirs = showsPublished ? table.rows.map(published) : []
+        let theirs = showsPublished ? table.rows.map { published($0, columns: shown) } : []
         // The title of a table without data of its own names what it measures, which a part of its columns may not.
         let isPart = table.suites.isEmpty && !shown.isEmpty && shown.count < table.columns.count
         let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
@@ -166,12 +181,15 @@ extension PaperTable {
         return found.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
-                if isRanked($0), !areAllEqual, let leaders {
-                    cell.emphasis = leaders.emphasis($0.member.system.id, bold, printed: text)
+                if isRanked($0), rule == .places {
+                    cell.emphasis = $0.member.run.emphasisByPlace(
+                        of: $0.member.system.id, in: $0.metric, category: category, printed: text)
+                } else if isRanked($0), !areAllEqual, let leaders {
+                    cell.emphasis = leaders.emphasis($0.member.system.id, $0.member.run.bold, printed: text)
                     cell.remarks.isUntested =
                         cell.emphasis == .none && leaders.untested.contains($0.member.system.id)
                 }
-                cell.remarks.margin = $0.margin
+                cell.remarks.margin = style.hasIntervals ? $0.margin : nil
                 cell.remarks.weights = [$0.member.system.weights, $0.metric.weights].compactMap(\.self)
                 cell.remarks.count = $0.group.isComplete ? nil : $0.group.summary.count
                 return cell
@@ -224,10 +242,10 @@ extension PaperTable {
             suffix: column.cost == .memory && value != nil ? " (host memory)" : "")
     }
 
-    private func published(_ row: PublishedTable.Row) -> [Table.Cell] {
+    private func published(_ row: PublishedTable.Row, columns: [Int]) -> [Table.Cell] {
         let source = row.source.flatMap { id in results.sources.first { $0.id == id }?.reference }
         let title = PublishedSection.published(row.name) + (source.map { " (\($0))" } ?? "")
-        return [Table.Cell(title)] + table.columns.map { published($0, row) }
+        return [Table.Cell(title)] + columns.map { published(table.columns[$0], row) }
     }
 
     /// The paper's own number, with what it should be where that is known to be another.
@@ -303,9 +321,9 @@ extension PaperTable {
         }.uniqued()
         let sentences = [
             runs.isEmpty ? nil : runs.joined(separator: "; ") + ".",
-            rows.count > 1 && !measured.isEmpty
+            rows.count > 1 && !measured.isEmpty && rule != .places
                 ? "Bold: best of your models in a \(line)"
-                    + (bold == .ties
+                    + (rule == .ties
                         ? ", or not significantly worse." : "; italics: not significantly worse.")
                 : nil,
             showsPublished ? results.note(on: table, subject: subject) : nil,

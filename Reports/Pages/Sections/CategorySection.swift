@@ -15,7 +15,7 @@ struct CategorySection: ReportSection {
         return [.heading(2, "By category")] + bySystem
             + videoMetrics.flatMap { metric in
                 [.heading(3, metric.title), .table(categoryTable(of: metric))]
-                    + figure(charts.bars[metric.id])
+                    + figure(charts.categories[metric.id])
             }
     }
 
@@ -51,7 +51,7 @@ struct CategorySection: ReportSection {
             },
             note: context.rankingNote())
         table.keyColumns = 2
-        return table.explained(report.bold)
+        return table.explained(report.emphasisRule)
     }
 
     /// A row for each category and one for all, each beginning with the name and the number of samples.

@@ -80,7 +80,7 @@ struct DistributionSection: ReportSection {
                     count(value.videos, value.vectors), count(value.referenceVideos, value.referenceVectors),
                 ]
             }, note: notes.isEmpty ? [] : [.text(notes.joined(separator: " "))])
-        return [.heading(3, metric.title), .table(table.explained(report.bold))]
+        return [.heading(3, metric.title), .table(table.explained(report.emphasisRule))]
             + warnings(found.map { ($0.title, $1.result.cautions) })
             + figure(charts.extrapolations[metric.id])
     }
@@ -113,7 +113,9 @@ struct VideoSection: ReportSection {
                 systems.firstIndex(of: key.system) ?? 0, key.seed ?? 0
             )
         }
-        let keys = Set(content.scores.map(\.video))
+        let keys = Set(content.scores.map(\.video)).filter {
+            report.selection.samples?.contains($0.sample) ?? true
+        }
         guard !scoredMetrics.isEmpty, !keys.isEmpty, keys.count <= Self.printedVideos else { return [] }
         let hasSeeds = content.systems.contains { $0.seeds.count > 1 }
         let rows = keys.sorted { place($0) < place($1) }.map { key -> [Table.Cell] in

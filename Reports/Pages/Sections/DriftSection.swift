@@ -39,7 +39,7 @@ struct DriftSection: ReportSection {
         let weights = [context.systemsByID[drift.variant]?.weights, metric.weights]
         func cell(_ text: String, _ estimate: Drift.Estimate? = nil) -> Table.Cell {
             var cell = Table.Cell(text, weights: weights)
-            if let estimate, let interval = estimate.interval {
+            if report.style.hasIntervals, let estimate, let interval = estimate.interval {
                 cell.remarks.margin = Table.Margin(interval, around: estimate.mean, of: metric)
             }
             return cell

@@ -15,7 +15,7 @@ struct EventSection: ReportSection {
             return [.paragraph([.text(events.gap ?? "")])]
         }
         let kinds = VideoEvent.Kind.allCases
-        let rows = events.counts.map { count -> [Table.Cell] in
+        let rows = report.selection.chosen(events.counts, by: \.variant).map { count -> [Table.Cell] in
             let own = events.found.filter { $0.video.system == count.variant }
             let numbers = kinds.map { kind in
                 count.affected == nil ? NumberFormat.missing : "\(own.count { $0.kind == kind })"
@@ -41,7 +41,7 @@ struct WorstCaseSection: ReportSection {
     static let title = "Worst cases"
 
     var blocks: [Block] {
-        let cases = report.worstCases.cases
+        let cases = report.worstVideos
         guard !cases.isEmpty else { return [] }
         let hasLosses = cases.contains { $0.loss != nil }
         let rows = cases.map { worst -> [Table.Cell] in

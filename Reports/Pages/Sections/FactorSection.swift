@@ -37,6 +37,7 @@ struct FactorNames {
             caption = "Checkpoints in the order of training."
             noun = "checkpoint"
         }
+        symbols.merge(design.titles) { _, chosen in chosen }
     }
 
     func title(of factor: Factor) -> String { symbols[factor.name] ?? factor.name }
@@ -57,16 +58,17 @@ package struct LevelColumn {
                 title: names.title(of: factor), isComponent: false,
                 texts: design.variants.reduce(into: [:]) { $0[$1.id] = $1.levels[factor.name] })
         }
-        return settings + systems.variedComponents.map { column(ofComponent: $0, systems) }
+        return settings
+            + systems.variedComponents.map { column(ofComponent: $0, title: design.titles[$0], systems) }
     }
 
-    private static func column(ofComponent name: String, _ systems: [System]) -> LevelColumn {
+    private static func column(ofComponent name: String, title: String?, _ systems: [System]) -> LevelColumn {
         var texts: [String: String] = [:]
         for system in systems {
             guard let component = system.components.first(where: { $0.name == name }) else { continue }
             texts[system.id] = ComponentLevel.isOff(component.value) ? "✗" : "✓"
         }
-        return LevelColumn(title: name, isComponent: true, texts: texts)
+        return LevelColumn(title: title ?? name, isComponent: true, texts: texts)
     }
 
     var column: Table.Column { Table.Column(title, isComponent ? .centre : .trailing) }
@@ -84,7 +86,8 @@ struct FactorSection: ReportSection {
             // Models that have the same components differ in something else; their cost is still worth a table.
             return costs.isEmpty ? [] : [.heading(2, "Cost")] + costs
         }
-        let names = FactorNames(content.systems, design)
+        let whole = context.withAllVariants
+        let names = FactorNames(whole.content.systems, whole.design)
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
         let tables = [
             bestTable(names), context.tested { contrastTable(steps.filter { $0.component == nil }, $0) },

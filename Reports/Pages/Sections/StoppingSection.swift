@@ -40,6 +40,7 @@ struct StoppingSection: ReportSection {
     private func row(_ decision: EarlyStopping.Decision) -> [Table.Cell]? {
         guard let metric = content.metrics.first(where: { $0.id == decision.metric }) else { return nil }
         let systems = [decision.pair.variant, decision.pair.baseline]
+        guard systems.allSatisfy(report.selection.shows) else { return nil }
         let assessment = decision.assessment
         return systems.map { Table.Cell(content.title(of: $0)) } + [
             Table.Cell(metric.titleWithUnit),

@@ -69,7 +69,7 @@ struct SummarySection: ReportSection {
             + [shortNote(metrics), report.ranking?.shortage ?? ""] + report.reasonsForMissingIntervals
         let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
         table.note = note.isEmpty ? [] : [.text(note)]
-        return table.explained(report.bold)
+        return table.explained(report.emphasisRule)
     }
 
     /// Samples behind a row of the summary.

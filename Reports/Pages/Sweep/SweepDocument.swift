@@ -193,6 +193,6 @@ package struct SweepDocument {
         if systems.contains(where: { $0.isControl == true }) {
             table.note = ["The control repeats the input image and is not ranked."]
         }
-        return table.explained(parts[0].context.report.bold)
+        return table.explained(parts[0].context.report.emphasisRule)
     }
 }

@@ -10,8 +10,8 @@ struct ReportCommand: ExampleCommand {
             The folder of a sweep gets the report of each test set and one for all. Several experiments over the same samples are combined into one report. Those on different test sets, such \
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
-            Every table is also a Markdown file in the report's tables folder. --table prints one of them, and \
-            --metrics chooses its metrics.
+            --table and --figure print one table or figure, or write it to --out. Their formats are markdown, latex and html, \
+            for tables also csv and json, and for charts svg. What they show changes no number and no verdict.
 
             --with-published adds the results of published papers. They are marked, keep the paper's \
             rounding, and are never ranked with yours.
@@ -21,7 +21,8 @@ struct ReportCommand: ExampleCommand {
         i2vbench demo render --count 1 --out my-videos
         i2vbench score my-videos --weights demo --metrics clipsim
         i2vbench report runs/my-videos --table summary --metrics clipsim
-        i2vbench report runs/my-videos --formats latex --out tables
+        i2vbench report runs/my-videos --table main --style plain --formats latex
+        i2vbench report runs/my-videos --figure frames --sample worst --out paper
         i2vbench report runs/my-videos --bundle --out to-send
         """
 
@@ -63,32 +64,29 @@ struct ReportCommand: ExampleCommand {
     var formats = "all"
 
     @OptionGroup var margin: MarginOption
-    @OptionGroup var single: TableOptions
+    @OptionGroup(title: "One table or figure") var excerpt: ExcerptArguments
 
     func validate() throws {
         if bundle, paper { throw ValidationError("--bundle copies videos, which --paper does not show.") }
-        if single.table != nil, out != nil || bundle || formats != "all" {
-            throw ValidationError(
-                "--table prints Markdown and writes no files, so it takes no --out, --bundle or --formats. To save the "
-                    + "table, add `> FILE`.")
+        if bundle, excerpt.isSingle {
+            throw ValidationError("--bundle copies a whole report, so it takes no --table or --figure.")
         }
+        try excerpt.validate(isPaper: paper)
     }
 
     func run() throws {
-        let formats = try chosenFormats()
+        let names = excerpt.isSingle && formats != "all" ? HarnessOptions.list(formats) : []
+        let request = try excerpt.request(formats: names, bold: bold)
+        try require(
+            out != nil || !request.showsFrames, "The figure frames has image files. Add --out FOLDER.")
+        let formats = excerpt.isSingle ? [] : try chosenFormats()
         let results = try runs.map { try $0.openAll(store: store) }
         let found = results.flatMap(\.runs)
         for run in found { run.noteStatus() }
-        if !paper, try isBySuite(results) {
-            if single.isMain, results.count == 1 {
-                return print(try mainTable(of: results[0]), terminator: "")
-            }
-            guard single.table == nil else { return print(try tables(of: found), terminator: "") }
-            return try writeSuites(of: results, formats: formats)
-        }
+        if excerpt.isSingle { return try deliver(files(for: request, of: results), of: request) }
+        if !paper, try isBySuite(results) { return try writeSuites(of: results, formats: formats) }
 
         let runs = try found.map(read)
-        if single.table != nil { return print(try table(of: runs), terminator: "") }
         let folder = try folder(otherwise: runs.count == 1 && !paper ? found[0].destination : nil)
         if !paper, let joined = try JoinedReport(runs, withPublished: withPublished) {
             try writer(formats).write(joined, to: folder)
@@ -96,14 +94,14 @@ struct ReportCommand: ExampleCommand {
             return printPlace(folder, formats)
         }
         try Report.write(
-            try paperDocument(runs), to: folder, formats: formats.intersection(ReportFormat.text))
+            try paperDocument(runs, request), to: folder, formats: formats.intersection(ReportFormat.text))
         print("tables: \(folder.relativePath)")
     }
 
     private func read(_ run: ExperimentResults.Run) throws -> (report: StoredRun, home: URL) {
         var report = try run.report()
         if let margins = margin.margins { try report.judge(with: margins) }
-        if let out { try report.checkDestination(URL(fileURLWithPath: out)) }
+        if let out, !excerpt.isSingle { try report.checkDestination(URL(fileURLWithPath: out)) }
         return (report, run.home)
     }
 
@@ -135,18 +133,12 @@ struct ReportCommand: ExampleCommand {
         )
     }
 
-    private func table(of runs: [(report: StoredRun, home: URL)]) throws -> String {
-        guard !paper, let joined = try JoinedReport(runs, withPublished: withPublished) else {
-            return try single.markdown(of: paperDocument(runs))
-        }
-        var report = try Report(joined.content)
-        report.bold = bold
-        return try single.markdown(of: report)
-    }
-
     /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
-    private func paperDocument(_ runs: [(report: StoredRun, home: URL)]) throws -> Document {
-        let reports = try reportsBySuite(runs)
+    private func paperDocument(_ runs: [(report: StoredRun, home: URL)], _ request: ExcerptRequest) throws
+        -> Document
+    {
+        let suites = try suitesOfPaper(runs)
+        let reports = suites.map(\.report)
         guard paper || Set(reports.map(\.content.suite.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
             let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
@@ -162,27 +154,28 @@ struct ReportCommand: ExampleCommand {
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
         let status = reports.compactMap(\.content.provenance.suiteStatus).first { $0 != .current }
-        return PaperDocument(reports, withPublished: withPublished).document.marked(status)
+        return PaperDocument(try ExcerptMaker(suites).reports(for: request), withPublished: withPublished)
+            .document.marked(status)
     }
 
     /// One report for the runs on each suite, so that their models are ranked together; one for each run where they cannot be.
-    private func reportsBySuite(_ runs: [(report: StoredRun, home: URL)]) throws -> [Report] {
-        let reports = try runs.map(\.report.record.suite.name).uniqued().flatMap { suite -> [Report] in
-            let own = runs.filter { $0.report.record.suite.name == suite }
+    private func suitesOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
+        try runs.grouped(by: \.report.record.suite.name).flatMap { own -> [ExcerptMaker.Suite] in
             do {
                 if own.count > 1, let joined = try JoinedReport(own, withPublished: true) {
-                    return [try Report(joined.content)]
+                    return [try suite(joined)]
                 }
             } catch let error as ReportError {
-                printToStandardError("note: the experiments on \(suite) are not ranked together: \(error)")
+                printToStandardError(
+                    "note: the experiments on \(own[0].report.record.suite.name) are not ranked together: \(error)"
+                )
             }
-            return try own.map { try $0.report.report(withPublished: true) }
+            return try own.map { try suite(JoinedReport($0.report, home: $0.home, withPublished: true)) }
         }
-        return reports.map { report in
-            var report = report
-            report.bold = bold
-            return report
-        }
+    }
+
+    private func suite(_ joined: JoinedReport, named name: String? = nil) throws -> ExcerptMaker.Suite {
+        ExcerptMaker.Suite(name ?? joined.suiteName, try Report(joined.content)) { joined }
     }
 
     private func chosenFormats() throws -> Set<ReportFormat> {
@@ -204,13 +197,29 @@ extension ReportCommand {
     /// Whether each suite gets a report or a table of its own.
     private func isBySuite(_ results: [ExperimentResults]) throws -> Bool {
         if results.contains(where: { $0.suites.count > 1 }) { return true }
-        if results.count == 1 { return results[0].isSweep && out == nil && single.table == nil }
+        if results.count == 1 { return results[0].isSweep && out == nil }
 
         // The papers' tables have no columns for custom test sets.
         let runs = results.flatMap(\.runs)
         let suites = try runs.map { try $0.store.run($0.id).suite }
         let areCustom = runs.allSatisfy(\.isOfSweep) && suites.allSatisfy { $0.name == "folder" }
         return areCustom && Set(runs.map(\.name)).count > 1 && Set(suites.map(\.hash)).count > 1
+    }
+
+    /// - Parameter runs: of one test set.
+    private func joined(_ runs: [ExperimentResults.Run], among results: [ExperimentResults]) throws
+        -> JoinedReport
+    {
+        var stored = try runs.map(read)
+        let suiteCount = Set(results.flatMap(\.suites).map(\.name)).count
+        for index in stored.indices { stored[index].report.suiteCount = suiteCount }
+        guard let joined = try JoinedReport(stored, withPublished: withPublished) else {
+            throw RunnerError.option(
+                "runs", expected: "experiments over the same samples",
+                found: "others in the test set \(runs[0].name)",
+                advice: "Report the sweeps one by one.")
+        }
+        return joined
     }
 
     private func writeSuites(of results: [ExperimentResults], formats: Set<ReportFormat>) throws {
@@ -220,16 +229,10 @@ extension ReportCommand {
         let suites = try byName.map { entries in
             let name = entries[0].name
             let place = ExperimentResults.folder(ofSuite: name, in: folder)
-            var runs = try entries.compactMap(\.run).map(read)
-            for index in runs.indices { runs[index].report.suiteCount = byName.count }
+            let runs = entries.compactMap(\.run)
             guard !runs.isEmpty else { return SweepDocument.Suite(name, nil) }
-            guard let joined = try JoinedReport(runs, withPublished: withPublished) else {
-                throw RunnerError.option(
-                    "runs", expected: "experiments over the same samples",
-                    found: "others in the test set \(name)",
-                    advice: "Report the sweeps one by one.")
-            }
-            try runs[0].report.checkDestination(place)
+            let joined = try joined(runs, among: results)
+            try joined.checkDestination(place)
             return SweepDocument.Suite(name, try writer(formats).write(joined, to: place))
         }
 
@@ -250,32 +253,68 @@ extension ReportCommand {
         print("test sets: \(names.joined(separator: ", "))".withoutControlCharacters)
         printPlace(folder, formats)
     }
+}
 
-    private func mainTable(of sweep: ExperimentResults) throws -> String {
-        let document = try sweep.document { run in
-            var report = try read(run).report.report(withPublished: withPublished)
-            report.bold = bold
-            return ReportPages(try single.narrowed(report))
+// One table or figure.
+extension ReportCommand {
+    private func files(for request: ExcerptRequest, of results: [ExperimentResults]) throws -> [ExcerptFiles]
+    {
+        let found = results.flatMap(\.runs)
+        for name in results.flatMap(\.missingSuites) {
+            printToStandardError("note: \(name) has not been run yet")
         }
-        return document.page?.tableText ?? ""
+        if try !paper && isBySuite(results) {
+            let suites = try found.grouped(by: \.name).map {
+                try suite(joined($0, among: results), named: $0[0].name)
+            }
+            return try ExcerptMaker(suites).files(for: request)
+        }
+        let runs = try found.map(read)
+        if !paper, let joined = try JoinedReport(runs, withPublished: withPublished) {
+            return try ExcerptMaker([suite(joined)]).files(for: request)
+        }
+        guard paper || request.subject.contains("-table-") else {
+            return try ExcerptMaker(testSets(runs)).files(for: request)
+        }
+
+        let tables = try paperDocument(runs, request).tablesByName
+        guard let table = tables.first(where: { $0.name == request.subject }) else {
+            throw RunnerError.unknownName(kind: "table", request.subject, tables.map(\.name))
+        }
+        return try request.files(of: TableExcerpt(table))
     }
 
-    /// The table of every suite that has it, under the suite's name.
-    private func tables(of runs: [ExperimentResults.Run]) throws -> String {
-        var texts: [String] = []
-        var failures: [RunnerError] = []
-        for suite in runs.grouped(by: \.name) {
-            do {
-                texts.append(
-                    MarkdownRenderer().render(Document([.heading(2, suite[0].name)])) + "\n"
-                        + (try table(of: suite.map(read))))
-            } catch let error as RunnerError {
-                failures.append(error)
-                printToStandardError("note: \(suite[0].name): \(error)")
+    /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.
+    private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.Suite] {
+        try runs.grouped(by: \.report.suiteName).flatMap { alike -> [ExcerptMaker.Suite] in
+            if let joined = try JoinedReport(alike, withPublished: withPublished) {
+                return [try suite(joined)]
+            }
+            return try alike.map { run in
+                try suite(
+                    JoinedReport(run.report, home: run.home, withPublished: withPublished),
+                    named: run.home.lastPathComponent)
             }
         }
-        if texts.isEmpty, let failure = failures.first { throw failure }
-        return texts.joined(separator: "\n")
+    }
+
+    private func deliver(_ files: [ExcerptFiles], of request: ExcerptRequest) throws {
+        for warning in files.flatMap(\.warnings) {
+            printToStandardError("warning: \(request.title): \(warning)")
+        }
+        guard let out else {
+            try require(
+                files.count == 1 && files[0].images.isEmpty,
+                "These formats need several files. Add --out FOLDER.")
+            return print(files[0].text, terminator: "")
+        }
+        let folder = URL(fileURLWithPath: out, isDirectory: true)
+        // Other formats of the same excerpt stay.
+        let origin = ReportFolder.Origin(files.map(\.path).joined(separator: " "))
+        _ = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
+        for file in files {
+            print("\(request.kind.rawValue): \(folder.appendingPathComponent(file.path).relativePath)")
+        }
     }
 }
 

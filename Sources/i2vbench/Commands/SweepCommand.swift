@@ -21,7 +21,7 @@ struct SweepCommand: ShortHelpCommand {
                 steps: 25
                 text-guidance: [1, 4]   # a list gives a variant for each value
 
-            Further keys: name, weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
+            Further keys: name, paper (tables and figures that each finished sweep refreshes), weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
             lossless, device, precision, exact, match, match_size, match_length, workers, free_gpu, time_limit. A test set can have its own name, \
             categories, prompts, reference, annotations, metrics, ablations and options. A model under systems is a bundled one, a script, a control \
             such as still, a folder of videos, or imported videos such as systems/SEINE.json. It can override options, \
@@ -75,6 +75,9 @@ struct SweepCommand: ShortHelpCommand {
     @Flag(help: "Print the plan as YAML, with the options that change it, then exit.")
     var printPlan = false
 
+    @Flag(help: "Do not refresh the tables and figures that the plan lists under `paper`.")
+    var noPaper = false
+
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func validate() throws {
@@ -88,6 +91,7 @@ struct SweepCommand: ShortHelpCommand {
         let part = try shard.map { RunPart.shard(try Shard($0)) } ?? .whole
         var sweep = try options.evaluation(allowsMissingDatasets: work.dryRun)
         sweep.part = part
+        if noPaper { sweep.plan.paper = nil }
         sweep.filter = narrowing.part
         sweep.plan.run.batch = sharing.batch
         work.apply(to: &sweep.context)

@@ -70,6 +70,16 @@ public struct PlanOverrides: Sendable {
 
     public init() {}
 
+    /// Without the options that only say where the data is, where to compute, and which part of the work to do.
+    var affectingResults: PlanOverrides {
+        var overrides = self
+        overrides.tables = []
+        overrides.data = []
+        overrides.device = nil
+        for name in ["time-limit", "workers", "free-gpu"] { overrides.values[name] = nil }
+        return overrides
+    }
+
     /// The options that say the same on the command line.
     package var words: [String] {
         var words: [String] = []

@@ -52,6 +52,8 @@ public struct SweepEvaluation: Sendable {
     private let allSuites: [SweepPlan.SuiteEntry]
     private let wholeCommand: [String]
     private let wholeText: String
+    /// The options that can make the results differ from those of the plan as it is written.
+    private let changingOptions: [String]
     private var root: ResultFolder { context.folder }
 
     /// - Parameters:
@@ -84,6 +86,7 @@ public struct SweepEvaluation: Sendable {
         }
         wholeCommand = ["i2vbench", "sweep", source.name] + options + whole.overrides.words
         wholeText = try whole.text(suites: suites)
+        changingOptions = source.overrides.affectingResults.words
 
         let root =
             folder.map { ResultFolder($0) }
@@ -114,6 +117,12 @@ public struct SweepEvaluation: Sendable {
         driver.part = part
         driver.withPublished = withPublished || plan.withPublished
         driver.sweep = outline(of: plan)
+        // A trial or a part of the plan may lack what the paper shows.
+        if let paper = plan.paper, filter.isWhole, changingOptions.isEmpty,
+            plan.suites.count == allSuites.count
+        {
+            driver.checkPlans = { try paper.check($0, knowsSamples: !$1) }
+        }
         return driver
     }
 
@@ -184,7 +193,22 @@ public struct SweepEvaluation: Sendable {
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
             paperTables: tables?.markdown, experiment: results.experiment,
-            reportsBySuite: results.reportsBySuite)
+            reportsBySuite: results.reportsBySuite, hasWholePaper: try refreshPaper(results, observer))
+    }
+
+    /// Returns false if a table or a figure could not be made.
+    private func refreshPaper(_ results: EvaluationDriver.Results, _ observer: any RunObserver) throws -> Bool
+    {
+        guard let paper = plan.paper, !part.isShard else { return true }
+        if case .worker = context.role { return true }
+        guard let experiment = results.experiment else {
+            observer.note(paper.reasonToKeep("the sweep has not finished"))
+            return true
+        }
+        let options = changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
+        let origin = ReportFolder.Origin("plan \(plan.name)", options: options)
+        return try paper.refresh(
+            from: experiment, results.reportsBySuite, origin: origin, note: observer.note)
     }
 }
 
@@ -204,6 +228,8 @@ public struct SweepReport: Sendable {
     package let experiment: ExperimentResults?
     /// Their reports, by their names.
     let reportsBySuite: [String: Report]
+    /// False if a table or a figure of the plan's paper could not be made.
+    let hasWholePaper: Bool
 
     /// The first page for all suites; nil after an interruption, and for a shard.
     package var page: FirstPage? {
@@ -218,7 +244,8 @@ public struct SweepReport: Sendable {
     public var exitCode: Int32 {
         let codes = Set(outcomes.map(\.exitCode))
         if codes.contains(130) { return 130 }
-        return codes.count == 1 ? codes.first ?? 0 : 2
+        let code = codes.count == 1 ? codes.first ?? 0 : 2
+        return code == 0 && !hasWholePaper ? 2 : code
     }
 }
 

@@ -54,6 +54,8 @@ public struct SweepPlan: Sendable {
     var suiteCount: Int
     /// The devices that share the work. `run.compute` has the one that this process uses.
     package var devices = DeviceList.cpu
+    /// The tables and figures that a finished sweep writes; nil for none.
+    package var paper: PlannedPaper?
 
     /// The protocol for videos in their original format.
     package static let nativeProtocol = "native"

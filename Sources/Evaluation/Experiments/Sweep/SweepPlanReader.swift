@@ -13,7 +13,7 @@ struct SweepPlanReader {
             "name", "suites", "systems", "ablations", "metrics", "options", "protocol", "device", "precision",
             "exact",
             "with_published", "match", "match_size", "match_length", "margin", "until_decided", "prompts",
-            "baseline",
+            "baseline", "paper",
         ] + PlanOption.all.filter { $0.scope != .suite }.map(\.key)
 
     let file: String
@@ -68,7 +68,7 @@ struct SweepPlanReader {
             withPublished: fields.flag("with_published") ?? false,
             comparison: comparison,
             comparisonLine: fields.line(of: comparison == nil ? "systems" : "protocol"),
-            suiteCount: entries.count, devices: devices)
+            suiteCount: entries.count, devices: devices, paper: paper(fields))
     }
 
     /// Paths of a plan are relative to its file.
@@ -99,7 +99,7 @@ struct SweepPlanReader {
     }
 
     /// What an entry of a list names, as a word or in the first of its fields.
-    private func named(_ entry: Placed<Node>, in list: String, _ form: String, known: [String]) -> (
+    func named(_ entry: Placed<Node>, in list: String, _ form: String, known: [String]) -> (
         Placed<String>, PlanFields?
     )? {
         if case .scalar(let scalar) = entry.value {

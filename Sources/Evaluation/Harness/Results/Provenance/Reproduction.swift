@@ -120,6 +120,10 @@ package struct Reproduction: Sendable {
         {
             command.set("--plan-copy", to: copy)
         }
+        // The user's paper shows the latest results, and this may be an earlier plan.
+        if name == "sweep", plan.planText?.contains(#/paper["']?\s*:/#) == true {
+            command.words.append("--no-paper")
+        }
         command.set("--out", to: folder)
         if plan.suite.isSuperseded {
             command.set("--suite-version", to: "\(plan.suite.id)@\(plan.suite.version)")

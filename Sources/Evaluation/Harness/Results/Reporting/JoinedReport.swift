@@ -88,6 +88,10 @@ package struct JoinedReport {
         return (try contents.map { try Report($0, isRanked: false) }, matching)
     }
 
+    package var suiteName: String { runs[0].report.suiteName }
+
+    package func checkDestination(_ folder: URL) throws { try runs[0].report.checkDestination(folder) }
+
     /// A finished video under the names of its report.
     package struct Video {
         package var video: ReportContent.VideoKey

@@ -105,7 +105,9 @@ extension EvaluationDriver {
         try checkFolders()
         return try withStoreForReading { store in
             var earlier = PlannedVideos()
-            return try requests.map { try preview($0, store, after: &earlier) }
+            let previews = try requests.map { try preview($0, store, after: &earlier) }
+            try checkPlans(previews.map(\.plan), true)
+            return previews
         }
     }
 

@@ -1,0 +1,231 @@
+/// A table as papers print it: one `tabular` with `booktabs` rules, in the largest type that fits.
+struct PlainLaTeXTable {
+    private struct Layout {
+        /// Of the type, in points.
+        var size: Double
+        /// On either side of a column, in points.
+        var gap: Double
+        var hasShortTitles: Bool
+
+        /// From the most generous to the most compact.
+        static let all: [Layout] = [
+            Layout(size: 9, gap: 6, hasShortTitles: false), Layout(size: 9, gap: 4, hasShortTitles: false),
+            Layout(size: 8, gap: 4, hasShortTitles: false), Layout(size: 8, gap: 3, hasShortTitles: false),
+            Layout(size: 8, gap: 4, hasShortTitles: true), Layout(size: 8, gap: 2.5, hasShortTitles: true),
+            Layout(size: 7, gap: 3, hasShortTitles: true), Layout(size: 7, gap: 2, hasShortTitles: true),
+        ]
+    }
+
+    /// Neighbouring columns under one title, or without one.
+    private struct Group {
+        var title: String?
+        var columns: Range<Int>
+    }
+
+    private let table: Table
+    private let label: String
+    private var groups: [Group] = []
+
+    /// The size of intervals and counts, in points.
+    private static let remarkSize = 6.0
+    /// Other fonts are wider than Times. A layout that leaves this much room is preferred.
+    private static let allowance = 1.08
+
+    init(_ table: Table, label: String) {
+        self.table = table
+        self.label = label
+        for (index, column) in table.columns.enumerated() {
+            if let last = groups.last, last.title == column.group {
+                groups[groups.count - 1].columns = last.columns.lowerBound..<index + 1
+            } else {
+                groups.append(Group(title: column.group, columns: index..<index + 1))
+            }
+        }
+    }
+
+    var float: LaTeXRenderer.Float {
+        let fitsColumn = layout(within: .column).map { $0.size >= 8 } == true
+        let room = table.width ?? (fitsColumn ? .column : .full)
+        // Unless the user has chosen, the table should suit both styles.
+        let forBoth = table.width == nil && !fitsColumn ? layout(within: .neurips) : nil
+        let layout = forBoth ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
+
+        let note = LaTeXText.inline(table.note).drop { $0 == " " }
+        // Most papers load a check mark, but the table must not need that package.
+        let tabular = tabular(layout)
+        let body = tabular.replacing("$\\checkmark$", with: "\\checkmark{}")
+        let lines = [
+            "\\begin{\(room.environment("table"))}[tb]", "  \\centering",
+            "  \\caption{\(LaTeXText.escaped(table.caption.map(\.plain).joined()))}",
+            "  \\label{tab:\(label)}",
+            "  \\vspace{2pt}\\fontsize{\(Int(layout.size))}{\(Int(layout.size) + 2)}\\selectfont"
+                + "\\setlength{\\tabcolsep}{\(NumberFormat.short(layout.gap))pt}",
+            body == tabular ? nil : "  \\providecommand{\\checkmark}{\\ensuremath{\\surd}}", body,
+            note.isEmpty
+                ? nil
+                : "  \\par\\smallskip\\parbox{\\linewidth}{\\fontsize{7}{8}\\selectfont\\centering \(note)}",
+            "\\end{\(room.environment("table"))}",
+        ]
+        return LaTeXRenderer.Float(
+            text: lines.compactMap(\.self).joined(separator: "\n"), warning: warning(layout, in: room))
+    }
+
+    private func warning(_ layout: Layout, in room: PageWidth) -> String? {
+        let points = width(layout)
+        let advice = "show fewer columns, or give them shorter names"
+        if points > room.points {
+            let wider =
+                room.points < PageWidth.full.points && points <= PageWidth.full.points
+                ? "choose the full width, " : ""
+            return
+                "it does not fit: it needs \(Int(points.rounded(.up))) pt in the smallest type, and has \(Int(room.points)); "
+                + wider + advice
+        }
+        if Double(table.rows.count) * (layout.size + 2) > PageWidth.tallest {
+            return "its \(table.rows.count) rows do not fit on one page; show fewer"
+        }
+        guard table.width == nil, points > PageWidth.neurips.points else { return nil }
+        return "it fits the full width of CVPR's style, but not NeurIPS's; for that, \(advice)"
+    }
+
+    // MARK: - What fits
+
+    private func layout(within room: PageWidth) -> Layout? {
+        for size in Layout.all.grouped(by: \.size) {
+            if let roomy = size.first(where: { width($0) * Self.allowance <= room.points }) { return roomy }
+        }
+        return Layout.all.first { width($0) <= room.points }
+    }
+
+    /// The lines of a column's title.
+    private func heading(_ index: Int, _ layout: Layout) -> [String] {
+        let column = table.columns[index]
+        let title = layout.hasShortTitles ? column.shortTitle ?? column.title : column.title
+        guard column.alignment != .leading else { return [title] }
+        // An arrow stays beside its word.
+        let words = title.replacing(#/ (?=[↑↓])/#, with: "\u{A0}").split(separator: " ").map(String.init)
+        let widest = max(3.5, words.map { TimesWidth.ems($0) }.max() ?? 0)
+        return words.reduce(into: []) { lines, word in
+            if let last = lines.last, TimesWidth.ems("\(last) \(word)") <= widest || last.count < 4 {
+                lines[lines.count - 1] = "\(last) \(word)"
+            } else {
+                lines.append(word)
+            }
+        }
+    }
+
+    private func width(_ layout: Layout) -> Double {
+        let columns = table.columns.indices.map { index in
+            let titles = heading(index, layout).map { TimesWidth.ems($0) * layout.size }
+            let cells = table.rows.indices.map { row in
+                // A cell across several columns takes its part of each.
+                let span = span(inRow: row)
+                return Self.width(of: table.rows[row][index < span ? 0 : index], layout)
+                    / Double(index < span ? span : 1)
+            }
+            return (titles + cells).reduce(0, max) + 2 * layout.gap
+        }
+        // The estimate may be too low by a point or two.
+        return groups.reduce(2 - 2 * layout.gap) { sum, group in
+            let title = TimesWidth.ems(group.title ?? "") * layout.size + 2 * layout.gap
+            return sum + max(title, columns[group.columns].reduce(0, +))
+        }
+    }
+
+    private static func width(of cell: Table.Cell, _ layout: Layout) -> Double {
+        let isCode = cell.spans.contains { if case .code = $0 { true } else { false } }
+        let isBold = cell.emphasis == .best || cell.spans.contains(.strong(cell.plain))
+        let text =
+            isCode
+            ? 0.6 * Double(cell.plain.count) : TimesWidth.ems(LaTeXText.withMinus(cell.plain), isBold: isBold)
+        let marks = TimesWidth.ems(cell.remarks.signs + cell.remarks.other)
+        return (text + marks) * layout.size + TimesWidth.ems(smallRemarks(of: cell)) * remarkSize
+    }
+
+    private static func smallRemarks(of cell: Table.Cell) -> String {
+        LaTeXText.withMinus((cell.remarks.margin?.text ?? "") + cell.remarks.countText)
+    }
+
+    /// How many columns the first cell of a row takes: all for a title, and those of the levels for a name without any.
+    private func span(inRow index: Int) -> Int {
+        guard !table.isTitle(index) else { return table.columns.count }
+        let keys = table.rows[index].prefix(table.keyColumns ?? 1)
+        return keys.dropFirst().allSatisfy { $0 == "" } ? max(1, keys.count) : 1
+    }
+
+    // MARK: - Text
+
+    private func tabular(_ layout: Layout) -> String {
+        // Numbers stay centred below a wide title, and the padding of their cells aligns them.
+        let specification = table.columns.map { $0.alignment == .leading ? "l" : "c" }.joined()
+        let headings = table.columns.indices.map { heading($0, layout) }
+        let height = headings.map(\.count).max() ?? 1
+        let header = (0..<height).map { line in
+            row(
+                headings.map {
+                    line < height - $0.count ? "" : LaTeXText.escaped($0[line - height + $0.count])
+                })
+        }
+        let body = table.rows.indices.map { index in
+            let rule = table.groupStarts.contains(index) && index > 0 ? "    \\midrule\n" : ""
+            var cells = table.columns.indices.map { cell(table.rows[index][$0], in: $0) }
+            let span = span(inRow: index)
+            if span > 1 { cells = ["\\multicolumn{\(span)}{@{}l}{\(cells[0])}"] + cells.dropFirst(span) }
+            return rule + row(cells)
+        }
+        let lines =
+            ["  \\begin{tabular}{@{}\(specification)@{}}", "    \\toprule"] + groupHeader + header + [
+                "    \\midrule"
+            ] + body
+            + ["    \\bottomrule", "  \\end{tabular}"]
+        return lines.joined(separator: "\n")
+    }
+
+    /// A number with fewer digits than others in its column gets their width.
+    private func cell(_ cell: Table.Cell, in column: Int) -> String {
+        func digits(_ cell: Table.Cell) -> Int? {
+            Double(cell.plain).map { _ in cell.plain.count(where: \.isNumber) }
+        }
+        var large = cell
+        large.remarks.margin = nil
+        large.remarks.count = nil
+        let small = Self.smallRemarks(of: cell)
+        let text =
+            LaTeXTable.cell(large)
+            + (small.isEmpty
+                ? "" : "{\\fontsize{\(Int(Self.remarkSize))}{7}\\selectfont{}\(LaTeXText.escaped(small))}")
+        let cells = table.rows.map { $0[column] }
+        let hasSameDecimals =
+            Set(cells.compactMap { digits($0) == nil ? nil : $0.plain.drop { $0 != "." }.count }).count == 1
+        guard table.columns[column].alignment == .trailing, hasSameDecimals, let own = digits(cell) else {
+            return text
+        }
+
+        let missingDigits = (cells.compactMap(digits).max() ?? 0) - own
+        let lacksMinus =
+            !cell.plain.hasPrefix("-") && cells.contains { digits($0) != nil && $0.plain.hasPrefix("-") }
+        let before = (lacksMinus ? "$-$" : "") + String(repeating: "0", count: missingDigits)
+        let widestMark = cells.map(\.remarks.other).max { TimesWidth.ems($0) < TimesWidth.ems($1) } ?? ""
+        let after = cell.remarks.other.isEmpty ? LaTeXText.escaped(widestMark) : ""
+        return (before.isEmpty ? "" : "\\phantom{\(before)}") + text
+            + (after.isEmpty ? "" : "\\phantom{\(after)}")
+    }
+
+    private var groupHeader: [String] {
+        guard groups.contains(where: { $0.title != nil }) else { return [] }
+        let titles = groups.map {
+            "\\multicolumn{\($0.columns.count)}{c\($0.columns.upperBound == table.columns.count ? "@{}" : "")}{\(LaTeXText.escaped($0.title ?? ""))}"
+        }
+        let rules = groups.filter { $0.title != nil }.map { group in
+            let trim = group.columns.upperBound == table.columns.count ? "l{2pt}" : "l{2pt}r{2pt}"
+            return "\\cmidrule(\(trim)){\(group.columns.lowerBound + 1)-\(group.columns.upperBound)}"
+        }
+        return [row(titles), "    " + rules.joined(separator: " ")]
+    }
+
+    /// A bracket or a star at the start of a row would be read as an option of the command before it.
+    private func row(_ cells: [String]) -> String {
+        let text = cells.joined(separator: " & ")
+        return "    " + (text.first.map("[(*".contains) == true ? "{}" : "") + text + " \\\\"
+    }
+}

@@ -1,0 +1,43 @@
+/// A chart for a paper. Its title is in the caption.
+package struct ChartFigure: Excerpt {
+    private let drawing: any Drawing
+    private let facts: [String]
+
+    /// - Parameter facts: sentences about its data.
+    init(_ drawing: any Drawing, facts: [String]) {
+        self.drawing = drawing
+        self.facts = facts
+    }
+
+    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+        let width = options.width ?? .column
+        let details = drawing.subtitle.split(separator: " · ").map { part in
+            (part.hasPrefix("with ") ? "Shown \(part)" : String(part).withCapital) + "."
+        }
+        let caption = ([options.title(otherwise: drawing.title + ".")] + details + facts).joined(
+            separator: " ")
+        let svg = SVGRenderer.render(drawing, width: TikZRenderer.pixels(for: width), hasTitle: false)
+        let image = ExcerptFiles(svg, .svg, options)
+
+        switch format {
+        case .latex:
+            let picture = TikZRenderer.render(drawing, width: width)
+            var float = LaTeXRenderer.figure(picture, caption: caption, label: options.name, width: width)
+            if TikZRenderer.height(of: drawing, width: width) > PageWidth.tallest {
+                float.warning = "it is taller than a page; show fewer variants or metrics"
+            }
+            return ExcerptFiles([float], needs: "tikz", options)
+        case .markdown, .html:
+            let document = Document([
+                .figure(path: image.path, alternative: drawing.description, caption: [.text(caption)])
+            ])
+            let text =
+                format == .html
+                ? try HTMLRenderer(title: options.name).render(document) : MarkdownRenderer().render(document)
+            var files = ExcerptFiles(text, format, options)
+            files.images = [ExcerptFiles.File(path: image.path, bytes: Array(svg.utf8))]
+            return files
+        case .svg, .csv, .json: return image
+        }
+    }
+}

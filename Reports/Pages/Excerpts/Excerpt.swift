@@ -1,0 +1,69 @@
+/// A table or a figure that is used outside its report.
+package protocol Excerpt {
+    /// - Parameter format: one that its kind has.
+    func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles
+}
+
+package enum ExcerptFormat: String, Sendable, CaseIterable {
+    case markdown, latex, html, csv, json, svg
+
+    package static let ofTables: [ExcerptFormat] = [.markdown, .latex, .html, .csv, .json]
+    package static let ofCharts: [ExcerptFormat] = [.latex, .svg, .markdown, .html]
+    package static let ofFrames: [ExcerptFormat] = [.latex, .markdown, .html]
+
+    var fileExtension: String { self == .markdown ? "md" : self == .latex ? "tex" : rawValue }
+}
+
+package struct ExcerptOptions: Sendable {
+    /// Of its files, and of its label in LaTeX.
+    package var name: String
+    /// Replaces the first sentence of the caption.
+    package var caption: String?
+    /// nil for the least that it needs.
+    package var width: PageWidth?
+    /// Whether Markdown tables that are too wide for GitHub are printed in parts.
+    package var splitsTables = true
+
+    package init(name: String) { self.name = name }
+
+    /// The user's caption as a sentence, or else the given one.
+    func title(otherwise title: String) -> String {
+        guard let caption, let last = caption.last else { return title }
+        return ".!?。".contains(last) ? caption : caption + "."
+    }
+}
+
+/// An excerpt in one format.
+package struct ExcerptFiles {
+    package struct File {
+        package var path: String
+        package var bytes: [UInt8]
+
+        package init(path: String, bytes: [UInt8]) {
+            self.path = path
+            self.bytes = bytes
+        }
+    }
+
+    package var text: String
+    package var path: String
+    /// The images that the text refers to.
+    package var images: [File] = []
+    /// What does not fit or cannot be printed.
+    package var warnings: [String] = []
+
+    init(_ text: String, _ format: ExcerptFormat, _ options: ExcerptOptions) {
+        self.text = text
+        path = "\(options.name).\(format.fileExtension)"
+    }
+
+    init(_ floats: [LaTeXRenderer.Float], needs package: String, _ options: ExcerptOptions) {
+        self.init(LaTeXRenderer.file(floats.map(\.text), needs: package), .latex, options)
+        warnings = floats.compactMap(\.warning).uniqued()
+        let foreign = LaTeXText.foreignCharacters(in: text)
+        guard !foreign.isEmpty else { return }
+        warnings.append(
+            "pdfLaTeX prints characters such as “\(String(String.UnicodeScalarView(foreign.prefix(5))))” as numbers, unless the "
+                + "paper loads their script; XeLaTeX and LuaLaTeX print them in a font that has them")
+    }
+}

@@ -1,0 +1,215 @@
+/// The qualitative figure of a paper: for each sample its prompt, and a row for each variant with the input image and frames.
+///
+/// The images are files of their own at full resolution, and the texts are set by the document.
+package struct FrameFigure: Excerpt {
+    package struct Image {
+        package var png: [UInt8]
+        /// Height divided by width.
+        package var shape: Double
+
+        package init(png: [UInt8], width: Int, height: Int) {
+            self.png = png
+            shape = Double(height) / Double(width)
+        }
+    }
+
+    package struct Sample {
+        package var choice: SampleChoice.Sample
+        package var prompt: String?
+        package var columns: [String]
+        /// By variant and column; nil where there is no image.
+        package var images: [[Image?]]
+
+        package init(_ choice: SampleChoice.Sample, prompt: String?, columns: [String], images: [[Image?]]) {
+            self.choice = choice
+            self.prompt = prompt
+            self.columns = columns
+            self.images = images
+        }
+
+        /// `Typical: “a fox runs”`
+        var title: String {
+            let text = prompt.map { "“\($0)”" } ?? choice.name
+            let seed = prompt != nil && choice.videos.contains { $0?.seed != nil && $0?.name == choice.name }
+            return (choice.role.map { $0.rawValue.withCapital + ": " } ?? "") + text
+                + (seed ? ", \(choice.name)" : "")
+        }
+    }
+
+    package static let name = "frames"
+
+    private let variants: [String]
+    private let samples: [Sample]
+    private let title: String
+    private let explanation: String
+
+    /// - Parameter explanation: the caption after its first sentence.
+    package init(_ results: SelectedResults, samples: [Sample], explanation: String) {
+        let systems = results.parts[0].context.content.systems
+        variants = systems.map { systems.count == 1 && $0.title == System.unnamed ? "" : $0.title }
+        title = "Qualitative results on \(results.parts[0].name)."
+        self.samples = samples
+        self.explanation = explanation
+    }
+
+    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+        let caption = options.title(otherwise: title) + " " + explanation
+        var files: ExcerptFiles
+        if format == .latex {
+            let width = options.width ?? (samples.count > 1 ? .full : .column)
+            let grid = Grid(self, width: width)
+            var float = LaTeXRenderer.figure(
+                latex(grid, options), caption: caption, label: options.name, width: width)
+            if grid.tile < Grid.smallestTile {
+                float.warning =
+                    "its frames are only \(Int(grid.tile)) pt wide; show fewer samples, frames or variants"
+            }
+            files = ExcerptFiles([float], needs: "graphicx", options)
+        } else {
+            let body =
+                samples.indices.map { html(ofSample: $0, options) }.joined()
+                + "<p>\(HTMLText.escaped(caption))</p>\n"
+            files = ExcerptFiles(
+                format == .html ? HTMLRenderer.page(title: options.name, body: body) : body, format, options)
+        }
+
+        for (index, sample) in samples.enumerated() {
+            for (row, images) in sample.images.enumerated() {
+                for case (let column, let image?) in images.enumerated() {
+                    files.images.append(
+                        ExcerptFiles.File(path: path(index, row, column, options), bytes: image.png))
+                }
+            }
+        }
+        return files
+    }
+
+    /// Names come from positions, because LaTeX cannot read every file name.
+    private func path(_ sample: Int, _ row: Int, _ column: Int, _ options: ExcerptOptions) -> String {
+        "\(options.name)/sample\(sample + 1)-row\(row + 1)-\(FileSlug.text(samples[sample].columns[column])).png"
+    }
+
+    /// Markdown has no table cell that spans columns, so it gets this, too.
+    private func html(ofSample index: Int, _ options: ExcerptOptions) -> String {
+        let sample = samples[index]
+        let header =
+            "<tr><th></th>" + sample.columns.map { "<th>\(HTMLText.escaped($0))</th>" }.joined() + "</tr>\n"
+        let rows = sample.images.enumerated().map { row, images in
+            let cells = images.enumerated().map { column, image in
+                let tag =
+                    "<img src=\"\(path(index, row, column, options))\" width=\"\(700 / images.count)\" alt=\"\">"
+                return "<td>\(image == nil ? NumberFormat.missing : tag)</td>"
+            }
+            return "<tr><th>\(HTMLText.escaped(variants[row]))</th>\(cells.joined())</tr>\n"
+        }
+        let title = HTMLText.escaped(sample.title.split(whereSeparator: \.isNewline).joined(separator: " "))
+        return "<table>\n<caption>\(title)</caption>\n\(header)\(rows.joined())</table>\n"
+    }
+}
+
+// MARK: - LaTeX
+
+extension FrameFigure {
+    /// The sizes of the figure, in points.
+    private struct Grid {
+        static let gap = 1.0
+        static let gapBetweenSamples = 6.0
+        static let fontSize = 7.0
+        static let smallestTile = 24.0
+
+        /// The numbers of the samples that stand side by side, from the top.
+        let bands: [[Int]]
+        /// The width of the variants' names, and of an image.
+        let label: Double
+        let tile: Double
+
+        init(_ figure: FrameFigure, width: PageWidth) {
+            let samples = figure.samples
+            // Other fonts are wider than Times.
+            func points(_ text: String) -> Double { 1.12 * Self.fontSize * TimesWidth.ems(text) }
+            let words = figure.variants.flatMap { $0.split(separator: " ").map(String.init) }
+            let longestName = figure.variants.map(points).max() ?? 0
+            label = min(0.3 * width.points, max(words.map(points).max() ?? 0, min(longestName, 44))).rounded(
+                .up)
+
+            let columns = Double(samples.map(\.columns.count).max() ?? 1)
+            func tile(samplesInBand count: Double, label: Double) -> Double {
+                (width.points - 1 - label - 3 - (count - 1) * Self.gapBetweenSamples) / (count * columns)
+                    - Self.gap
+            }
+            let perBand = samples.count > 1 && tile(samplesInBand: 2, label: label) >= 38 ? 2 : 1
+            bands = stride(from: 0, to: samples.count, by: perBand).map {
+                Array($0..<min($0 + perBand, samples.count))
+            }
+
+            let widest = tile(samplesInBand: Double(perBand), label: label)
+            var textHeight = 0.0
+            var tilesHigh = 0.0
+            for band in bands {
+                let lines =
+                    band.map { (points(samples[$0].title) / (columns * widest)).rounded(.up) }.max() ?? 1
+                textHeight += (lines + 2) * (Self.fontSize + 1)
+                for row in figure.variants.indices {
+                    tilesHigh += band.flatMap { samples[$0].images[row] }.compactMap { $0?.shape }.max() ?? 0
+                }
+            }
+            self.tile = max(8, min(widest, (PageWidth.tallest - textHeight) / max(tilesHigh, 0.1)))
+        }
+    }
+
+    private func latex(_ grid: Grid, _ options: ExcerptOptions) -> String {
+        let anyImage = samples.enumerated().lazy.compactMap { index, sample in
+            sample.images[0].firstIndex { $0 != nil }.map { self.path(index, 0, $0, options) }
+        }.first
+        let total = (options.width ?? (samples.count > 1 ? .full : .column)).points
+        let opening = [
+            "% The images lie beside this file, wherever the paper includes it from.",
+            "\\def\\framefolder{}\\ifdefined\\CurrentFilePath\\edef\\framefolder{\\CurrentFilePath/}\\fi",
+            "\\IfFileExists{\\framefolder \(anyImage ?? options.name)}{}{\\def\\framefolder{}}%",
+            "\\edef\\frameunit{\\the\\dimexpr\\ifdim\\linewidth<\(Int(total))pt\\linewidth/\(Int(total))\\else 1pt\\fi\\relax}%",
+            "\\def\\framecell#1#2{\\parbox{#1\\dimexpr\\frameunit\\relax}{\\centering #2}}%",
+            "\\def\\frameimage#1{\\includegraphics[width=\\linewidth]{\\framefolder #1}}%",
+            "\\fontsize{\(Int(Grid.fontSize))}{\(Int(Grid.fontSize) + 1)}\\selectfont\\setlength{\\parskip}{0pt}\\setlength{\\lineskip}{1.2pt}",
+        ]
+        return
+            (opening + [grid.bands.map { latex(band: $0, grid, options) }.joined(separator: "\n\\medskip\n")])
+            .joined(separator: "\n")
+    }
+
+    /// Each line is a row of boxes of fixed widths, so that the images stand in columns.
+    private func latex(band: [Int], _ grid: Grid, _ options: ExcerptOptions) -> String {
+        func box(_ width: Double, _ content: String) -> String {
+            "\\framecell{\(Canvas.number((width * 10).rounded(.down) / 10))}{\(content)}"
+        }
+        func space(_ width: Double) -> String {
+            "\\hspace{\(Canvas.number(width))\\dimexpr\\frameunit\\relax}"
+        }
+        func line(_ name: String, _ boxes: (Int) -> [String]) -> String {
+            let parts = band.map { boxes($0).joined(separator: space(Grid.gap) + "%\n  ") }
+            let label = box(
+                grid.label, name.isEmpty ? "\\mbox{}" : "\\raggedleft " + LaTeXText.breakable(name))
+            return "\\mbox{\(label)\(space(3))%\n  "
+                + parts.joined(separator: space(Grid.gapBetweenSamples) + "%\n  ") + "}\\par"
+        }
+
+        let titles = line("") { index in
+            let count = Double(samples[index].columns.count)
+            return [
+                box(
+                    count * grid.tile + (count - 1) * Grid.gap,
+                    "\\itshape " + LaTeXText.breakable(samples[index].title))
+            ]
+        }
+        let header = line("") {
+            samples[$0].columns.map { box(grid.tile, "\\strut " + LaTeXText.escaped($0)) }
+        }
+        let rows = variants.indices.map { row in
+            line(variants[row]) { index in
+                samples[index].images[row].enumerated().map { column, image in
+                    box(grid.tile, image == nil ? "--" : "\\frameimage{\(path(index, row, column, options))}")
+                }
+            }
+        }
+        return ([titles, header] + rows).joined(separator: "\n")
+    }
+}

@@ -1,0 +1,142 @@
+/// The reports of some test sets under one selection. Single tables and figures are taken from them.
+package struct SelectedResults {
+    package struct Suite {
+        /// As a caption prints it.
+        package var name: String
+        /// The name that the user has chosen instead.
+        package var newName: String?
+        package var report: Report
+
+        package init(_ name: String, newName: String? = nil, _ report: Report) {
+            self.name = name
+            self.newName = newName
+            self.report = report
+        }
+    }
+
+    struct Part {
+        var name: String
+        var context: ReportContext
+
+        /// With its status, unless it is current.
+        var nameWithStatus: String {
+            let status = context.content.provenance.suiteStatus ?? .current
+            return status == .current ? name : "\(name) (\(status.label))"
+        }
+    }
+
+    /// At least one.
+    let parts: [Part]
+    /// The systems of all test sets before the selection of variants, and what they differ in.
+    let allSystems: [System]
+    let wholeDesign: Design
+    let selection: Selection
+
+    /// - Parameter suites: at least one, each with some of the selected variants.
+    package init(_ suites: [Suite], selection: Selection) {
+        parts = suites.map { suite in
+            var own = selection
+            own.names.suite = suite.newName
+            return Part(name: suite.newName ?? suite.name, context: ReportContext(suite.report.showing(own)))
+        }
+        self.selection = selection
+        allSystems = parts.flatMap(\.context.withAllVariants.content.systems).uniqued(by: \.id)
+        wholeDesign = Design(suites.flatMap(\.report.content.systems).uniqued(by: \.id)).showing(
+            selection.withAllVariants)
+    }
+
+    private var style: TableStyle { parts[0].context.report.style }
+
+    var sources: [MainTable.Source] {
+        parts.map { MainTable.Source(name: parts.count > 1 ? $0.nameWithStatus : nil, context: $0.context) }
+    }
+
+    /// Renamed models keep their new names.
+    var design: Design {
+        var order = Selection(variants: selection.variants)
+        order.names.factors = selection.names.factors
+        return wholeDesign.showing(order)
+    }
+}
+
+// MARK: - Tables
+
+extension SelectedResults {
+    /// How the names of all tables begin. A plan is checked against these before it has results.
+    package static let tablePrefixes = [
+        "main", "summary", "ablation", "variants", "checkpoints", "frameinit-grid", "categories", "contrasts",
+        "changes",
+        "effects", "costs", "best-", "settings", "differences", "undecided", "events", "worst-cases", "drift",
+        "intervals",
+        "means-over-frames", "distribution-metrics", "stopping", "videos", "variance", "correlations",
+        "vbench-", "human-",
+        "not-computed", "failures", "weights", "weight-checks", "metrics", "runtime",
+        "paper-table-", "lookback-table-", "cinemo-table-", "mugv-table-",
+    ]
+
+    /// The plain style prints all of these with a row for each variant.
+    private static let tablesOfMeans = [
+        "main", "summary", "ablation", "variants", "checkpoints", "frameinit-grid",
+    ]
+
+    package var tableNames: [String] {
+        let details = parts.flatMap { DetailsPage(context: $0.context).document.tablesByName.map(\.name) }
+        return details.uniqued() + [FirstPage.tableName]
+    }
+
+    /// A table by its name in `tableNames`; nil if no test set has it.
+    package func table(named name: String) -> TableExcerpt? {
+        if style.isPlain,
+            ["main", "summary"].contains(name)
+                || Self.tablesOfMeans.contains(name) && tableNames.contains(name)
+        {
+            return PlainResultsTable(self, name: name).table.map {
+                TableExcerpt([.init(Document([.table($0)]))])
+            }
+        }
+        if name == FirstPage.tableName {
+            let page = FirstPage(title: "", sources, design: design, names: parts.map(\.name))
+            return TableExcerpt([.init(page.tableDocument)], splitsTables: false)
+        }
+        let documents = parts.map { document(ofTable: name, in: $0) }
+        let found = zip(parts, documents).compactMap { part, document in
+            document.map { TableExcerpt.Part($0, suite: parts.count > 1 ? part.name : nil) }
+        }
+        var excerpt = TableExcerpt(found)
+        excerpt.warnings = zip(parts, documents).filter { $1 == nil }.map { "\($0.0.name) has no such table" }
+        return found.isEmpty ? nil : excerpt
+    }
+
+    private func document(ofTable name: String, in part: Part) -> Document? {
+        if style.isPlain, let table = PlainCategoryTable(part).table(named: name) {
+            return Document([.table(table)])
+        }
+        let details = DetailsPage(context: part.context).document
+        var document = details.tablesByName.first { $0.name == name }?.document
+        document?.changeTables { $0.isPlain = style.isPlain }
+        return document
+    }
+}
+
+// MARK: - Charts
+
+extension SelectedResults {
+    /// The same as `tablePrefixes`, for figures.
+    package static let figurePrefixes = [
+        FrameFigure.name, "main", "overview", "categories", "by-", "checkpoints", "heat-map", "grid", "cost",
+        "extrapolation",
+        "drift", "curve",
+    ]
+
+    /// The charts of the first test set, by the names of their files. That of the first page is `main`.
+    package var charts: [(name: String, figure: ChartFigure)] {
+        let part = parts[0]
+        let named = part.context.charts.all.map { chart in
+            (FileSlug.text(String(chart.path.dropFirst("assets/".count).dropLast(".svg".count))), chart)
+        }
+        let main = FirstPage(part.context).chart.map { [("main", $0)] } ?? []
+        let facts = ShortNote([part]).statusAndDifferences
+        let data = "Data: \(part.name), \(part.context.countPhrase)."
+        return (main + named).map { ($0, ChartFigure($1.drawing, facts: [data] + facts)) }
+    }
+}

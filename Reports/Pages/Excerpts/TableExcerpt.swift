@@ -1,0 +1,123 @@
+import Files
+
+/// The tables of one name, with what a reader needs to know about their data.
+package struct TableExcerpt: Excerpt {
+    struct Part {
+        /// As Markdown prints it.
+        var document: Document
+        /// nil unless several test sets have a table each.
+        var suite: String?
+
+        init(_ document: Document, suite: String? = nil) {
+            self.document = document
+            self.suite = suite
+        }
+    }
+
+    private let parts: [Part]
+    private let splitsTables: Bool
+    var warnings: [String] = []
+
+    init(_ parts: [Part], splitsTables: Bool = true) {
+        self.parts = parts
+        self.splitsTables = splitsTables
+    }
+
+    package init(_ tables: Document.NamedTables) { self.init([Part(tables.document)]) }
+
+    package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+        var files = try rendered(in: format, options)
+        files.warnings += warnings
+        return files
+    }
+
+    private func rendered(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
+        switch format {
+        case .latex:
+            let floats = tables(options).enumerated().map { index, table in
+                LaTeXRenderer.float(table, label: options.name + (index == 0 ? "" : "-\(index + 1)"))
+            }
+            return ExcerptFiles(floats, needs: "booktabs", options)
+        case .csv: return ExcerptFiles(csv(tables(options)), format, options)
+        case .json:
+            let record: JSONObject = ["tables": tables(options).map(json)]
+            return ExcerptFiles(try CanonicalJSON.text(record, .readable) + "\n", format, options)
+        case .html:
+            return ExcerptFiles(
+                try HTMLRenderer(title: options.name).render(document(options)), format, options)
+        case .markdown, .svg:
+            let renderer = MarkdownRenderer(splitsTables: splitsTables && options.splitsTables)
+            return ExcerptFiles(renderer.render(document(options)), .markdown, options)
+        }
+    }
+
+    private func document(_ options: ExcerptOptions) -> Document {
+        var document = Document(
+            parts.flatMap { ($0.suite.map { [.heading(2, $0)] } ?? []) + $0.document.blocks })
+        let isAlone = document.tables.count == 1
+        document.changeTables { Self.apply(options, to: &$0, isAlone: isAlone) }
+        // These commands name a run, which changes with every sweep.
+        document.changeTables { table in
+            for row in table.rows.indices {
+                for column in table.columns.indices { table.rows[row][column].address = nil }
+            }
+        }
+        return document
+    }
+
+    /// For formats in which a table has nothing around it.
+    private func tables(_ options: ExcerptOptions) -> [Table] {
+        let isAlone = parts.flatMap(\.document.tables).count == 1
+        return parts.flatMap { part in
+            part.document.tables.map { original in
+                var table = original
+                if table.title.isEmpty { table.title = [.strong("Results.")] }
+                if let suite = part.suite, !table.isPlain { table.title.insert(.strong("\(suite): "), at: 0) }
+                if !part.document.source.isEmpty { table.note += [" "] + part.document.source }
+                Self.apply(options, to: &table, isAlone: isAlone)
+                return table
+            }
+        }
+    }
+
+    /// Several tables keep their own titles after the user's caption.
+    private static func apply(_ options: ExcerptOptions, to table: inout Table, isAlone: Bool) {
+        table.width = options.width
+        guard options.caption != nil else { return }
+        table.title = [.strong(options.title(otherwise: ""))] + (isAlone ? [] : [" "] + table.title)
+    }
+
+    /// Several tables are told apart by a first column with their titles.
+    private func csv(_ tables: [Table]) -> String {
+        guard tables.count > 1 else { return tables.map(TablesCSV().render).joined() }
+        var lines: [[String]] = []
+        var header: [String] = []
+        for table in tables {
+            let own = TablesCSV().lines(table)
+            if own[0] != header { lines.append(["Table"] + own[0]) }
+            header = own[0]
+            lines += own.dropFirst().map { [table.title.map(\.plain).joined()] + $0 }
+        }
+        return CSVText.lines(lines)
+    }
+
+    private func json(_ table: Table) -> JSONObject {
+        func text(_ spans: [Span]) -> String {
+            let joined: String = spans.map(\.plain).joined()
+            return String(joined.drop(while: \.isWhitespace))
+        }
+        func record(_ cell: Table.Cell) -> JSONObject {
+            let names: [Table.Emphasis: String] = [.best: "bold", .second: "italic", .runnerUp: "underlined"]
+            let remarks = cell.suffix.drop(while: \.isWhitespace)
+            return [
+                "text": cell.plain, "remarks": remarks.isEmpty ? nil : String(remarks),
+                "emphasis": names[cell.emphasis],
+            ]
+        }
+        return [
+            "caption": text(table.caption), "note": text(table.note),
+            "columns": table.columns.map { ["title": $0.title, "group": $0.group] as JSONObject },
+            "rows": table.rows.map { $0.map(record) },
+        ]
+    }
+}

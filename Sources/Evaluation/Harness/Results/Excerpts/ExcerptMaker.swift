@@ -1,0 +1,147 @@
+import Foundation
+import Reports
+
+/// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
+package struct ExcerptMaker {
+    package struct Suite {
+        package var name: String
+        package var report: Report
+        /// Only the frame figure reads the videos.
+        package var runs: () throws -> JoinedReport
+
+        package init(_ name: String, _ report: Report, runs: @escaping () throws -> JoinedReport) {
+            self.name = name
+            self.report = report
+            self.runs = runs
+        }
+
+        /// A bundled test set has a title. Others go by their names.
+        fileprivate var title: String {
+            guard name == report.content.suite.id else { return name }
+            return name == "videos" ? "the scored videos" : report.content.suite.title
+        }
+    }
+
+    private let suites: [Suite]
+    private let catalog: NameCatalog
+
+    package init(_ suites: [Suite]) {
+        self.suites = suites
+        catalog = NameCatalog(suites.map { NameCatalog.Suite($0.name, $0.report) })
+    }
+
+    /// The reports under the selection and in the style of a request.
+    package func reports(for request: ExcerptRequest) throws -> [Report] {
+        let choice = try catalog.resolve(request)
+        return chosen(choice, request).map { suite in
+            var selection = choice.selection
+            selection.names.suite = choice.newSuiteNames[suite.name]
+            return suite.report.showing(selection)
+        }
+    }
+
+    /// One entry for each format of the request.
+    ///
+    /// - Throws: `RunnerError` for a name that the results do not have, and for a video that cannot be read.
+    package func files(for request: ExcerptRequest) throws -> [ExcerptFiles] {
+        let choice = try catalog.resolve(request)
+        let chosen = chosen(choice, request)
+        let named = chosen.map {
+            SelectedResults.Suite($0.title, newName: choice.newSuiteNames[$0.name], $0.report)
+        }
+        guard !named.isEmpty else {
+            throw RunnerError.option(
+                "variants", expected: "variants of \(choice.suites.joined(separator: ", "))",
+                found: request.variants.joined(separator: ", "), advice: "They belong to other test sets.")
+        }
+        let results = SelectedResults(named, selection: choice.selection)
+        if request.kind == .table { return try request.files(of: table(request, in: results)) }
+
+        guard chosen.count == 1 else { throw NameCatalog.needsOneSuite(among: chosen.map(\.name)) }
+        guard request.showsFrames else { return try request.files(of: chart(request, in: results)) }
+        let pictures = FramePictures(try chosen[0].runs())
+        var files = try request.files(of: pictures.figure(for: request, results))
+        files[0].warnings += pictures.warnings.uniqued()
+        return files
+    }
+
+    private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) -> [Suite] {
+        choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
+            let systems = suite.report.content.systems
+            guard systems.contains(where: { choice.selection.variants?.contains($0.id) ?? true }) else {
+                return nil
+            }
+            var styled = suite
+            styled.report.style = request.style
+            styled.report.bold = request.bold
+            return styled
+        }
+    }
+
+    private func table(_ request: ExcerptRequest, in results: SelectedResults) throws -> TableExcerpt {
+        let name = catalog.subject(of: request)
+        if let table = results.table(named: name) { return table }
+        let reason =
+            switch name {
+            case "ablation", "contrasts":
+                "No variants differ in a component, such as `full` and `wo_frameinit`. "
+            case _ where name.hasPrefix("categories"):
+                "Tables by category need at least two categories and a metric with values for single videos, unlike FVD. "
+            default: ""
+            }
+        let known = results.tableNames
+        guard !reason.isEmpty else { throw RunnerError.unknownName(kind: "table", name, known) }
+        throw RunnerError.option(
+            "table", expected: "a table of these results", found: name,
+            advice: "\(reason)The tables are: \(known.joined(separator: ", ")).")
+    }
+
+    /// The beginning of a name is enough if only one chart has it, such as `categories` with one metric.
+    private func chart(_ request: ExcerptRequest, in results: SelectedResults) throws -> ChartFigure {
+        let name = request.subject == "first-page" ? "main" : catalog.subject(of: request)
+        let charts = results.charts
+        if let exact = charts.first(where: { $0.name == name }) { return exact.figure }
+        let matches = charts.filter { $0.name.hasPrefix(name + "-") }
+        if matches.count == 1 { return matches[0].figure }
+        guard matches.count > 1 else {
+            throw RunnerError.unknownName(kind: "figure", name, [FrameFigure.name] + charts.map(\.name))
+        }
+        throw RunnerError.option(
+            "figure", expected: "one chart", found: matches.map(\.name).joined(separator: ", "),
+            advice: "Use one of these names, or select one metric.")
+    }
+}
+
+extension ExcerptRequest {
+    package func files(of excerpt: some Excerpt) throws -> [ExcerptFiles] {
+        let standard: ExcerptFormat = kind == .table ? .markdown : .latex
+        return try (formats.isEmpty ? [standard] : formats).map { try excerpt.files(in: $0, options) }
+    }
+}
+
+extension ReportFolder {
+    /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
+    ///
+    /// - Parameter spared: the names of excerpts whose earlier files stay.
+    /// - Returns: the paths of the files that are new or have changed.
+    package static func write(
+        _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
+        note: @escaping (String) -> Void
+    ) throws -> [String] {
+        try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
+            spared.forEach(folder.spareExcerpt)
+            let files = excerpts.flatMap {
+                $0.images + [ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8))]
+            }
+            return try files.uniqued(by: \.path).compactMap { file in
+                let before = try? Data(contentsOf: folder.file(file.path))
+                try folder.writeIfChanged(file.bytes, as: file.path, in: .excerpts)
+                return (try? Data(contentsOf: folder.file(file.path))) == before ? nil : file.path
+            }
+        }
+    }
+}
+
+extension StoredRun {
+    package var suiteName: String { plan.suiteName }
+}

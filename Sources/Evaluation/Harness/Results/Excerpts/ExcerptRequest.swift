@@ -1,0 +1,130 @@
+import Reports
+
+/// A table or a figure as a user asks for it, with options of `report` or in a plan.
+package struct ExcerptRequest: Sendable {
+    package enum Kind: String, Sendable { case table, figure }
+
+    /// A new name for a variant, a model, a factor, a metric or a test set.
+    package enum Renaming: Sendable {
+        case pair(old: String, new: String)
+        /// `OLD=NEW`. Either name may contain `=`, too.
+        case text(String)
+    }
+
+    package var kind: Kind
+    /// The name of the table or the figure in a report.
+    package var subject: String
+    package var options: ExcerptOptions
+    /// Empty for the default.
+    package var formats: [ExcerptFormat] = []
+    package var style = TableStyle.full
+    package var bold = Report.Bold.best
+
+    /// Each is empty for all, or for the default.
+    package var variants: [String] = []
+    package var metrics: [String] = []
+    package var suites: [String] = []
+    package var samples: [String] = []
+    package var frames: [String] = []
+    /// Later ones take precedence.
+    package var renamings: [Renaming] = []
+
+    /// - Parameter name: of its files; nil for the subject.
+    package init(_ kind: Kind, _ subject: String, name: String? = nil) {
+        self.kind = kind
+        self.subject = FileSlug.text(
+            String(subject.replacing(#/\.(md|svg|tex)$/#, with: "")), fallback: subject)
+        options = ExcerptOptions(name: name ?? self.subject)
+    }
+
+    /// `table ablation`
+    package var title: String { "\(kind.rawValue) \(options.name)" }
+
+    package var showsFrames: Bool { kind == .figure && subject == FrameFigure.name }
+
+    package var possibleFormats: [ExcerptFormat] {
+        kind == .table
+            ? ExcerptFormat.ofTables : showsFrames ? ExcerptFormat.ofFrames : ExcerptFormat.ofCharts
+    }
+
+    /// - Throws: `RunnerError.unknown` for a format that this kind does not have.
+    package mutating func setFormats(_ names: [String]) throws {
+        formats = try names.map { name in
+            // `tables` is what whole reports call their CSV tables.
+            let format = ExcerptFormat(rawValue: name == "tables" ? "csv" : name)
+            guard let format, possibleFormats.contains(format) else {
+                throw RunnerError.unknownName(
+                    kind: "format of this \(kind.rawValue)", name, possibleFormats.map(\.rawValue))
+            }
+            return format
+        }.uniqued()
+    }
+
+    /// Finds the mistakes that need no results.
+    package func check() throws {
+        guard options.name.wholeMatch(of: #/[A-Za-z0-9][A-Za-z0-9_-]{0,99}/#) != nil else {
+            throw RunnerError.option(
+                "name", expected: "letters, digits, - and _", found: options.name,
+                advice: "It names the files and the LaTeX label.")
+        }
+        if !showsFrames, !frames.isEmpty {
+            throw RunnerError.option(
+                "frames", expected: "the figure “frames”", found: "the \(kind.rawValue) “\(subject)”",
+                advice: "Only that figure shows frames.")
+        }
+        if !showsFrames, subject != "videos", !samples.isEmpty {
+            throw RunnerError.option(
+                "samples", expected: "the figure “frames” or the table “videos”",
+                found: "the \(kind.rawValue) “\(subject)”",
+                advice: "Means are always over all samples, because a selection changes no number.")
+        }
+        if style.hasMarks, style.isPlain, subject.hasPrefix("categories") {
+            throw RunnerError.option(
+                "marks", expected: "a table of means", found: "the table “\(subject)”",
+                advice: "Categories have no verdicts.")
+        }
+        _ = try frames.map(FramePosition.init)
+    }
+}
+
+/// A frame by its number from 0, or by its place in videos of any length.
+struct FramePosition {
+    private enum Place {
+        case number(Int)
+        case fraction(Double)
+    }
+
+    private let place: Place
+    /// The title of a column whose rows have different numbers.
+    let title: String
+
+    static let standard = ["first", "33%", "67%", "last"]
+
+    init(_ text: String) throws {
+        let words: [String: Double] = ["first": 0, "middle": 0.5, "last": 1]
+        let percent = text.hasSuffix("%") ? Double(text.dropLast()) : nil
+        if let number = Int(text), number >= 0 {
+            place = .number(number)
+            title = "Frame \(number)"
+        } else if let fraction = words[text.lowercased()] {
+            place = .fraction(fraction)
+            title = text.prefix(1).uppercased() + text.dropFirst()
+        } else if let percent, (0...100).contains(percent) {
+            place = .fraction(percent / 100)
+            title = text
+        } else {
+            throw RunnerError.option(
+                "frames", expected: "numbers from 0, percentages such as 50%, first, middle or last",
+                found: text,
+                advice: "For example: 0,middle,last.")
+        }
+    }
+
+    /// It may lie beyond the end.
+    func number(inVideoOf frames: Int) -> Int {
+        switch place {
+        case .number(let number): number
+        case .fraction(let fraction): Int((fraction * Double(frames - 1)).rounded())
+        }
+    }
+}

@@ -1,0 +1,246 @@
+import Metrics
+import Reports
+
+/// The names that a selection can use. They are the same before an experiment has run and after it.
+package struct NameCatalog {
+    package struct Suite {
+        /// As the plan and `--suite` call it.
+        package var name: String
+        var systems: [System]
+        var metrics: [MetricInfo]
+        /// nil if they are not known yet.
+        var samples: [String]?
+
+        package init(_ name: String, _ report: Report) {
+            self.name = name
+            systems = report.content.systems
+            metrics = report.content.metrics.filter { metric in
+                report.aggregates.all.contains { $0.metric == metric.id }
+            }
+            samples = report.content.scores.map(\.video.sample).uniqued()
+        }
+
+        /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
+        package init(_ plan: RunPlan, knowsSamples: Bool) {
+            name = plan.suiteName
+            systems = plan.systems.inOrderOfTables
+            metrics = plan.metrics
+            samples = knowsSamples ? plan.selection : nil
+        }
+    }
+
+    /// What the names of a request stand for.
+    package struct Choice {
+        /// The names of the test sets, in their order.
+        package var suites: [String]
+        package var newSuiteNames: [String: String] = [:]
+        package var selection = Selection()
+    }
+
+    private let suites: [Suite]
+    private let systems: [System]
+    private let metrics: [MetricInfo]
+    private let design: Design
+
+    package init(_ suites: [Suite]) {
+        self.suites = suites
+        systems = suites.flatMap(\.systems).uniqued(by: \.id)
+        metrics = suites.flatMap(\.metrics).uniqued(by: \.id)
+        design = Design(systems)
+    }
+
+    /// Variants, metrics and test sets can be selected by their usual names or by their new ones.
+    ///
+    /// - Throws: `RunnerError.unknown` with the nearest names.
+    package func resolve(_ request: ExcerptRequest) throws -> Choice {
+        var choice = Choice(suites: suites.map(\.name))
+        for renaming in request.renamings { try apply(renaming, to: &choice) }
+        let names = choice.selection.names
+        let titles = systems.withShortTitles.map { names.variants[$0.id] ?? $0.title }
+
+        if !request.suites.isEmpty {
+            choice.suites = try ids(
+                request.suites, kind: "test set", known: suites.map(\.name), newNames: choice.newSuiteNames
+            ) {
+                suite(named: $0).map { [$0] } ?? []
+            }
+        }
+        if !request.variants.isEmpty {
+            choice.selection.variants = try ids(
+                request.variants, kind: "variant", known: systems.withShortTitles.map(\.title),
+                newNames: names.variants, variants(named:))
+        }
+        if !request.metrics.isEmpty {
+            let shortNames = metrics.map { $0.shortTitle.lowercased() }.filter { !metrics(named: $0).isEmpty }
+            choice.selection.metrics = try ids(
+                request.metrics, kind: "metric of these results",
+                known: (metrics.map(\.id) + shortNames).uniqued(),
+                newNames: names.metrics, metrics(named:))
+        }
+        if !request.samples.isEmpty, !request.showsFrames {
+            let known = suites.flatMap { $0.samples ?? request.samples }.uniqued()
+            choice.selection.samples = try ids(request.samples, kind: "sample", known: known, newNames: [:]) {
+                name in
+                known.filter { $0 == name }
+            }
+        }
+
+        let shown = zip(systems, titles).filter { choice.selection.variants?.contains($0.0.id) ?? true }.map(
+            \.1)
+        if let repeated = shown.grouped(by: \.self).first(where: { $0.count > 1 }),
+            names.variants.values.contains(repeated[0])
+        {
+            throw RunnerError.option(
+                "rename", expected: "a different name for each variant",
+                found: "“\(repeated[0])” for \(repeated.count) of them",
+                advice: "Choose another name, or hide one of them.")
+        }
+        return choice
+    }
+
+    /// Finds what it can before there are results: unknown names, and figures that need a choice among test sets.
+    package func check(_ request: ExcerptRequest) throws {
+        let choice = try resolve(request)
+        let prefixes = request.kind == .table ? SelectedResults.tablePrefixes : SelectedResults.figurePrefixes
+        let byCategory = metrics.map { FileSlug.text("categories-\($0.id)") }
+        let subject = self.subject(of: request)
+        let isKnown =
+            subject.hasPrefix("categories-")
+            ? byCategory.contains(subject) : prefixes.contains(where: subject.hasPrefix)
+        guard isKnown else {
+            throw RunnerError.unknownName(kind: request.kind.rawValue, subject, prefixes + byCategory)
+        }
+
+        let withVariants = suites.filter { suite in
+            choice.suites.contains(suite.name)
+                && suite.systems.contains { choice.selection.variants?.contains($0.id) ?? true }
+        }
+        if request.kind == .figure, withVariants.count > 1 {
+            throw Self.needsOneSuite(among: withVariants.map(\.name))
+        }
+        guard request.showsFrames, let known = withVariants.first?.samples else { return }
+        let words = SampleChoice.Role.allCases.map(\.rawValue)
+        for name in request.samples.flatMap({ Self.items(of: $0, where: known.contains) }) {
+            let sample = name.replacing(#/ \(seed \d+\)$/#, with: "")
+            if !words.contains(name), !known.contains(name), !known.contains(sample) {
+                throw RunnerError.unknownName(kind: "sample", name, words + known)
+            }
+        }
+    }
+
+    /// The name of a table or a chart with the metric's id in place of another name: `categories-flicker` becomes
+    /// `categories-temporal-flickering`.
+    func subject(of request: ExcerptRequest) -> String {
+        for hyphen in request.subject.indices where request.subject[hyphen] == "-" {
+            let ids = metrics(named: String(request.subject[hyphen...].dropFirst()).replacing("-", with: "_"))
+            if ids.count == 1, request.subject.hasPrefix("categories-") || request.kind == .figure {
+                return FileSlug.text(request.subject[...hyphen] + ids[0])
+            }
+        }
+        return request.subject
+    }
+
+    static func needsOneSuite(among names: [String]) -> RunnerError {
+        .option(
+            "figure", expected: "one test set", found: names.joined(separator: ", "),
+            advice: "Choose it with --suite, or with `suites:` in a plan.")
+    }
+
+    /// Commas separate names, unless they belong to one.
+    static func items(of text: String, where isName: (String) -> Bool) -> [String] {
+        guard !isName(text) else { return [text] }
+        let pieces = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
+        return pieces.contains(where: isName)
+            || pieces.allSatisfy { SampleChoice.Role(rawValue: $0) != nil } && !pieces.isEmpty
+            ? pieces : [text]
+    }
+
+    /// - Parameter newNames: by id.
+    private func ids(
+        _ texts: [String], kind: String, known: [String], newNames: [String: String],
+        _ lookUp: (String) -> [String]
+    ) throws -> [String] {
+        func found(_ name: String) -> [String] {
+            let usual = lookUp(name)
+            return usual.isEmpty ? newNames.filter { $0.value == name }.keys.sorted() : usual
+        }
+        return try texts.flatMap { Self.items(of: $0) { !found($0).isEmpty } }.flatMap { name in
+            let ids = found(name)
+            guard !ids.isEmpty else { throw RunnerError.unknownName(kind: kind, name, known) }
+            return ids
+        }.uniqued()
+    }
+
+    private func suite(named name: String) -> String? { suites.map(\.name).spelt(like: name) }
+
+    private func variant(named name: String) -> String? {
+        if let system = systems.called(name) { return system.id }
+        // The names of levels differ in signs that a spelling ignores, as in 1.5 and 15.
+        guard !name.contains(where: \.isNumber) else { return nil }
+        return systems.withShortTitles.map(\.title).spelt(like: name).flatMap { systems.called($0)?.id }
+    }
+
+    /// A model stands for all its variants.
+    private func variants(named name: String) -> [String] {
+        variant(named: name).map { [$0] } ?? design.variants.filter { $0.model == name }.map(\.id)
+    }
+
+    /// As `score --metrics` reads it, or by its title.
+    private func metrics(named name: String) -> [String] {
+        let spelling = name.lowercased()
+        let ids = metrics.map(\.id)
+        if spelling == "all" { return ids }
+        let registered = MetricRegistry.ids(named: name).filter(ids.contains)
+        guard registered.isEmpty else { return registered }
+        // Custom and imported metrics are not in the registry.
+        return metrics.filter { metric in
+            [metric.id, metric.title, String(metric.id.prefix { $0 != "@" })].contains {
+                Spelling($0) == Spelling(name)
+            }
+        }.map(\.id)
+    }
+
+    private func apply(_ renaming: ExcerptRequest.Renaming, to choice: inout Choice) throws {
+        var readings: [(old: String, new: String)] = []
+        switch renaming {
+        case .pair(let old, let new): readings = [(old, new)]
+        case .text(let text):
+            readings = text.indices.reversed().filter { text[$0] == "=" }.map {
+                (String(text[..<$0]), String(text[$0...].dropFirst()))
+            }
+            guard !readings.isEmpty else {
+                throw RunnerError.option(
+                    "--rename", expected: "OLD=NEW", found: text,
+                    advice: "For example: --rename my_model=Ours.")
+            }
+        }
+        for reading in readings where rename(reading.old, to: reading.new, in: &choice) {
+            guard reading.new.allSatisfy(\.isWhitespace) else { return }
+            throw RunnerError.option(
+                "rename", expected: "a new name for “\(reading.old)”", found: "nothing", advice: "Add one.")
+        }
+        let known =
+            systems.withShortTitles.map(\.title) + design.variants.map(\.model) + design.factors.map(\.name)
+            + metrics.map(\.id)
+            + suites.map(\.name)
+        throw RunnerError.unknownName(kind: "name to replace", readings[0].old, known.uniqued())
+    }
+
+    /// Returns whether anything has the old name. Exact names come first, because `1` is also the first variant.
+    private func rename(_ old: String, to new: String, in choice: inout Choice) -> Bool {
+        let isModel = design.variants.contains { $0.model == old && !$0.levels.isEmpty }
+        let isFactor = design.factors.contains { $0.name == old && $0.kind != .model }
+        let isSuite = suites.contains { $0.name == old }
+        let variant =
+            isFactor || isSuite ? systems.withShortTitles.first { $0.title == old }?.id : variant(named: old)
+        if isModel { choice.selection.names.models[old] = new }
+        if isFactor { choice.selection.names.factors[old] = new }
+        if isSuite { choice.newSuiteNames[old] = new }
+        if let variant { choice.selection.names.variants[variant] = new }
+        if isModel || isFactor || isSuite || variant != nil { return true }
+
+        let ids = metrics(named: old)
+        if ids.count == 1 { choice.selection.names.metrics[ids[0]] = new }
+        return ids.count == 1
+    }
+}

@@ -1,0 +1,133 @@
+import ArgumentParser
+import I2VBenchKit
+import Reports
+
+/// The options of `report` that choose one table or figure, and what it shows.
+struct ExcerptArguments: ParsableArguments {
+    enum Style: String, ExpressibleByArgument { case full, plain }
+
+    @Option(
+        help: .value(
+            "name",
+            "Print one table: main (that of the first page), ablation, categories, or another name of a file in the report's "
+                + "tables folder."))
+    var table: String?
+
+    @Option(
+        help: .value(
+            "name",
+            "Print one figure: frames, main (the first page's chart), or the name of a chart in assets/."))
+    var figure: String?
+
+    @Option(
+        name: [.customLong("variant"), .customLong("row")],
+        help: .value("name", "Show this model or variant; repeat it for several, in their order."))
+    var variants: [String] = []
+
+    @Option(help: .value("a,b", "Show these metrics, separated by commas."))
+    var metrics: String?
+
+    @Option(name: .customLong("suite"), help: .value("name", "Show this test set; can be repeated."))
+    var suites: [String] = []
+
+    @Option(
+        help: .value(
+            "old=new", "Print another name for a variant, model, factor, metric or test set; can be repeated."
+        ))
+    var rename: [String] = []
+
+    @Option(
+        name: .customLong("sample"),
+        help: .value(
+            "name", "A sample of the figure frames, or typical (default), worst or best; can be repeated."))
+    var samples: [String] = []
+
+    @Option(
+        help: .value(
+            "a,b",
+            "Its frames: numbers from 0, percentages, first, middle, last (default: first,33%,67%,last)."))
+    var frames: String?
+
+    @Option(
+        help: .value(
+            "full|plain",
+            "plain prints a table as papers do: one tabular, the best value bold and the second underlined."))
+    var style = Style.full
+
+    @Flag(help: "Add confidence intervals to a plain table.")
+    var intervals = false
+
+    @Flag(help: "Add the marks of the verdicts to a plain table.")
+    var marks = false
+
+    @Option(
+        help: .value(
+            "room",
+            "The room in LaTeX: column or full (CVPR), neurips, or points (default: a column if that is enough)."
+        ))
+    var width: String?
+
+    @Option(help: .value("text", "Replace the first sentence of the caption."))
+    var caption: String?
+
+    @Option(help: .value("name", "The name of the files and of the LaTeX label."))
+    var name: String?
+
+    @Flag(help: "Print a Markdown table in one piece, even if it is wider than a page on GitHub.")
+    var wide = false
+
+    var isSingle: Bool { table != nil || figure != nil }
+
+    /// - Parameter isPaper: whether all tables of `--paper` are written.
+    func validate(isPaper: Bool) throws {
+        try require(table == nil || figure == nil, "Choose either --table or --figure.")
+        try require(
+            style == .plain || !intervals && !marks,
+            "--intervals and --marks belong to the plain style. Add --style plain.")
+        try require(
+            figure == nil || !isPaper && !wide && style == .full,
+            "--paper, --style and --wide apply to tables, not to --figure.")
+
+        let selecting: KeyValuePairs = [
+            "--variant": !variants.isEmpty, "--metrics": metrics != nil, "--suite": !suites.isEmpty,
+            "--rename": !rename.isEmpty,
+            "--style": style == .plain,
+        ]
+        let others: KeyValuePairs = [
+            "--sample": !samples.isEmpty, "--frames": frames != nil, "--width": width != nil,
+            "--caption": caption != nil,
+            "--name": name != nil, "--wide": wide,
+        ]
+        guard !isSingle,
+            let unused = (Array(others) + (isPaper ? [] : Array(selecting))).first(where: \.value)
+        else { return }
+        throw ValidationError(
+            "\(unused.key) applies to one table or figure. Add --table NAME or --figure NAME.")
+    }
+
+    /// - Parameter formats: empty for the default.
+    func request(formats: [String], bold: Report.Bold) throws -> ExcerptRequest {
+        var request = ExcerptRequest(figure == nil ? .table : .figure, figure ?? table ?? "main", name: name)
+        request.options.caption = caption
+        request.options.splitsTables = !wide
+        request.options.width = try width.map { text in
+            guard let width = PageWidth.named(text) else {
+                throw RunnerError.option(
+                    "--width", expected: PageWidth.expected, found: text, advice: "CVPR's column has 237.")
+            }
+            return width
+        }
+        request.style = style == .plain ? .plain(hasIntervals: intervals, hasMarks: marks) : .full
+        request.bold = bold
+        request.variants = variants
+        request.metrics =
+            metrics.map { HarnessOptions.list($0).isEmpty ? [$0] : HarnessOptions.list($0) } ?? []
+        request.suites = suites
+        request.samples = samples
+        request.frames = frames.map(HarnessOptions.list) ?? []
+        request.renamings = rename.map(ExcerptRequest.Renaming.text)
+        try request.setFormats(formats)
+        try request.check()
+        return request
+    }
+}

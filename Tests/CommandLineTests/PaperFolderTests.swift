@@ -1,0 +1,98 @@
+import Foundation
+import Media
+import TestSupport
+import Testing
+
+@Suite("The tables and figures that a plan lists")
+struct PaperFolderTests {
+    private let project: Project
+
+    init() throws {
+        project = try Project()
+        for suite in ["one", "two"] {
+            for sample in 0..<3 {
+                try put("old/\(suite)/s\(sample).npy", flicker: 51 + 10 * sample)
+                try put("new/\(suite)/s\(sample).npy", flicker: 10 * sample)
+            }
+        }
+    }
+
+    /// A grey video whose brightness alternates, so that its flickering score is 1 − flicker / 255.
+    private func put(_ file: String, flicker: Int) throws {
+        let pixels = (0..<4).flatMap { [UInt8](repeating: UInt8(100 + $0 % 2 * flicker), count: 16 * 24 * 3) }
+        try project.write(Project.arrayHeader(shape: "4, 16, 24, 3") + pixels, to: file)
+    }
+
+    private func writePlan(_ entries: String) throws {
+        let plan = """
+            suites: [{ name: one }, { name: two }]
+            systems: ['old/{suite}', 'new/{suite}']
+            metrics: [flicker]
+            paper: { folder: paper, formats: [csv, latex], rename: { new: Ours }, \(entries) }
+            """
+        try project.write(plan, to: "plan.yaml")
+    }
+
+    @discardableResult
+    private func sweep(_ options: String..., status: Int32 = 0) throws -> ChildProcess {
+        try project.run(["sweep", "plan.yaml"] + options, status: status)
+    }
+
+    private func values() throws -> [[String]] {
+        try project.text("paper/main.csv").split(whereSeparator: \.isNewline).dropFirst().map {
+            $0.components(separatedBy: ",")
+        }
+    }
+
+    private func exists(_ file: String) -> Bool { FileManager.default.fileExists(atPath: project.path(file)) }
+
+    @Test func onlyAFinishedSweepReplacesThem() throws {
+        try writePlan(
+            "tables: [main], figures: [{ figure: frames, suites: [two], samples: [worst], frames: [1] }]")
+        try sweep("--suite", "one")
+        #expect(!exists("paper"))
+
+        try sweep()
+        let first = try values()
+        #expect(first == [["old", "76.1", "76.1"], ["Ours", "96.1", "96.1"]])
+        let printed = try project.run(
+            [
+                "report", "runs/plan", "--table", "main", "--style", "plain", "--formats", "latex",
+                "--rename", "new=Ours",
+            ])
+        #expect(printed.output == (try project.text("paper/main.tex")))
+        let frame = try MediaDecoder().image(at: project.path("paper/frames/sample1-row2-frame-1.png"))
+        #expect([frame.width, frame.height] == [24, 16])
+        #expect(Set(frame.pixels) == [120])
+
+        try sweep("--limit", "1")
+        #expect(try values() == first)
+
+        // The user has edited one file and added another, and the plan has lost its figure.
+        try project.write("mine", to: "paper/main.tex")
+        try project.write("mine", to: "paper/notes.tex")
+        try put("new/two/s0.npy", flicker: 30)
+        try writePlan("tables: [main]")
+        try sweep()
+        #expect(try values() == [["old", "76.1", "76.1"], ["Ours", "96.1", "92.2"]])
+        #expect(try project.text("paper/main.tex.edited") == "mine")
+        #expect(try project.text("paper/notes.tex") == "mine")
+        #expect(!exists("paper/frames.tex"))
+        #expect(!exists("paper/frames"))
+
+        // These models have no components, which only the results show.
+        let table = try project.text("paper/main.tex")
+        try writePlan("tables: [{ table: ablation, name: main }]")
+        try sweep(status: 2)
+        #expect(try project.text("paper/main.tex") == table)
+    }
+
+    @Test func unknownNamesStopThePlanBeforeAnyWork() throws {
+        try writePlan(
+            "tables: [sumary, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"
+        )
+        let errors = try sweep(status: 64).errors
+        for nearest in ["summary", "old", "s0"] { #expect(errors.contains("Did you mean \(nearest)")) }
+        #expect(!exists("runs/plan/store.sqlite"))
+    }
+}

@@ -1,0 +1,195 @@
+import Foundation
+import Reports
+import Testing
+
+/// A table as `--formats json` prints it.
+private struct PrintedTable: Decodable {
+    struct Column: Decodable {
+        var title: String
+        var group: String?
+    }
+
+    struct Cell: Decodable, Equatable {
+        var text: String
+        var remarks: String?
+        var emphasis: String?
+    }
+
+    var caption: String
+    var note: String
+    var columns: [Column]
+    var rows: [[Cell]]
+
+    func column(_ index: Int) -> [Cell] { rows.map { $0[index] } }
+}
+
+extension SelectedResults {
+    init(_ report: Report, _ selection: Selection = Selection(), style: TableStyle = .plainWithoutMarks) {
+        var styled = report
+        styled.style = style
+        self.init([Suite("Test set", styled)], selection: selection)
+    }
+
+    func files(ofTable name: String, in format: ExcerptFormat, width: PageWidth? = nil) throws -> ExcerptFiles
+    {
+        var options = ExcerptOptions(name: name)
+        options.width = width
+        return try #require(table(named: name), "\(name)").files(in: format, options)
+    }
+
+    fileprivate func printed(_ name: String) throws -> PrintedTable {
+        let text = try files(ofTable: name, in: .json).text
+        return try #require(
+            try JSONDecoder().decode([String: [PrintedTable]].self, from: Data(text.utf8))["tables"]?.first)
+    }
+}
+
+extension TableStyle {
+    static let plainWithoutMarks = TableStyle.plain(hasIntervals: false, hasMarks: false)
+}
+
+@Suite("Tables and figures with a selection")
+struct SelectionTests {
+    /// Four models whose means in `up` and `down` fall from a to d, far apart.
+    private static func content(samples: Int = 12, lacking: String? = nil) -> ReportContent {
+        let systems = ["a", "b", "c", "d"].map { System(id: $0) }
+        let metrics = [VerdictContent.metric("up"), VerdictContent.metric("down", .lower)]
+        return VerdictContent.make(systems, metrics: metrics, samples: samples, categories: 2) {
+            system, _, sample in
+            let rank = Double(systems.firstIndex(of: system) ?? 0)
+            let noise = 0.002 * sin(Double(sample) * (rank + 1))
+            return system.id == lacking && sample > 5
+                ? nil : 0.9 - 0.1 * rank + 0.004 * Double(sample) + noise
+        }
+    }
+
+    private let report: Report
+
+    init() throws { report = try Report(Self.content()) }
+
+    @Test func boldAndUnderlineReferToTheRowsShown() throws {
+        let results = SelectedResults(report, Selection(variants: ["d", "b", "c"]))
+        let table = try results.printed("main")
+        #expect(table.column(0).map(\.text) == ["d", "b", "c"])
+        #expect(table.column(1).map(\.emphasis) == [nil, "bold", "underlined"])
+        #expect(table.column(2).map(\.emphasis) == ["bold", nil, "underlined"])
+        #expect(
+            try results.printed("categories-up").column(1).map(\.emphasis) == [nil, "bold", "underlined"])
+
+        let full = try SelectedResults(report, Selection(variants: ["c", "b"]), style: .full).printed(
+            "summary")
+        #expect(full.rows.first { $0[0].text.hasPrefix("UP") }?.map(\.emphasis) == [nil, nil, "bold"])
+    }
+
+    @Test(arguments: [["d", "b"], ["c"], ["c", "a", "d", "b"]])
+    func numbersIntervalsAndMarksStayTheSame(variants: [String]) throws {
+        func cells(_ selection: Selection) throws -> [String: [String]] {
+            let table = try SelectedResults(
+                report, selection, style: .plain(hasIntervals: true, hasMarks: true)
+            ).printed("main")
+            return Dictionary(
+                uniqueKeysWithValues: table.rows.map { ($0[0].text, $0.map { $0.text + ($0.remarks ?? "") }) }
+            )
+        }
+        let whole = try cells(Selection())
+        #expect(whole["c"]?[1].contains("▼") == true)
+        #expect(try cells(Selection(variants: variants)) == whole.filter { variants.contains($0.key) })
+    }
+
+    @Test(arguments: [TableStyle.full, .plainWithoutMarks])
+    func noTableOrChartHasAHiddenVariantOrAnOldName(style: TableStyle) throws {
+        var content = SampleContent.small
+        content.published = nil
+        for index in content.systems.indices { content.systems[index].title = "Usual\(index)" }
+        var selection = Selection(variants: [content.systems[1].id, content.systems[0].id])
+        selection.names.variants = [content.systems[0].id: "Ours", content.systems[1].id: "Other"]
+        let results = SelectedResults(try Report(content), selection, style: style)
+
+        let tables = try results.tableNames.map { try results.files(ofTable: $0, in: .markdown) }
+        let charts = try results.charts.map { try $0.figure.files(in: .latex, ExcerptOptions(name: $0.name)) }
+        #expect(tables.count > 8)
+        #expect(charts.count > 3)
+        for file in tables + charts {
+            #expect(!file.text.contains("Usual"), "\(file.text)")
+            for hidden in content.systems.dropFirst(2) {
+                #expect(!file.text.contains(hidden.id), "\(file.text)")
+            }
+        }
+    }
+
+    @Test func aPlanCanNameEveryTableAndChart() throws {
+        for content in [SampleContent.small, SampleContent.grid] {
+            let results = SelectedResults(try Report(content))
+            for name in results.tableNames {
+                #expect(SelectedResults.tablePrefixes.contains(where: name.hasPrefix), "\(name)")
+            }
+            for name in results.charts.map(\.name) {
+                #expect(SelectedResults.figurePrefixes.contains(where: name.hasPrefix), "\(name)")
+            }
+        }
+    }
+
+    @Test func testSetsAreGroupsOfColumnsInOneTabular() throws {
+        var styled = report
+        styled.style = .plainWithoutMarks
+        let results = SelectedResults(
+            [.init("first", styled), .init("second", newName: "UCF", styled)],
+            selection: Selection(metrics: ["down", "up"]))
+        let table = try results.printed("main")
+        #expect(table.columns.map(\.group) == [nil, "first", "first", "UCF", "UCF"])
+        #expect(table.columns.dropFirst().map(\.title) == ["DOWN ↓", "UP ↑", "DOWN ↓", "UP ↑"])
+        #expect(try results.files(ofTable: "main", in: .latex).text.ranges(of: "\\begin{tabular}").count == 1)
+    }
+
+    @Test func componentsAreCheckMarks() throws {
+        let table = try SelectedResults(try Report(SampleContent.small)).printed("ablation")
+        #expect(table.rows.map { $0.prefix(3).map(\.text).joined() } == ["✓✓✓", "✗✓✓", "✗✗✓", "✗✗✗"])
+        #expect(table.note.contains("synthetic weights"))
+    }
+
+    @Test func aTableThatCannotFitIsNotSplit() throws {
+        let content = VerdictContent.make(["a", "b"].map { System(id: $0) }, samples: 14, categories: 14) {
+            _, _, _ in 0.5
+        }
+        let results = SelectedResults(try Report(content))
+        let narrow = try results.files(ofTable: "categories-quality", in: .latex, width: .column)
+        #expect(narrow.warnings.count == 1)
+        #expect(narrow.text.ranges(of: "\\begin{tabular}").count == 1)
+        #expect(try results.files(ofTable: "categories-quality", in: .latex, width: .full).warnings == [])
+    }
+
+    @Test func anotherNIsNamedOnlyIfItsRowIsShown() throws {
+        let report = try Report(Self.content(lacking: "a"))
+        let table = try SelectedResults(report).printed("main")
+        #expect(table.note.contains("6 for a"))
+        #expect(table.column(1).map(\.emphasis) == [nil, "bold", "underlined", nil])
+        #expect(try SelectedResults(report, Selection(variants: ["b", "c"])).printed("main").note == "")
+    }
+
+    @Test(arguments: [("up", ["s5", "s0", "s11"]), ("down", ["s6", "s11", "s0"])])
+    func samplesAreChosenByTheFirstMetric(metric: String, expected: [String]) {
+        let results = SelectedResults(report, Selection(metrics: [metric]))
+        let choice = SampleChoice(results, videos: report.content.scores.map(\.video).uniqued())
+        #expect(SampleChoice.Role.allCases.map { choice.sample($0)?.name } == expected)
+    }
+
+    @Test func eightSeriesBetween94And99DifferInShapeAndPosition() throws {
+        let systems = (0..<8).map { System(id: "model\($0)") }
+        let content = VerdictContent.make(systems, samples: 4, categories: 2) { system, _, _ in
+            0.94 + 0.05 * Double(systems.firstIndex(of: system) ?? 0) / 7
+        }
+        let chart = try #require(
+            SelectedResults(try Report(content)).charts.first { $0.name == "categories-quality" })
+        let text = try chart.figure.files(in: .latex, ExcerptOptions(name: "chart")).text
+        let markers = text.split(separator: "\n").filter { $0.contains("[series") }.suffix(8).map { line in
+            let points = line.matches(of: #/\(([\d.]+),([\d.]+)\)/#).map {
+                (x: Double($0.1) ?? 0, y: Double($0.2) ?? 0)
+            }
+            let outline = points.map { Int(($0.y - points[0].y).rounded()) }
+            return (x: points[0].x, shape: "\(line.contains("fill=white")) \(outline)")
+        }
+        #expect(Set(markers.map(\.shape)).count == 8)
+        // A marker is 8 pixels wide.
+        for (left, right) in zip(markers, markers.dropFirst()) { #expect(right.x - left.x > 16) }
+    }
+}
