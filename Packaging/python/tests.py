@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import json
 import os
 import posixpath
 import re
@@ -119,6 +120,9 @@ class PackageTests(unittest.TestCase):
         self.assertTrue(all(finding.difference == 0 for finding in i2vbench.compare(one, two).findings))
         folder = i2vbench.report(one, out="tables", formats=["latex"])
         self.assertTrue((folder / "tables/summary.tex").exists())
+        variant = next(iter(one.systems))
+        plain = json.loads(i2vbench.table(one, format="json", style="plain", rename={variant: "a=b, c"}))
+        self.assertEqual([row[0]["text"] for row in plain["tables"][0]["rows"]], ["a=b, c"])
         image = next(Path("videos/balls").iterdir())
         video = i2vbench.generate(image, "a ball", "ball.mp4", weights="demo", options={"steps": 2}, progress=False)
         self.assertGreater(video.stat().st_size, 1000)

@@ -13,7 +13,7 @@ the same call again does only what is missing. ``sweep`` runs a plan, and ``load
 from typing import TYPE_CHECKING
 
 from . import weights
-from ._commands import ablate, compare, generate, report, run, score
+from ._commands import ablate, compare, generate, report, run, score, table
 from ._comparison import Comparison, Finding
 from ._frames import Event, FrameValue
 from ._program import I2VBenchError, program, version
@@ -57,5 +57,6 @@ __all__ = [
     "run",
     "score",
     "sweep",
+    "table",
     "weights",
 ]

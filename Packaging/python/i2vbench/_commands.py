@@ -25,10 +25,13 @@ _REPEATED = {
     "--exclude",
     "--include",
     "--reference",
+    "--rename",
     "--row",
+    "--sample",
     "--suite",
     "--suite-version",
     "--suites",
+    "--variant",
     "--vary",
 }
 
@@ -217,6 +220,29 @@ def report(
     """
     execute(["report", *map(_folder, runs), *command_options(options, out=out, formats=formats, bundle=bundle)])
     return Path(out)
+
+
+def table(
+    *runs: Union[PathLike, Result],
+    name: str = "main",
+    format: str = "markdown",
+    variants: Optional[Sequence[str]] = None,
+    metrics: Optional[Sequence[str]] = None,
+    suites: Optional[Sequence[str]] = None,
+    rename: Optional[Mapping[str, str]] = None,
+    **options: Option,
+) -> str:
+    """One table as text, exactly as ``report --table`` prints it.
+
+    Args:
+        format: ``markdown``, ``latex``, ``html``, ``csv`` or ``json``.
+        rename: new names of variants, models, factors, metrics and test sets, by their usual ones.
+        options: those of ``report``, such as ``style="plain"`` and ``width="column"``.
+    """
+    renamings = [f"{old}={new}" for old, new in (rename or {}).items()]
+    words = command_options(options, table=name, formats=format, variant=variants, metrics=metrics, suite=suites, rename=renamings)
+    output, _ = execute(["report", *map(_folder, runs), *words])
+    return output
 
 
 def _folder(run: Union[PathLike, Result]) -> str:
