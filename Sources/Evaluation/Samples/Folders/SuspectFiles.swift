@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Hashing
 import Media
 
 /// Finds files among the scored videos that are probably not generated samples, and the patterns that would exclude them.
@@ -340,10 +341,6 @@ extension SuspectFiles {
     }
 
     private func byteCount(of index: Int) -> Int? {
-        (try? FileManager.default.attributesOfItem(atPath: videos[index].path.resolvingLinks))?[.size] as? Int
+        FileStamp(path: videos[index].path)?.size
     }
-}
-
-extension String {
-    fileprivate var resolvingLinks: String { (self as NSString).resolvingSymlinksInPath }
 }

@@ -45,6 +45,7 @@ struct SampleAssignment {
     /// - Parameter references: what `--reference` names.
     init(_ models: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
         self.models = models
+        let references = ReferenceNames(references)
         let readings = Self.readings(of: models, references: references)
         videos = zip(models, readings).map(Self.videos)
         for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
@@ -63,7 +64,20 @@ struct SampleAssignment {
 // MARK: - The samples of one model
 
 extension SampleAssignment {
-    private static func readings(of models: [SystemFolder], references: [String]) -> [SeedReading] {
+    /// The reference videos are looked through at most once, and only if a guess has to be checked.
+    private final class ReferenceNames {
+        private let paths: [String]
+
+        init(_ paths: [String]) { self.paths = paths }
+
+        lazy var names: Set<String> = {
+            // Reference videos that cannot be read are reported when the plan reads them.
+            guard !paths.isEmpty, let clips = try? VideoSet(references: paths).samples else { return [] }
+            return Set(clips.map { FileName($0.id).leaf })
+        }()
+    }
+
+    private static func readings(of models: [SystemFolder], references: ReferenceNames) -> [SeedReading] {
         let paths = models.map { $0.videos.map { $0.matchingNames[0].text } }
         var readings = zip(models, paths).map { SeedReading($1, mayGuess: !$0.areSeedsCategories) }
         let isRefuted = zip(models, readings).contains { refutes($0.videos, $1, references: references) }
@@ -75,7 +89,9 @@ extension SampleAssignment {
     }
 
     /// Whether videos that were guessed to be seeds of one sample have prompts, images or reference videos of their own.
-    private static func refutes(_ videos: [Sample], _ reading: SeedReading, references: [String]) -> Bool {
+    private static func refutes(_ videos: [Sample], _ reading: SeedReading, references: ReferenceNames)
+        -> Bool
+    {
         guard reading.guess != nil else { return false }
         let keys = zip(reading.seeded, reading.groups).map { $0?.sample ?? $1 }
         let families = videos.indices.filter { keys[$0] != nil }.twins { keys[$0] }.map {
@@ -84,15 +100,11 @@ extension SampleAssignment {
         return areDistinct(families, references: references)
     }
 
-    private static func areDistinct(_ families: [[Sample]], references: [String]) -> Bool {
-        if families.contains(where: haveDifferentInputs) { return true }
-
-        // Reference videos that cannot be read are reported when the plan reads them.
-        guard !references.isEmpty, let clips = try? VideoSet(references: references).samples else {
-            return false
-        }
-        let names = Set(clips.map { FileName($0.id).leaf })
-        return families.contains { Set($0.map { FileName($0.id).leaf }).intersection(names).count > 1 }
+    private static func areDistinct(_ families: [[Sample]], references: ReferenceNames) -> Bool {
+        families.contains(where: haveDifferentInputs)
+            || families.contains {
+                Set($0.map { FileName($0.id).leaf }).intersection(references.names).count > 1
+            }
     }
 
     private static func haveDifferentInputs(_ videos: [Sample]) -> Bool {
@@ -128,7 +140,7 @@ extension SampleAssignment {
     }
 
     /// A list may repeat each prompt for its seeds. One or two prompts for all videos say nothing about seeds.
-    private mutating func groupEqualPrompts(of model: Int, references: [String]) {
+    private mutating func groupEqualPrompts(of model: Int, references: ReferenceNames) {
         let found = models[model].videos
         let own = videos[model]
         let prompted = found.indices.filter {

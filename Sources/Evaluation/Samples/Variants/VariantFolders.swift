@@ -61,7 +61,8 @@ struct VariantFolders {
 
         let plain = arguments.filter { $0.name == nil && FieldPattern($0.path) == nil }.map(\.path)
         let guessed = try guess(plain)
-        var patterns = try Self.matches(of: arguments, options)[...]
+        let references = Self.paths(ofReferences: options.references)
+        var patterns = try Self.matches(of: arguments, references: references, options)[...]
         for argument in arguments {
             let start = variants.count
             if FieldPattern(argument.path) != nil, let found = patterns.popFirst() {
@@ -74,7 +75,7 @@ struct VariantFolders {
             }
             for index in variants.indices[start...] { variants[index].source = argument.path }
         }
-        leaveOutGroundTruth(references: options.references)
+        leaveOutGroundTruth(references: references)
         if let twins = variants.twins(by: \.name).first {
             throw SuiteError.sameName(folder: "the models", id: twins[0].name, files: words)
         }
@@ -117,13 +118,14 @@ extension VariantFolders {
     /// What each pattern among the arguments stands for. A file that fits several belongs to the most specific one.
     ///
     /// - Throws: `SuiteError` if two are equally specific, or one is left without a video.
-    private static func matches(of arguments: [VideoArgument], _ options: InputOptions) throws
+    private static func matches(
+        of arguments: [VideoArgument], references: Set<String>, _ options: InputOptions
+    ) throws
         -> [PatternMatches]
     {
         var all = try arguments.compactMap { FieldPattern($0.path) }.map(PatternMatches.init)
         let lengths = all.map(\.pattern.fixedLength)
         // `out/{sample}.mp4` also fits the files of `--reference 'out/{sample}_gt.mp4'`.
-        let references = paths(ofReferences: options.references)
         for index in all.indices where Set(modelFields).isDisjoint(with: all[index].pattern.fields) {
             if !all[index].claims.allSatisfy(references.contains) { all[index].cede(references) }
         }
@@ -233,8 +235,7 @@ extension VariantFolders {
     }
 
     /// Ground truth beside the models' videos would win their comparison. It is known by its name, or from `--reference`.
-    private mutating func leaveOutGroundTruth(references: [String]) {
-        let given = Self.paths(ofReferences: references)
+    private mutating func leaveOutGroundTruth(references given: Set<String>) {
         let hasOthers = variants.count > 2
         func isGiven(_ variant: Variant) -> Bool {
             !given.isEmpty
