@@ -141,14 +141,21 @@ struct SeedAssignmentTests {
         #expect(set.samples.count == 24 && set.independentUnits == 8)
     }
 
-    @Test func thePromptOfASamplesFolderHoldsForAllModels() throws {
+    @Test(arguments: [("prompt.txt", ""), ("Prompt.TXT", "\r\n"), ("prompt.txt", "# from the paper\n")])
+    func thePromptOfASamplesFolderHoldsForAllModels(file: String, above: String) throws {
         for word in animals {
             try layout.write(["page/\(word)/ours.mp4", "page/\(word)/other.mp4"])
-            try layout.write(["page/\(word)/prompt.txt"], "a \(word) runs\n")
+            try layout.write(["page/\(word)/\(file)"], "\(above)a \(word) runs\n")
         }
         let set = try layout.read(["@page/{sample}/{model}.mp4"])
         #expect(set.samples.map(\.prompt) == animals.map { "a \($0) runs" })
         #expect(set.independentUnits == 8)
+    }
+
+    @Test func aLineThatNamesAVideoIsNotSharedByItsFolder() throws {
+        try layout.write(["out/pets/cat.mp4", "out/pets/dog.mp4"])
+        try layout.write(["out/pets/prompt.txt"], "cat: a cat runs\n")
+        #expect(try layout.read(["@out"]).samples.map(\.prompt) == ["a cat runs", nil])
     }
 
     @Test func timesOfDayAreNoSeeds() throws {

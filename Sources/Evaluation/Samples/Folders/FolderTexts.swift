@@ -128,12 +128,12 @@ extension FolderScan {
             else { continue }
             let below = members[folder.path, default: []].filter { samples[$0].prompt == nil }
             guard !below.isEmpty else { continue }
-            if below.count > 1, let prompt = onlyPrompt(in: path) {
+            let source = PromptSource(file: tree.absolute(path), options: options)
+            if !folder.path.isEmpty, let prompt = source.sharedPrompt(of: below.map { samples[$0] }) {
                 for index in below { samples[index].prompt = prompt }
                 used.insert(path)
                 continue
             }
-            let source = PromptSource(file: tree.absolute(path), options: options)
             used.formUnion(files + [source.nameList(for: samples).map(tree.relative)].compactMap(\.self))
             let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
             do {
@@ -142,15 +142,6 @@ extension FolderScan {
                 try tell(error, below)
             }
         }
-    }
-
-    /// The one line of `cat/prompt.txt`, which holds for all videos of that folder, as on a project page.
-    private func onlyPrompt(in path: String) -> String? {
-        guard path.hasSuffix("/prompt.txt"), let text = try? ManifestText.read(tree.absolute(path)) else {
-            return nil
-        }
-        let lines = text.split(whereSeparator: \.isNewline).map { String($0).trimmed }.filter { !$0.isEmpty }
-        return lines.count == 1 ? lines[0] : nil
     }
 
     /// Lists further up are too likely to belong to another project.

@@ -89,6 +89,16 @@ struct PromptSource {
         return report
     }
 
+    /// The one line of `cat/prompt.txt`, which holds for all videos of that folder, as on a project page. nil for other files,
+    /// and if the line names one of the videos.
+    func sharedPrompt(of videos: [Sample]) -> String? {
+        guard videos.count > 1, file.fileName.lowercased() == "prompt.txt", let lines = try? Self.lines(file),
+            (try? namesVideos(videos)) == false
+        else { return nil }
+        let prompts = lines.filter { !$0.isEmpty && !PromptLine.isComment($0) }
+        return prompts.count == 1 ? prompts[0] : nil
+    }
+
     /// Whether the file has a column with the names of the videos.
     func names(_ videos: [Sample]) -> Bool {
         guard let assignment = try? assign(to: videos) else { return false }
@@ -123,7 +133,7 @@ struct PromptSource {
     private func assignLines(to samples: [Sample]) throws -> PromptAssignment {
         var lines = try Self.lines(file)
         // Beside a single video, `prompt.txt` is its prompt, as `NAME.txt` would be.
-        if samples.count == 1, ["prompt", "caption"].contains(file.fileName.withoutEnding) {
+        if samples.count == 1, ["prompt", "caption"].contains(file.fileName.withoutEnding.lowercased()) {
             return try best(
                 of: [PromptReading(lines: [lines.joined(separator: "\n")])], for: samples, by: choice)
         }
