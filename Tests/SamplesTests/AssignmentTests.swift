@@ -253,6 +253,25 @@ struct ModelAssignmentTests {
         }
     }
 
+    @Test func twoStarsMatchAnyNumberOfFoldersButNoReport() throws {
+        try layout.write(["out/A/cat.mp4", "out/B/one/cat.mp4", "out/C/one/two/cat.mp4"])
+        try layout.write(
+            ["report.html", "assets/previews/0a.mp4", "assets/videos/0b.mp4"].map { "out/runs/x/\($0)" })
+        let set = try layout.read(["@out/{model}/**/{sample}.*"])
+        #expect(set.systems.map(\.name) == ["A", "B", "C"])
+        #expect(set.samples.map(\.id) == ["cat"])
+        #expect(set.counts.used == 3)
+    }
+
+    @Test func aPatternWithoutTwoStarsIsTheMoreSpecific() throws {
+        try layout.write(["out/cat.mp4", "out/tuned/cat.mp4"])
+        let set = try layout.read(["tuned=@out/**/{sample}.mp4", "base=@out/{sample}.mp4"])
+        #expect(
+            set.systems.map { $0.videos.map(\.file) } == [
+                [layout.full("@out/tuned/cat.mp4")], [layout.full("@out/cat.mp4")],
+            ])
+    }
+
     @Test func groundTruthIsNoModel() throws {
         try layout.write(
             animals.flatMap { word in ["GT", "original", "ours"].map { "page/\(word)/\($0).mp4" } })

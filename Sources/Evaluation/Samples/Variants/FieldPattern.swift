@@ -3,8 +3,8 @@ import Foundation
 
 /// A path with named fields, such as `out/cfg{cfg}/seed{seed}/{sample}.mp4`.
 ///
-/// A field and `*` stand for some text within one name, and `**` may also cover slashes. `{seed}` takes only digits. A field
-/// that occurs twice has the same text in both places.
+/// A field and `*` stand for some text within one name, and `**` may also cover slashes; `**/` stands for any number of
+/// folders, or none. `{seed}` takes only digits. A field that occurs twice has the same text in both places.
 package struct FieldPattern: Sendable {
     static let model = "model"
     static let sample = "sample"
@@ -24,9 +24,12 @@ package struct FieldPattern: Sendable {
         case literal([UInt8])
         case field(String)
         case wildcard(coversSlashes: Bool)
+        /// `**/` at the start of a name.
+        case folders
 
-        var isLiteral: Bool {
-            if case .literal = self { true } else { false }
+        /// Whether it shows where the fields before and after it end.
+        var isSeparator: Bool {
+            if case .literal = self { true } else { self == .folders }
         }
     }
 
@@ -55,6 +58,9 @@ package struct FieldPattern: Sendable {
             if let match = rest.prefixMatch(of: Self.fieldSyntax) {
                 tokens.append(.field(String(match.1)))
                 rest = rest[match.range.upperBound...]
+            } else if rest.hasPrefix("**/"), below[..<rest.startIndex].last ?? "/" == "/" {
+                if tokens.last != .folders { tokens.append(.folders) }
+                rest = rest.dropFirst("**/".count)
             } else if first == "*" {
                 let stars = rest.prefix { $0 == "*" }
                 tokens.append(.wildcard(coversSlashes: stars.count > 1))
@@ -100,17 +106,22 @@ package struct FieldPattern: Sendable {
         return (try? PathPattern.paths(filled(with: values.mapValues(PathPattern.escaped)))) ?? []
     }
 
-    /// The length of its fixed text. Of two patterns that fit a file, the one with more is the more specific.
+    /// The length of its fixed text. Of two patterns that fit a file, the one with more is the more specific. `**/` makes it
+    /// less specific than the same pattern without it.
     var fixedLength: Int {
         tokens.reduce(root.standardizedPath.utf8.count) { length, token in
-            if case .literal(let bytes) = token { length + bytes.count } else { length }
+            switch token {
+            case .literal(let bytes): length + bytes.count
+            case .folders: length - 1
+            case .field, .wildcard: length
+            }
         }
     }
 
     /// - Throws: `SuiteError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last digits.
     func requireSeparators() throws {
         let isAmbiguous = zip(tokens, tokens.dropFirst()).contains { first, second in
-            !first.isLiteral && !second.isLiteral && second != .field(Self.seed)
+            !first.isSeparator && !second.isSeparator && second != .field(Self.seed)
         }
         guard isAmbiguous else { return }
         throw SuiteError.definition(
@@ -139,6 +150,14 @@ package struct FieldPattern: Sendable {
         let following = tokens.dropFirst()
         if case .literal(let bytes) = token {
             if path.starts(with: bytes) { match(path.dropFirst(bytes.count), following, reading, &found) }
+            return
+        }
+        if token == .folders {
+            for end in [path.startIndex] + path.indices.filter({ path[$0] == Self.slash }).map({ $0 + 1 }) {
+                var extended = reading
+                extended.wildcards.append(String(decoding: path[..<end].dropLast(), as: UTF8.self))
+                match(path[end...], following, extended, &found)
+            }
             return
         }
 

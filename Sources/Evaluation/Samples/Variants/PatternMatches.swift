@@ -96,9 +96,19 @@ struct PatternMatches {
         let usual = FolderContents(tree.folders, of: tree, findsFrames: findsFrames).videos
         let known = Set(usual.flatMap(\.files))
         let others = tree.files.filter { FileKind(path: $0) == .video && !known.contains($0) }
-        return (usual + others.map { FolderContents.Item($0) }).sorted {
-            NaturalOrder.precedes($0.path, $1.path)
+        let copies = foldersOfReports
+        return (usual + others.map { FolderContents.Item($0) })
+            .filter { video in !copies.contains(where: video.path.hasPrefix) }
+            .sorted { NaturalOrder.precedes($0.path, $1.path) }
+    }
+
+    /// Where earlier reports keep their copies of videos. Only a pattern that names `assets` means those.
+    private var foldersOfReports: [String] {
+        guard !pattern.text.split(separator: "/").contains("assets") else { return [] }
+        let reports = tree.folders.filter {
+            $0.files.contains("report.html") || $0.files.contains("report.md")
         }
+        return reports.flatMap { [$0.path + "assets/previews/", $0.path + "assets/videos/"] }
     }
 
     private func matchingFiles(among videos: [FolderContents.Item]) -> [Candidate] {
