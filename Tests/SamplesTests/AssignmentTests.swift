@@ -88,7 +88,7 @@ struct SeedAssignmentTests {
     @Test(arguments: [
         names("W_#", "1 2 3 4 5"), names("W_0000#_"), names("W_v#"), names("W (#)"), names("W_#_512x512"),
         names("#_W"), names("N-#_regular"), names("seed1/W_sample#"), names("run#/W"),
-        names("#/W", "1 42 77 123 999"),
+        names("#/W", "1 42 77 123 999"), names("N_a_W_runs/00000#"),
     ])
     func possibleSeedsAreGroups(_ names: [String]) throws {
         try layout.writeModels(names)
@@ -101,10 +101,11 @@ struct SeedAssignmentTests {
 
     @Test(arguments: [
         names("W_sample#"), names("N-0000#"), names("W_v#"), names("#_W"), names("W_#_512x512"),
+        names("N_a_W_runs/00000#"),
     ])
     func thePrintedPatternStatesTheSeeds(_ names: [String]) throws {
         try layout.writeModels(names)
-        for words in Self.spellings.prefix(2) {
+        for words in Self.spellings.prefix(names[0].contains("/") ? 1 : 2) {
             let note = try layout.read(words).counts.notes.joined()
             let pattern = try #require(note.firstMatch(of: #/'([^']*\{seed\}[^']*)'/#)).1
             let stated = try layout.read([String(pattern)])
@@ -115,7 +116,7 @@ struct SeedAssignmentTests {
 
     @Test(arguments: [
         (0..<40).map { "clip_\($0)" }, (0..<40).map { "\($0)" }, names("W/W-000#"), names("W/clip_#"),
-        names("W/#"),
+        names("W/#"), names("N_W/#"), names("feeding a W/#"),
         ["cat", "dog", "fox"].flatMap { word in (1...14).map { "\(word)_\($0)" } },
         (0..<40).map { "out_2026030\($0 / 5)_1\(1000 + 37 * $0)" },
         ["left", "right", "up", "down"].flatMap { word in (1...10).map { "\($0)_\(word)" } },
@@ -125,6 +126,12 @@ struct SeedAssignmentTests {
         let set = try layout.read(["@out/A", "@out/B"])
         #expect(set.independentUnits == names.count)
         #expect(set.counts.notes.isEmpty)
+    }
+
+    @Test func aPatternMakesLongFolderNamesCategories() throws {
+        try layout.writeModels(names("N_a_W_runs/#"))
+        #expect(try layout.read(["@out/A"]).counts.notes.joined().contains("write {category}/{sample}"))
+        #expect(try layout.read(["@out/{model}/{category}/{sample}.mp4"]).independentUnits == 40)
     }
 
     @Test func aSeedMayFollowAFieldWithoutASeparator() throws {

@@ -78,10 +78,11 @@ extension SampleAssignment {
     }
 
     private static func readings(of models: [SystemFolder], references: ReferenceNames) -> [SeedReading] {
-        let paths = models.map { $0.videos.map { $0.matchingNames[0].text } }
-        var readings = zip(models, paths).map { SeedReading($1, mayGuess: !$0.areSeedsCategories) }
+        var readings = models.map { SeedReading($0) }
         let isRefuted = zip(models, readings).contains { refutes($0.videos, $1, references: references) }
-        guard !isRefuted else { return paths.map { SeedReading($0, mayGuess: false) } }
+        guard !isRefuted else {
+            return models.map { SeedReading($0.videos.map { $0.matchingNames[0].text }, mayGuess: false) }
+        }
 
         let guessed = Set(readings.flatMap(\.seeded).compactMap { $0?.isGuessed == true ? $0?.sample : nil })
         for index in readings.indices { readings[index].adoptSeeds(of: guessed) }
@@ -380,15 +381,15 @@ private struct SeedNote {
     }
 
     var text: String {
-        let independent = guess.form.replacing("{sample}", with: "{category}").replacing(
-            "{seed}", with: "{sample}")
+        let form = [guess.folderForm, guess.form].compactMap(\.self).joined(separator: "/")
+        let independent = form.replacing("{sample}", with: "{category}").replacing("{seed}", with: "{sample}")
         let reading =
             guess.areSeeds
             ? "guessed that names such as \(example) end in a seed"
             : "names such as \(example) may contain a seed, so they count as related samples"
         let advice = "\(reading); to state the seeds, use the pattern \(arguments)"
         // A pattern has only one category.
-        guard guess.folderForm == nil, !arguments.contains("{category}") else { return advice }
+        guard guess.form.contains("{seed}"), !arguments.contains("{category}") else { return advice }
         return "\(advice); for independent samples, write \(independent) in it"
     }
 }

@@ -38,7 +38,7 @@ struct SeedReading {
         var example: Int
         /// false if the videos only form groups.
         var areSeeds: Bool
-        /// For a number in the name of the videos' folder, such as `run{seed}`.
+        /// The videos' folder as a pattern, such as `run{seed}`; nil if it is neither their seed nor their sample.
         var folderForm: String?
     }
 
@@ -56,7 +56,8 @@ struct SeedReading {
     static let fewestGroups = 3
 
     /// - Parameter mayGuess: false to read only the seeds that names state.
-    init(_ paths: [String], mayGuess: Bool = true) {
+    /// - Parameter hasCategories: whether a pattern says that the videos' folders are categories.
+    init(_ paths: [String], mayGuess: Bool = true, hasCategories: Bool = false) {
         files = paths.map { FileName($0) }
         names = files.map { SeededName($0.stem) }
         seeded = zip(names, files).map { $0.isCertain ? Seeded($0, in: $1.folders) : nil }
@@ -66,6 +67,7 @@ struct SeedReading {
         readFinalNumbers()
         if guess == nil { readGroups() }
         if guess == nil { readNumberedFolders() }
+        if guess == nil, !hasCategories { readFoldersOfPrompts() }
         if guess == nil { readRepetitionsOfSeeds() }
     }
 
@@ -242,6 +244,31 @@ extension SeedReading {
         guess = Guess(form: "{sample}", example: example, areSeeds: false, folderForm: folderForm(example))
     }
 
+    /// Shorter names, such as `playing ice hockey`, are more likely those of classes.
+    private static let fewestWordsOfPrompt = 4
+
+    /// In `0_a_cat_runs/000001`, each prompt has a folder with a few numbered videos.
+    private mutating func readFoldersOfPrompts() {
+        let numbered = names.indices.filter {
+            seeded[$0] == nil && !files[$0].folders.isEmpty && SeededName.number(files[$0].stem) != nil
+        }
+        let families = numbered.twins { files[$0].folders }
+        let videos = families.joined()
+        let prompts = families.count { family in
+            let words = files[family[0]].folders.last?.split { "-_ ".contains($0) } ?? []
+            return words.count >= Self.fewestWordsOfPrompt
+        }
+        // The clips of classes are often counted through.
+        let numbersRepeat = 2 * Set(videos.map { files[$0].stem }).count <= videos.count
+        guard families.count >= Self.fewestGroups, 2 * prompts > families.count,
+            2 * videos.count > names.count,
+            videos.count <= Self.usualSeeds * families.count, numbersRepeat
+        else { return }
+
+        for index in videos { groups[index] = path(index, named: "{seed}") }
+        guess = Guess(form: "{seed}", example: families[0][0], areSeeds: false, folderForm: "{sample}")
+    }
+
     /// In `seed1/cat_sample0`, a second number counts the videos of one prompt.
     private mutating func readRepetitionsOfSeeds() {
         let stems = names.map { $0.isCertain ? SeededName($0.stem) : nil }
@@ -249,6 +276,14 @@ extension SeedReading {
         for case (let index, let name?) in stems.enumerated() where name.isMarked {
             groups[index] = path(index, named: name.stem + "{seed}")
         }
+    }
+}
+
+extension SeedReading {
+    init(_ model: SystemFolder) {
+        self.init(
+            model.videos.map { $0.matchingNames[0].text }, mayGuess: !model.areSeedsCategories,
+            hasCategories: model.videos.contains { model.fields(of: $0)[FieldPattern.category] != nil })
     }
 }
 
