@@ -186,6 +186,26 @@ struct SeedAssignmentTests {
         #expect(try layout.read(["@out/{model}/{category}_{sample}.mp4"]).independentUnits == 40)
     }
 
+    @Test func randomSeedsArePairedWithinEachSample() throws {
+        try layout.write(names("out/A/W_seed1N#.mp4", "0 1") + names("out/B/W_seed2N#.mp4", "0 1"))
+        try layout.write(names("out/C/W_seed1N#.mp4", "1"))
+        for words in [["@out/A", "@out/B", "@out/C"], ["@out/{model}/{sample}_seed{seed}.mp4"]] {
+            let set = try layout.read(words)
+            #expect(set.samples.map(\.id) == animals)
+            #expect(set.systems.map(\.indices) == [[0, 1], [0, 1], [1]])
+            #expect(set.counts.notes.contains { $0.contains("paired by that number") })
+        }
+    }
+
+    @Test func differentFixedSeedsKeepTheirNumbers() throws {
+        try layout.write(names("out/A/W_seed#.mp4", "1 2") + names("out/B/W_seed#.mp4", "3 4"))
+        for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}_seed{seed}.mp4"]] {
+            let set = try layout.read(words)
+            #expect(set.systems.map(\.indices) == [[1, 2], [3, 4]])
+            #expect(set.counts.notes.contains { $0.contains("use the same seeds") })
+        }
+    }
+
     @Test func aModelWithOneSeedFollowsTheOthers() throws {
         try layout.write(names("out/A/W_sample#.mp4") + names("out/B/W_sample#.mp4", "3"))
         for words in [["@out/A", "@out/B"], ["@out/{model}/{sample}.mp4"]] {

@@ -11,7 +11,10 @@ extension Matcher {
             if choice == nil, let columns = try recounted(found) { take(columns, as: .shift, &found) }
             try refuseAmbiguity(found)
         }
-        if found.rule == nil, use == .systems || use == .joined, let columns = sameSamples() {
+        // Two models may share their seeds while a third has others.
+        let hasLonelyModel =
+            use == .systems && lists.contains { list in !list.contains { found.partners.has($0) } }
+        if hasLonelyModel || found.rule == nil && use == .joined, let columns = sameSamples() {
             return result(.samples, columns, [])
         }
         if found.rule == nil,

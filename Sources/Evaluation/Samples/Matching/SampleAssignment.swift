@@ -36,6 +36,8 @@ struct SampleAssignment {
 
     /// By model, in the order of its videos.
     private(set) var videos: [[Video]] = []
+    /// Which of its sample's videos each one is.
+    private(set) var numbers: [[Int]] = []
     /// false if the models have no samples in common.
     private(set) var areMatched = true
     /// What was guessed, and how names were matched.
@@ -58,6 +60,9 @@ struct SampleAssignment {
             match(by: choice)
         }
         separateSeedsWithOwnInputs()
+        let seeds = SeedNumbers(videos.map { $0.map(\.place) })
+        numbers = seeds.numbers
+        notes += [seeds.note(on: models.map(\.name))].compactMap(\.self)
     }
 }
 
@@ -250,10 +255,8 @@ extension SampleAssignment {
 
     /// How samples were matched, with an example; nil where equal names say it.
     private func note(on matching: SampleMatching) -> String? {
-        guard let rule = matching.rule, rule != .name else { return nil }
-        if rule == .samples {
-            return "the same samples with different seeds; means are compared, but videos are not paired"
-        }
+        // `SeedNumbers` says what becomes of different seeds.
+        guard let rule = matching.rule, rule != .name, rule != .samples else { return nil }
         let others = Set(matching.places[1].map(\.sample))
         let shared = matching.places[0].first { others.contains($0.sample) }?.sample
         let example = shared.map { sample in
@@ -276,30 +279,6 @@ extension SampleAssignment {
         guard holdSamples else { return }
         var numbers = Numbering<SampleMatching.Place>()
         place { _, video in .init(sample: numbers.number(of: video.place)) }
-    }
-
-    /// Which of a sample's videos each one is: its seed. Only where every sample has seeds of its own they are counted, for all
-    /// models alike.
-    var numbers: [[Int]] {
-        let places = videos.joined().map(\.place)
-        let seeds = Set(places.compactMap(\.seed))
-        var own: [Int: [Int]] = [:]
-        if seeds.count > 10, seeds.count * Set(places.map(\.sample)).count > 4 * places.count {
-            own = Dictionary(grouping: places, by: \.sample).mapValues { Set($0.compactMap(\.seed)).sorted() }
-        }
-        return videos.map { model in
-            let places = model.map(\.place)
-            var taken: Set<SampleMatching.Place> = []
-            let numbers = places.map { place -> Int? in
-                guard let seed = place.seed else { return nil }
-                let number = own[place.sample]?.firstIndex(of: seed) ?? seed
-                return taken.insert(.init(sample: place.sample, seed: number)).inserted ? number : nil
-            }
-            // Videos without a seed, or with one that is there twice, take the next free number.
-            return zip(numbers, places).map { number, place in
-                number ?? (0...).first { taken.insert(.init(sample: place.sample, seed: $0)).inserted } ?? 0
-            }
-        }
     }
 }
 

@@ -1,0 +1,75 @@
+import Files
+
+/// Which of its sample's videos each finished video is. Tests pair the videos that have the same sample and number.
+///
+/// The number is the seed. Only where every sample has seeds of its own, as random ones are, they are counted from 0.
+struct SeedNumbers {
+    typealias Place = SampleMatching.Place
+
+    /// By model, in the order of its videos.
+    private(set) var numbers: [[Int]] = []
+    /// Whether some videos have the same number although their seeds differ.
+    private var pairsDifferentSeeds = false
+    /// Whether models have several videos of the same samples, but none that a test could pair.
+    private var areUnpaired = false
+
+    /// - Parameter places: by model, the sample and seed of each video.
+    init(_ places: [[Place]]) {
+        let all = places.joined()
+        let seeds = Set(all.compactMap(\.seed))
+        let areRandom = seeds.count > 10 && seeds.count * Set(all.map(\.sample)).count > 4 * all.count
+        let counted = areRandom ? countSeeds(of: places) : [:]
+        numbers = places.map { Self.numbers(of: $0, counted: counted) }
+
+        // A model with only one number is paired with every seed of the others.
+        guard numbers.allSatisfy({ Set($0).count > 1 }) else { return }
+        let samples = places.flatMap { Set($0.map(\.sample)) }
+        let videos = zip(places, numbers).flatMap { zip($0, $1).map { Place(sample: $0.sample, seed: $1) } }
+        areUnpaired = Set(samples).count < samples.count && Set(videos).count == videos.count
+    }
+
+    /// Models that share a seed of a sample count its seeds together, so that equal seeds stay a pair. The others count from 0 again.
+    private mutating func countSeeds(of places: [[Place]]) -> [Place: Int] {
+        var pools: [Int: [Set<Int>]] = [:]
+        for model in places {
+            for videos in model.filter({ $0.seed != nil }).grouped(by: \.sample) {
+                let seeds = Set(videos.compactMap(\.seed))
+                let known = pools[videos[0].sample] ?? []
+                let joined = seeds.union(known.filter { !$0.isDisjoint(with: seeds) }.joined())
+                pools[videos[0].sample] = known.filter { $0.isDisjoint(with: seeds) } + [joined]
+            }
+        }
+        pairsDifferentSeeds = pools.values.contains { $0.count > 1 }
+
+        var counted: [Place: Int] = [:]
+        for (sample, own) in pools {
+            for (number, seed) in own.flatMap({ $0.sorted().enumerated() }) {
+                counted[Place(sample: sample, seed: seed)] = number
+            }
+        }
+        return counted
+    }
+
+    private static func numbers(of places: [Place], counted: [Place: Int]) -> [Int] {
+        var taken: Set<Place> = []
+        let numbers = places.map { place -> Int? in
+            guard let number = counted[place] ?? place.seed else { return nil }
+            return taken.insert(Place(sample: place.sample, seed: number)).inserted ? number : nil
+        }
+        // Videos without a seed, or with one that is there twice, take the next free number.
+        return zip(numbers, places).map { number, place in
+            number ?? (0...).first { taken.insert(Place(sample: place.sample, seed: $0)).inserted } ?? 0
+        }
+    }
+
+    /// Says what becomes of models whose seeds differ; nil if they do not.
+    func note(on models: [String]) -> String? {
+        let subject = "\(models.joined(separator: ", ")): the same samples with different seeds"
+        if pairsDifferentSeeds {
+            return "\(subject); the videos of each sample are numbered from 0 and paired by that number"
+        }
+        guard areUnpaired else { return nil }
+        return
+            "\(subject); means are compared, but videos are not paired; for a test, use the same seeds for all models"
+    }
+}
