@@ -250,6 +250,54 @@ struct SeedAssignmentTests {
     }
 }
 
+@Suite("Finished videos of a test set")
+struct TestSetAssignmentTests {
+    private let layout = Layout()
+
+    private func read(_ words: [String], of ids: [String] = animals) throws -> SuiteVideos {
+        let samples = ids.map { Sample(id: $0, category: "all") }
+        return try SuiteVideos(words.map(layout.full), of: samples, by: nil)
+    }
+
+    /// By model: the file, sample and number of each video.
+    private func pairs(_ found: SuiteVideos) -> [Set<String>] {
+        found.variants.map {
+            Set(
+                $0.system.videos.map {
+                    "\($0.file.dropFirst(layout.root.count + "out/A/".count)) \($0.sample) \($0.index)"
+                })
+        }
+    }
+
+    @Test(arguments: ["run#/W", "#/W", "W_v#", "W (#)", "#_W", "W_#_512x512", "W_sample#", "seed_#/W"])
+    func seedsAreReadAsWithoutATestSet(_ form: String) throws {
+        try layout.writeModels(names(form, "3 4"))
+        let expected = Set(names("\(form).mp4 W #", "3 4"))
+        #expect(try pairs(read(["@out/A", "@out/B"])) == [expected, expected])
+    }
+
+    @Test func thePrintedPatternGivesTheSameSeeds() throws {
+        try layout.writeModels(names("run#/W", "3 4"))
+        let guessed = try read(["@out/A", "@out/B"])
+        let pattern = try #require(guessed.notes.joined().firstMatch(of: #/'([^']*\{seed\}[^']*)'/#)).1
+        #expect(try pairs(read([String(pattern)])) == pairs(guessed))
+    }
+
+    @Test(arguments: ["run#/W", "W_v#", "W-#"])
+    func theTestSetMayMakeThemSamples(_ form: String) throws {
+        try layout.writeModels(names(form, "0 1"))
+        #expect(
+            try pairs(read(["@out/A"], of: names(form, "0 1"))) == [
+                Set(names("\(form).mp4 \(form) 0", "0 1"))
+            ])
+    }
+
+    @Test func randomSeedsArePaired() throws {
+        try layout.write(names("out/A/W_seed1N#.mp4", "0 1") + names("out/B/W_seed2N#.mp4", "0 1"))
+        #expect(try read(["@out/A", "@out/B"]).variants.map(\.system.indices) == [[0, 1], [0, 1]])
+    }
+}
+
 @Suite("The model of each file")
 struct ModelAssignmentTests {
     private let layout = Layout()

@@ -23,6 +23,15 @@ struct SeedReading {
             return plain
         }
 
+        /// A name that states the seed, so that matching does not have to guess it again.
+        var spelled: String? { seed.map { "\(sample)_seed\($0)" } }
+
+        init(sample: String, number: some StringProtocol) {
+            self.sample = sample
+            seed = SeededName.number(String(number))
+            isGuessed = true
+        }
+
         init(_ name: SeededName, in folders: [String]) {
             sample = (folders + [name.stem]).joined(separator: "/")
             seed = name.seed.flatMap(SeededName.number)
@@ -46,6 +55,8 @@ struct SeedReading {
     private(set) var seeded: [Seeded?]
     /// By name; equal for those that may be seeds of one sample.
     private(set) var groups: [String?]
+    /// By name: the sample and seed that a member of a group has if the group is one sample.
+    private var possible: [Int: Seeded] = [:]
     private(set) var guess: Guess?
     private let files: [FileName]
     private let names: [SeededName]
@@ -82,6 +93,9 @@ struct SeedReading {
             groups[index] = nil
         }
     }
+
+    /// By name: the same with its seed spelled out, if every group is one sample; nil for a name without a seed.
+    var spelledNames: [String?] { names.indices.map { (possible[$0] ?? seeded[$0])?.spelled } }
 
     private func path(_ index: Int, named name: String) -> String {
         (files[index].folders + [name]).joined(separator: "/")
@@ -151,6 +165,10 @@ extension SeedReading {
         var after: String
 
         var rest: String { "\(before){seed}\(after)" }
+        /// `cat_` for `cat_v2`.
+        var withoutWord: String {
+            String(before.dropLast(before.reversed().prefix(while: \.isLetter).count)) + after
+        }
     }
 
     /// How many numbers of a name are tried, from its end.
@@ -165,6 +183,8 @@ extension SeedReading {
 
             for division in families.joined() {
                 groups[division.index] = path(division.index, named: division.rest)
+                possible[division.index] = Seeded(
+                    sample: path(division.index, named: division.withoutWord), number: division.number)
             }
             guess = Guess(form: Self.form(of: families), example: families[0][0].index, areSeeds: false)
             return
@@ -239,7 +259,13 @@ extension SeedReading {
         let words = Set(families.map { files[$0[0]].stem.filter(\.isLetter) })
         guard words.count >= Self.fewestGroups, 2 * families.joined().count > names.count else { return }
 
-        for index in families.joined() { groups[index] = label(index) }
+        for index in families.joined() {
+            let folders = files[index].folders
+            groups[index] = label(index)
+            possible[index] = Seeded(
+                sample: (folders.dropLast() + [files[index].stem]).joined(separator: "/"),
+                number: String(folders[folders.count - 1].reversed().prefix(while: \.isNumber).reversed()))
+        }
         let example = families[0][0]
         guess = Guess(form: "{sample}", example: example, areSeeds: false, folderForm: folderForm(example))
     }
@@ -265,7 +291,11 @@ extension SeedReading {
             videos.count <= Self.usualSeeds * families.count, numbersRepeat
         else { return }
 
-        for index in videos { groups[index] = path(index, named: "{seed}") }
+        for index in videos {
+            groups[index] = path(index, named: "{seed}")
+            possible[index] = Seeded(
+                sample: files[index].folders.joined(separator: "/"), number: files[index].stem)
+        }
         guess = Guess(form: "{seed}", example: families[0][0], areSeeds: false, folderForm: "{sample}")
     }
 

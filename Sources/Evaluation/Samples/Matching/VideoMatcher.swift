@@ -172,9 +172,12 @@ package struct VideoMatcher: Sendable {
     /// The samples that the videos' names stand for, with their indices, or why there is none; and how they were found, unless by
     /// equal names.
     ///
+    /// - Parameter spelled: by name, what is compared in its place; empty or nil for the name itself.
     /// - Parameter source: the file or folder that the names come from.
     /// - Throws: `SuiteError` where none has a sample, or a name could mean several.
-    func places(of names: [String], by rule: VideoMatch.Rule = .automatic, source: String) throws
+    func places(
+        of names: [String], spelled: [String?] = [], by rule: VideoMatch.Rule = .automatic, source: String
+    ) throws
         -> ([Result<Place, VideoMatch.Stray>], note: String?)
     {
         // VBench's names end in a number.
@@ -187,10 +190,11 @@ package struct VideoMatcher: Sendable {
             SampleMatching.Name(rule == .prompt ? nil : sample.id, prompt: rule == .id ? nil : sample.prompt)
         }
         let files = samples.map { SampleMatching.Name($0.reference ?? $0.file ?? $0.id) }
+        let compared = spelled.isEmpty ? names : zip(spelled, names).map { $0 ?? $1 }
         let matching: SampleMatching
         do {
             matching = try SampleMatching(
-                trying: rule == .prompt ? [ids] : [ids, files], with: candidates.map { .init(names[$0]) },
+                trying: rule == .prompt ? [ids] : [ids, files], with: candidates.map { .init(compared[$0]) },
                 for: .import, by: SampleMatching.Choice(rawValue: rule.rawValue))
         } catch {
             throw SuiteError.unmatched(error.text(source, .import))
