@@ -54,6 +54,19 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         #expect(try gate(scores(shift: 0.05, noise: 0.01)).outcome == .passed)
     }
 
+    @Test func differentSeedsAreNotCalledDifferentSamples() throws {
+        var content = try report(["new": scores(), "old": scores()]).content
+        for index in content.systems.indices { content.systems[index].seeds = [UInt64(index)] }
+        for index in content.scores.indices {
+            content.scores[index].video.seed = content.scores[index].video.system == "new" ? 0 : 1
+        }
+        let run = try Report(content)
+        let comparison = try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")])
+        #expect(comparison.findings.isEmpty)
+        #expect(comparison.reasonForNoFindings.contains("with different seeds"))
+        #expect(RegressionGate(comparison).checks[0].reason?.contains("with different seeds") == true)
+    }
+
     @Test func aSignificantLossWithinTheMarginPasses() throws {
         #expect(try gate(scores(shift: -0.002, noise: 0.001)).outcome == .passed)
     }

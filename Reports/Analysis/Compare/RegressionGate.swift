@@ -155,8 +155,11 @@ extension RegressionGate.Check {
         guard let assessment else {
             let gap = comparison.gaps.first { $0.metric == metric.id }?.reason
             let canBeAllowed = gap != nil && !open.isEmpty && !open.contains(.reference)
-            obstacle =
-                (gap ?? "the models have no values for the same videos") + (canBeAllowed ? "; \(advice)" : "")
+            let unpaired =
+                comparison.differsInAllSeeds(pair)
+                ? "\(RunComparison.otherSeeds); \(RunComparison.otherSeedsAdvice)"
+                : "the models have no values for the same videos"
+            obstacle = (gap ?? unpaired) + (canBeAllowed ? "; \(advice)" : "")
             return
         }
         if !open.isEmpty { obstacle = "the scores differ in \(Phrase.list(open.map(\.title))); \(advice)" }

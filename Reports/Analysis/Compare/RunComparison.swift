@@ -180,6 +180,31 @@ package final class RunComparison: Sendable {
 }
 
 extension RunComparison {
+    static let otherSeeds = "the models have samples in common, but with different seeds"
+    static let otherSeedsAdvice = "generate both with the same seeds"
+
+    /// Why there are no findings, if no metric has a gap.
+    package var reasonForNoFindings: String {
+        pairs.contains { differsInAllSeeds($0) }
+            ? "\(Self.otherSeeds), so no videos are paired; \(Self.otherSeedsAdvice)"
+            : "the experiments have no samples in common"
+    }
+
+    /// Whether two models have scores for some of the same samples, but never for the same seed.
+    func differsInAllSeeds(_ pair: Pair) -> Bool {
+        func seeds(of title: String, in content: ReportContent) -> [String: Set<UInt64?>] {
+            let id = content.system(called: title)?.id
+            return content.scores.filter { $0.video.system == id && $0.status == .scored }
+                .reduce(into: [:]) { $0[$1.video.sample, default: []].insert($1.video.seed) }
+        }
+        let theirs = seeds(of: pair.baseline, in: baselineRun.content)
+        let common = seeds(of: pair.system, in: run.content).compactMap { sample, own in
+            theirs[sample].map { (own, $0) }
+        }
+        // A video without a seed is paired with every seed.
+        return !common.isEmpty && common.allSatisfy { $0.isDisjoint(with: $1) && !$0.union($1).contains(nil) }
+    }
+
     private static func pairs(_ one: ReportContent, _ other: ReportContent) throws -> [(System, System)] {
         // Real videos and controls are the same in every run.
         func models(_ content: ReportContent) -> [System] {

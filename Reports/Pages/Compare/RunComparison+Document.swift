@@ -5,16 +5,16 @@ extension RunComparison {
     /// The comparison as blocks: all videos first, then every metric by category.
     package var document: Document {
         func name(_ run: Report) -> String { "\(run.name) on \(run.content.suite.title)" }
-        let nothing = [
-            Block.paragraph(["The experiments have no samples in common, so nothing was compared."])
-        ]
+        func nothing() -> [Block] {
+            [.paragraph([.text("Nothing was compared\(gaps.isEmpty ? ": \(reasonForNoFindings)" : "").")])]
+        }
         let notices = unlikeScores + notices
         return Document(
             [.heading(1, "Comparison of \(name(run)) with \(name(baselineRun))"), .paragraph([explanation])]
                 + (notices.isEmpty
                     ? []
                     : [.notice([.strong("The experiments differ. "), .text(notices.joined(separator: " "))])])
-                + (findings.isEmpty ? nothing : pairs.flatMap(section)) + unpaired + provenance)
+                + (findings.isEmpty ? nothing() : pairs.flatMap(section)) + unpaired + provenance)
     }
 
     private var explanation: Span {

@@ -264,7 +264,7 @@ struct CompareCommand: ExampleCommand {
         let tables = comparison.pairs.compactMap { table(of: $0, in: comparison) }
         let nothing =
             comparison.findings.isEmpty && comparison.gaps.isEmpty
-            ? ["the experiments have no samples in common"] : []
+            ? [comparison.reasonForNoFindings] : []
         return
             (tables + comparison.legend + nothing
             + (comparison.unlikeScores + comparison.unpairedModels).map(\.withoutControlCharacters)
