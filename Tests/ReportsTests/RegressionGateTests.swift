@@ -49,6 +49,22 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         )
     }
 
+    @Test func noCheckPassesWithADefect() throws {
+        var content = try report(["new": scores(), "old": scores()]).content
+        content.timelines = content.scores.map(\.video).map { video in
+            let change = FrameSeries(
+                part: FrameSeries.motionPart, frames: [1], values: [video.system == "new" ? 5 : 20])
+            return .init(
+                video: video, frames: 2, framesPerSecond: 8, events: [],
+                series: [FrameSeries.motionMetric: change])
+        }
+        let run = try Report(content)
+        let gate = RegressionGate(
+            try RunComparison(run, with: run, pairs: [.init(system: "new", baseline: "old")]))
+        #expect(gate.checks.map(\.outcome) == [.undecided])
+        #expect(gate.checks[0].reason?.contains("much less change") == true)
+    }
+
     @Test func anEqualOrBetterModelPasses() throws {
         #expect(try gate(scores()).outcome == .passed)
         #expect(try gate(scores(shift: 0.05, noise: 0.01)).outcome == .passed)

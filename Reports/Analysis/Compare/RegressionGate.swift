@@ -32,6 +32,8 @@ package struct RegressionGate: Sendable {
         fileprivate var missingVideos = 0
         /// Says so if the videos that have a score may not stand for the model.
         fileprivate var manyFailures: String?
+        /// Defects of the model's videos that are not allowed. The metric may reward them.
+        fileprivate var defects: [VideoDefect.Kind] = []
 
         /// The number of samples that were compared.
         package var samples: Int? { assessment.flatMap { $0.samples ?? setSamples } }
@@ -86,6 +88,9 @@ package struct RegressionGate: Sendable {
         for pair in comparison.pairs {
             let found = VideoDefect.all(of: pair, in: comparison)
             defects += found ?? []
+            for index in checks.indices where checks[index].pair == pair {
+                checks[index].defects = (found ?? []).filter { !$0.isAllowed }.map(\.kind)
+            }
             if found == nil { uninspected.append(pair.system) }
         }
         let decided = Self.corrected([self])[0]
@@ -193,6 +198,9 @@ extension RegressionGate.Check {
             reason = "\(CountText.text(missingVideos, "video")) failed or missing in only one of the models"
         } else if let manyFailures {
             reason = manyFailures
+        } else if assessment.isNoWorseThanMargin, !defects.isEmpty {
+            reason =
+                "no worse than the margin, but that does not count with \(Phrase.list(defects.map(\.title)))"
         } else if assessment.isNoWorseThanMargin {
             outcome = .passed
         } else if isWorse, adjustedPValue != nil {
