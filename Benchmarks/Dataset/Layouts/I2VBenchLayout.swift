@@ -79,7 +79,8 @@ struct I2VBenchLayout: DatasetLayout {
         let samples = try TestSet(at: data.root, options: InputOptions()).samples
         let root = data.root.standardizedPath + "/"
         return samples.enumerated().compactMap { index, sample in
-            guard let video = sample.reference ?? sample.video, let caption = sample.prompt else {
+            guard let video = sample.reference ?? sample.video, let caption = sample.prompt, !caption.isEmpty
+            else {
                 return nil
             }
             let file = String(video.standardizedPath.trimmingPrefix(root))
@@ -131,10 +132,16 @@ struct I2VBenchLayout: DatasetLayout {
             }
             if elsewhere.count == 1 { match = .exact(elsewhere[0]) }
         }
+        let caption = try row.require(Columns.caption)
+        guard !caption.text.allSatisfy(\.isWhitespace) else {
+            throw SuiteError.badField(
+                file: row.file, line: caption.line, column: caption.name, expected: "a caption for “\(name)”",
+                found: "an empty text")
+        }
         let category = stated ?? data.category(ofFile: match.path ?? name)
         return DatasetEntry(
             id: "\(category)/\(Self.stem(name).fileName)", category: category, file: paths[0], match: match,
-            prompts: [try row.require(Columns.caption).text], objects: try row.labels(Columns.objects),
+            prompts: [caption.text], objects: try row.labels(Columns.objects),
             scene: try row.scene(Columns.scene), line: row.line)
     }
 

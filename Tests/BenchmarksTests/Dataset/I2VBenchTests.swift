@@ -186,6 +186,13 @@ struct I2VBenchTests {
         #expect(error.contains(says), "\(error)")
     }
 
+    @Test func anEmptyCaptionInJSONIsRejected() throws {
+        let folder = try TemporaryFolder()
+        try folder.write("", to: "videos/Pet/cat.mp4")
+        try folder.write(#"{"cat": ""}"#, to: "annotation.json")
+        #expect(errorText { _ = try open(folder) }.contains("expected a caption for “cat”"))
+    }
+
     @Test func theCheckSpeaksOfLabelsAndStrangers() throws {
         let folder = try tree()
         try folder.write("video,category,caption\nlake.mp4,S-N,a lake\n", to: "annotation.csv")
