@@ -52,8 +52,13 @@ struct I2VBenchLayout: DatasetLayout {
             return entries
         }
 
-        // If this finds no captions either, the error says which table was tried, or how to name one.
-        guard let entries = try? entriesOfTestSet(data), !entries.isEmpty else { return try inTables.get() }
+        // If this finds no captions either, the error says what is wrong with a list of prompts, which table was tried, or how to
+        // name one.
+        let hasList = data.files.contains {
+            ["prompts.txt", "captions.txt"].contains($0.fileName.lowercased())
+        }
+        let found = hasList ? try entriesOfTestSet(data) : try? entriesOfTestSet(data)
+        guard let entries = found, !entries.isEmpty else { return try inTables.get() }
         try entries.requireUnique(file: data.root)
         return entries
     }

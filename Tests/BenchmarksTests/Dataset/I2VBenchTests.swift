@@ -193,6 +193,13 @@ struct I2VBenchTests {
         #expect(errorText { _ = try open(folder) }.contains("expected a caption for “cat”"))
     }
 
+    @Test func aListThatFitsNoVideoIsNamed() throws {
+        let folder = try TemporaryFolder()
+        for name in ["cat", "dog"] { try folder.write(name, to: "videos/Pet/\(name).mp4") }
+        try folder.write("it sleeps\nit barks\n", to: "videos/Pet/prompts.txt")
+        #expect(errorText { _ = try open(folder) }.contains("Pet/prompts.txt"))
+    }
+
     @Test func theCheckSpeaksOfLabelsAndStrangers() throws {
         let folder = try tree()
         try folder.write("video,category,caption\nlake.mp4,S-N,a lake\n", to: "annotation.csv")
