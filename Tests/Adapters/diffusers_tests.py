@@ -3,6 +3,7 @@
 Importing diffusers takes longer than anything else, so only `ProgramTests` starts workers.
 """
 
+import gc
 import importlib.util
 import inspect
 import io
@@ -18,7 +19,11 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+# Looking for garbage would take a quarter of the time of these imports.
+gc.disable()
+
 import diffusers
+import forked_workers
 import numpy
 import sentencepiece
 import torch
@@ -27,6 +32,7 @@ from PIL import Image, ImageOps
 from result_tests import ResultTests  # noqa: F401 (they share the import of PyTorch)
 from safetensors.torch import save_file
 from videos import read_video, stored_videos
+from vlm_tests import SmallModelTests
 
 HERE = Path(__file__).resolve().parent
 ADAPTERS = HERE.parents[1] / "Sources/Models/Generators/External/adapters"
@@ -36,7 +42,7 @@ from i2vbench_diffusers import Unusable, packages, source
 from i2vbench_diffusers.model import Model
 from i2vbench_diffusers.runner import Runner
 
-PROGRAM = str(Path(sys.argv.pop(1)).resolve())
+PROGRAM = SmallModelTests.program = str(Path(sys.argv.pop(1)).resolve())
 SCRATCH = tempfile.TemporaryDirectory()
 FOLDER = Path(SCRATCH.name)
 SMALL = {"width": 32, "height": 32, "num_frames": 9, "num_inference_steps": 2}
@@ -49,6 +55,8 @@ def setUpModule() -> None:
         library.logging.disable_progress_bar()
     with mock.patch.object(sys, "argv", ["", str(FOLDER)]):
         runpy.run_path(str(HERE / "tiny_pipelines.py"))
+    gc.freeze()
+    gc.enable()
     Image.fromarray(numpy.random.default_rng(0).integers(0, 256, (40, 56, 3), "uint8")).save(REQUEST["image"])
 
 
@@ -158,7 +166,9 @@ class ProgramTests(VideoTestCase):
     def test_a_sweep_equals_a_plain_script(self) -> None:
         (FOLDER / "recorder.py").write_text(RECORDER)
         (FOLDER / "plan.yaml").write_text(PLAN)
-        table = subprocess.check_output([PROGRAM, "sweep", "plan.yaml", "--quiet"], cwd=FOLDER, text=True)
+        # Wan's worker shows that the adapter also works in a new process.
+        forked = ["tiny-cogvideox", "tiny-ltx", "tiny-svd"]
+        table = forked_workers.output_of([PROGRAM, "sweep", "plan.yaml", "--quiet"], FOLDER, forked)
         for name in ("Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
             self.assertIn(name, table)
 

@@ -37,10 +37,8 @@ fi
 wait "$judge_tests"
 export PATH="$environment/bin:$PATH" HF_HOME="$environment/huggingface"
 cd "$work"
-# The small vision-language model is downloaded and loaded meanwhile.
-exec {server}< <(exec python3 "$here/vlm_server.py" 2>server.log)
-server_process=$!
-trap 'kill "$server_process" 2>/dev/null || true; rm -rf "$work"' EXIT
+# The tensors are too small to share out, and PyTorch's idle threads would spin.
+export OMP_NUM_THREADS=1
 
 HF_HUB_OFFLINE=1 python3 "$here/diffusers_tests.py" "$program"
 python3 "$here/ranks_tests.py" "$program"
@@ -54,21 +52,4 @@ printf 'program: vlm_judge\nname: Motion\nserver: http://127.0.0.1:%s/v1\nquesti
 kill $!
 wait $! 2>/dev/null || true
 grep --quiet 'motion@external .* 3.50 .* 4$' table
-
-# The model's port comes when it is loaded; without the model there is none.
-if read -r port <&"$server"; then
-    cat > sharp.yaml <<END
-program: vlm_judge
-name: Sharp picture
-server: http://127.0.0.1:$port/v1
-question: Is this picture sharp? Answer yes or no.
-choices: { yes: 1, no: 0 }
-frames: 1
-END
-    "$program" demo render --count 1 --category balls --out clips >/dev/null
-    "$program" score clips --metrics sharp.yaml --quiet | tee table
-    grep --quiet 'sharp_picture@external .* 1$' table
-else
-    "$here/../skip.sh" 'needs a vision-language model from the Hugging Face Hub'
-fi
 printf 'the adapters work\n'
