@@ -44,12 +44,24 @@ import Testing
 
     @Test(arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
         let workspace = try Workspace()
-        let lines = try examples(command)
+        var lines = try examples(command)
+        if lines.first == Self.rendering {
+            lines[0] = "cp -R '\(try Self.rendered.get().folder)'/. ."
+        }
         let serves = lines.contains { $0.contains("i2vbench view") || $0.contains("i2vbench study serve") }
         if serves { Self.defaultPort.lock() }
         defer { if serves { Self.defaultPort.unlock() } }
         let run = try run(lines, in: workspace.folder)
         #expect(run.status == 0, "\(run.output.suffix(500)) \(run.errors.suffix(1000))")
+    }
+
+    /// Many examples begin with this line, so it is run once and its files are copied.
+    private static let rendering = "i2vbench demo render --count 1 --out my-videos"
+    private static let rendered = Result {
+        let workspace = try Workspace()
+        let result = try HelpTests().run([rendering], in: workspace.folder)
+        guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
+        return workspace
     }
 
     /// Examples that start a server all use the same port.
