@@ -9,8 +9,11 @@ struct BackupTests {
 
     init() throws {
         workspace = try Workspace()
-        try write("small.yaml", limit: 1)
-        try write("large.yaml", limit: 3)
+        for (name, limit) in [("small", 1), ("large", 3)] {
+            try workspace.write(
+                "{ suites: [\(TinyInputs.suite(limit: limit))], systems: still, metrics: flicker, weights: demo }",
+                to: "\(name).yaml")
+        }
     }
 
     private func write(_ name: String, limit: Int, metrics: String = "flicker") throws {
@@ -100,7 +103,7 @@ struct BackupTests {
             """, to: "model.py")
         func plan(limit: Int) throws {
             try workspace.write(
-                "{ suites: [{ suite: demo, limit: \(limit) }], systems: model.py, metrics: flicker }",
+                "{ suites: [\(TinyInputs.suite(limit: limit))], systems: model.py, metrics: flicker }",
                 to: "plan.yaml")
         }
         try plan(limit: 1)

@@ -98,8 +98,9 @@ struct DatabaseTests {
             try project.write(
                 """
                 suites:
-                  - {suite: demo, name: one, limit: \(limit)}
-                  - {suite: demo, name: two, limit: 3}
+                  - \(TinyInputs.suite(limit: limit, name: "one"))
+                  - \(TinyInputs.suite(limit: 3, name: "two"))
+                weights: demo
                 systems: [still]
                 options: {frames: 4}
                 metrics: [\(Self.flicker)]

@@ -10,7 +10,7 @@ struct SweepProcessTests {
     @Test("A report is written again where it would differ, or where a part of it is gone")
     func rewriting() throws {
         let fixture = try SweepFixture(
-            "{ suites: [{ suite: demo, name: a b, limit: 1 }], systems: still, metrics: flicker }"
+            "{ suites: [\(TinyInputs.suite(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
         )
         func isRewritten(_ options: [String] = []) throws -> Bool {
             let before = FileStamp(path: fixture.path("out/a b/report.md"))
@@ -25,11 +25,13 @@ struct SweepProcessTests {
         #expect(try isRewritten() && !isRewritten())
     }
 
-    @Test func threeShards() throws { try SweepFixture.expectTheUndisturbedResult(ofShards: 3) }
+    @Test func threeShards() throws {
+        try SweepFixture.expectTheResult(of: SweepFixture.undisturbed.get(), fromShards: 3)
+    }
 
     @Test("A process that is killed leaves its claims to the others, which finish the run")
     func killed() throws {
-        let (_, contents, report) = try SweepFixture.undisturbed.get()
+        let undisturbed = try SweepFixture.undisturbed.get()
         let fixture = try SweepFixture()
         let arguments = ["sweep", fixture.plan, "--out", fixture.path("out"), "--threads", "1"]
         let store = fixture.path("out/store.sqlite")
@@ -43,15 +45,16 @@ struct SweepProcessTests {
             })
         #expect(status == -SIGKILL)
         #expect(try second.wait() == 0)
-        #expect(try DemoRun.contents(fixture.path("out")) == contents)
-        let left = try SweepFixture.report(fixture.path("out/demo"))
-        #expect(left.keys.sorted() == report.keys.sorted())
+        #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
+        let left = try SweepFixture.report(fixture.path("out/tiny"))
+        #expect(left.keys.sorted() == undisturbed.report.keys.sorted())
     }
 
     @Test("A shard whose disk is lost goes on from its copy")
     func saved() throws {
-        let (_, contents, _) = try SweepFixture.undisturbed.get()
-        let fixture = try SweepFixture()
+        // The copy must also hold the features that networks have computed.
+        let undisturbed = try SweepFixture.undisturbedWithNetworks.get()
+        let fixture = try SweepFixture(undisturbed.text)
         let saved = fixture.path("saved")
         let process = try Tool.start([
             "sweep", fixture.plan, "--out", fixture.path("lost"), "--threads", "1", "--shard", "1/1",
@@ -71,13 +74,13 @@ struct SweepProcessTests {
         #expect(again.status == 0, "\(again.errors)")
         let merged = try fixture.merge(["saved"], "out")
         #expect(merged.status == 0, "\(merged.errors)")
-        #expect(try DemoRun.contents(fixture.path("out")) == contents)
+        #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
     }
 
     @Test("Shards of other plans are refused, naming both sides")
     func disagreement() throws {
         let fixture = try SweepFixture()
-        let text = SweepFixture.text + "\nexact: true"
+        let text = try SweepFixture.text + "\nexact: true"
         #expect(try fixture.shard(1, of: 2, "one").status == 0)
         try text.write(toFile: fixture.plan, atomically: true, encoding: .utf8)
         #expect(try fixture.shard(2, of: 2, "two").status == 0)
@@ -109,8 +112,7 @@ struct SweepProcessTests {
     func dryRun() throws {
         let fixture = try SweepFixture(
             SweepFixture.text.replacing(
-                "[{ suite: demo, limit: 3 }]",
-                with: "[{ suite: demo, limit: 3 }, { suite: demo, name: more, limit: 5 }]"))
+                "suites: [", with: "suites: [{ suite: demo, name: more, limit: 5 }, "))
         let result = try fixture.sweep("out", ["--dry-run"])
         #expect(result.status == 0, "\(result.errors)")
         #expect(result.output.contains("samples    3\n") && result.output.contains("samples    5\n"))

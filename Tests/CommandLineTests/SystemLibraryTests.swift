@@ -11,7 +11,8 @@ struct SystemLibraryTests {
     init() throws {
         fixture = try SweepFixture(
             """
-            suites: [{ suite: demo, limit: 2 }]
+            suites: [\(TinyInputs.suite(limit: 2))]
+            weights: demo
             systems: still
             metrics: [temporal_flickering]
             options: { frames: 4 }

@@ -108,7 +108,10 @@ struct UntilDecidedTests {
                 """)
         try project.write(failing, to: "model.py")
         for name in ["a", "b"] { try project.write(name, to: name) }
-        let words = ["run", "demo", "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics", "flicker"]
+        let words = [
+            "run", try TinyInputs.samples, "--generator", "model.py", "--vary", "ckpt=a,b", "--metrics",
+            "flicker",
+        ]
         let found = try #require(
             try stopping(words + Self.flag + ["--margin", "0", "--out", "out"], status: 2))
         // All 32 samples take several tests, and each test could have asked again.

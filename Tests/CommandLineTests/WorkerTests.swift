@@ -37,9 +37,10 @@ import Testing
         try makeExecutable(workspace.path(name))
     }
 
-    private func arguments(_ out: String, _ more: [String] = []) -> [String] {
+    private func arguments(_ out: String, _ more: [String] = []) throws -> [String] {
         [
-            "run", "demo", "--limit", "4", "--generator", workspace.path("copier"), "--metrics",
+            "run", try TinyInputs.samples, "--limit", "4", "--generator", workspace.path("copier"),
+            "--metrics",
             "temporal_flickering", "--out", workspace.path(out),
         ] + more
     }
@@ -87,7 +88,8 @@ import Testing
             done
             """, to: "cards-worker")
         let result = try Tool.run([
-            "run", "demo", "--limit", "6", "--generator", workspace.path("cards-worker"), "--workers", "2",
+            "run", TinyInputs.samples, "--limit", "6", "--generator", workspace.path("cards-worker"),
+            "--workers", "2",
             "--metrics", "temporal_flickering", "--out", workspace.path("cards-out"),
         ])
         #expect(result.status == 0, "\(result.errors)")
@@ -100,7 +102,7 @@ import Testing
     @Test func shardsOfAPlanWithTwoFormsOfAProgram() throws {
         let fixture = try SweepFixture(
             """
-            suites: [{ suite: demo, limit: 4 }]
+            suites: [\(TinyInputs.suite(limit: 4))]
             systems:
               - { system: \(workspace.path("copier")), name: with }
               - { system: \(workspace.path("copier")), name: without, options: { how: else } }
@@ -114,7 +116,7 @@ import Testing
         #expect(merged.status == 0, "\(merged.errors)")
         let asked = try String(contentsOfFile: workspace.path("asked"), encoding: .utf8)
         #expect(asked.split(separator: "\n").count == 8)
-        let report = try String(contentsOfFile: fixture.path("out/demo/details.md"), encoding: .utf8)
+        let report = try String(contentsOfFile: fixture.path("out/tiny/details.md"), encoding: .utf8)
         #expect(report.contains("| with |") || report.contains("with") && report.contains("without"))
         #expect(report.contains("N = 4 videos per model"), "\(report.prefix(2000))")
     }
@@ -131,7 +133,9 @@ import Testing
         let result = try run(how, options)
         #expect(result.status == 2 && result.errors.contains("Copier"), "\(result.errors)")
         #expect(result.errors.contains(reason), "\(result.errors)")
-        #expect(result.output.contains("(n=2)") || result.output.contains("(n=3)"), "\(result.output)")
+        let scored = try Store(path: workspace.path("\(how)/store.sqlite"), access: .readOnly)
+            .rows("SELECT sample FROM scores_long WHERE value NOTNULL ORDER BY sample")
+        #expect(scored == [#""v1""#, #""v3""#])
         let log = workspace.path("\(how)/logs/Copier.log")
         if how == "crash" { #expect(try String(contentsOfFile: log, encoding: .utf8).contains("no memory")) }
         // The next run tries again.
@@ -141,7 +145,7 @@ import Testing
     @Test func whoeverNeverWorksIsGivenUp() throws {
         try write("echo '{\"protocol\":1,\"name\":\"Never\"}'\nread -r line\nexit 1", to: "never")
         let result = try Tool.run([
-            "run", "demo", "--limit", "6", "--generator", workspace.path("never"), "--metrics",
+            "run", TinyInputs.samples, "--limit", "6", "--generator", workspace.path("never"), "--metrics",
             "temporal_flickering", "--out", workspace.path("out"),
         ])
         #expect(
@@ -154,7 +158,7 @@ import Testing
             "echo '{\"protocol\":1,\"name\":\"Slow\"}'\nread -r line\necho $$ > '\(workspace.path("pid"))'\nsleep 61 & wait",
             to: "slow")
         let child = try Tool.start([
-            "run", "demo", "--limit", "1", "--generator", workspace.path("slow"), "--out",
+            "run", TinyInputs.samples, "--limit", "1", "--generator", workspace.path("slow"), "--out",
             workspace.path("out"),
             "--metrics", "temporal_flickering",
         ])

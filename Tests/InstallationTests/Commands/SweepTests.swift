@@ -9,7 +9,9 @@ import Testing
 @Suite(.slow) struct SweepTests {
     @Test("It ends with a report for every suite, and the same command again changes nothing")
     func twice() throws {
-        let (fixture, contents, report) = try SweepFixture.undisturbed.get()
+        let undisturbed = try SweepFixture.undisturbedWithNetworks.get()
+        let fixture = undisturbed.fixture
+        let report = undisturbed.report
         #expect(report.keys.contains("report.md") && report.keys.contains("scores.csv"))
         let text = String(decoding: report["details.md"] ?? Data(), as: UTF8.self)
         #expect(text.contains("i2vbench sweep") && text.contains("demo weights"))
@@ -18,12 +20,14 @@ import Testing
         let again = try fixture.sweep("out")
         #expect(written != nil && FileStamp(path: page) == written)
         #expect(again.status == 0 && again.output.hasSuffix("/out/demo/report.md\n"))
-        #expect(try DemoRun.contents(fixture.path("out")) == contents)
+        #expect(try DemoRun.contents(fixture.path("out")) == undisturbed.contents)
         #expect(try SweepFixture.report(fixture.path("out") + "/demo") == report)
     }
 
     @Test("Shards that are joined end in the same rows and the same bytes of the report")
-    func shards() throws { try SweepFixture.expectTheUndisturbedResult(ofShards: 2) }
+    func shards() throws {
+        try SweepFixture.expectTheResult(of: SweepFixture.undisturbedWithNetworks.get(), fromShards: 2)
+    }
 
     @Test("An ablation has its tables, no published rows, and says that two samples are too few")
     func ablation() throws {

@@ -16,6 +16,14 @@ package enum DemoRun {
         ]
     }
 
+    /// The same number of videos from a script, for tests that are not about generating.
+    package static func scriptArguments(_ out: String) throws -> [String] {
+        try [
+            "run", TinyInputs.samples, "--limit", "8", "--generator", TinyInputs.model, "--metrics",
+            "temporal_flickering", "--threads", "1", "--out", out,
+        ]
+    }
+
     /// Everything in a store apart from row ids, times and measurements.
     package static func contents(_ out: String) throws -> [String] {
         let store = try Store(path: out + "/store.sqlite", access: .readOnly)
@@ -48,7 +56,12 @@ package enum DemoRun {
     }
 
     /// One undisturbed run that the others are compared with.
-    package static let undisturbed = Swift.Result { () throws -> (Workspace, [String], [String]) in
+    package static let undisturbed = Swift.Result { try finished(arguments) }
+    package static let undisturbedScript = Swift.Result { try finished(scriptArguments) }
+
+    private static func finished(_ arguments: (String) throws -> [String]) throws -> (
+        Workspace, [String], [String]
+    ) {
         let workspace = try Workspace()
         let out = workspace.path("out")
         let result = try Tool.run(arguments(out))

@@ -3,13 +3,26 @@ import Store
 import TestSupport
 import Testing
 
-/// A folder with a plan of the demo suite: three samples, two seeds, two rows of a generator, one step and four frames each, real
-/// clips, metrics of videos and of sets.
+/// A folder with a plan.
 package struct SweepFixture: Sendable {
     package let workspace: Workspace
     package let plan: String
 
-    package static let text = """
+    /// Three samples, two seeds and two variants of a script, without any network.
+    package static var text: String {
+        get throws {
+            """
+            name: small
+            suites: [\(try TinyInputs.suite(limit: 3))]
+            systems: [{ system: '\(try TinyInputs.model)', options: { level: [low, high] } }]
+            seeds: [0, 1]
+            metrics: [temporal_flickering, psnr]
+            """
+        }
+    }
+
+    /// For tests of what networks compute: two rows of the demo model, real clips, and a metric of sets with its features.
+    package static let textWithNetworks = """
         name: small
         suites: [{ suite: demo, limit: 3 }]
         systems: consisti2v
@@ -19,7 +32,9 @@ package struct SweepFixture: Sendable {
         options: { steps: 1, frames: 4 }
         """
 
-    package init(_ text: String = Self.text) throws {
+    package init() throws { try self.init(Self.text) }
+
+    package init(_ text: String) throws {
         workspace = try Workspace()
         try workspace.write(text, to: "plan.yaml")
         plan = workspace.path("plan.yaml")
@@ -68,16 +83,29 @@ package struct SweepFixture: Sendable {
         return files
     }
 
-    /// One undisturbed sweep that the others are compared with.
-    package static let undisturbed = Swift.Result { try finished(text) }
+    /// One undisturbed sweep that others of the same plan are compared with.
+    package struct Undisturbed: Sendable {
+        package let fixture: SweepFixture
+        package let text: String
+        package let suite: String
+        /// The rows of its store.
+        package let contents: [String]
+        package let report: [String: Data]
 
-    /// Runs a plan and returns its folder, the contents of its store and the files of its report.
-    package static func finished(_ plan: String) throws -> (SweepFixture, [String], [String: Data]) {
-        let fixture = try SweepFixture(plan)
-        let result = try fixture.sweep("out")
-        guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
-        let out = fixture.path("out")
-        return (fixture, try DemoRun.contents(out), try SweepFixture.report(out + "/demo"))
+        fileprivate init(_ text: String, suite: String) throws {
+            self.text = text
+            self.suite = suite
+            fixture = try SweepFixture(text)
+            let result = try fixture.sweep("out")
+            guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
+            contents = try DemoRun.contents(fixture.path("out"))
+            report = try SweepFixture.report(fixture.path("out/\(suite)"))
+        }
+    }
+
+    package static let undisturbed = Swift.Result { try Undisturbed(text, suite: "tiny") }
+    package static let undisturbedWithNetworks = Swift.Result {
+        try Undisturbed(textWithNetworks, suite: "demo")
     }
 
     /// The text of a report's file without the folders of its plan and its run, which stand in its commands.
@@ -87,22 +115,23 @@ package struct SweepFixture: Sendable {
             .replacing(#/\\?\/[^:"'`&<>|\n]*\/out:/#, with: "out:")
     }
 
-    /// Runs the plan in shards, merges them, and expects the rows and the report of `undisturbed`.
-    package static func expectTheUndisturbedResult(ofShards count: Int) throws {
-        let (_, contents, report) = try undisturbed.get()
-        let fixture = try SweepFixture()
+    /// Runs a plan in shards, merges them, and expects the rows and the report of its undisturbed sweep.
+    package static func expectTheResult(of undisturbed: Undisturbed, fromShards count: Int) throws {
+        let suite = undisturbed.suite
+        let report = undisturbed.report
+        let fixture = try SweepFixture(undisturbed.text)
         for position in 1...count {
             let result = try fixture.shard(position, of: count, "shard \(position)")
             #expect(result.status == 0, "\(result.errors)")
             #expect(result.output.hasPrefix("shard \(position)/\(count): "))
-            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/demo")))
+            #expect(!FileManager.default.fileExists(atPath: fixture.path("shard \(position)/\(suite)")))
         }
         let result = try fixture.merge((1...count).map { "shard \($0)" }, "out")
         #expect(result.status == 0, "\(result.errors)")
         let out = fixture.path("out")
-        #expect(result.output.hasSuffix("/out/demo/report.md\n"))
-        #expect(try DemoRun.contents(out) == contents)
-        let merged = try SweepFixture.report(out + "/demo")
+        #expect(result.output.hasSuffix("/out/\(suite)/report.md\n"))
+        #expect(try DemoRun.contents(out) == undisturbed.contents)
+        let merged = try SweepFixture.report("\(out)/\(suite)")
         #expect(merged.keys.sorted() == report.keys.sorted())
         for (name, bytes) in merged {
             #expect(withoutPath(bytes) == withoutPath(report[name] ?? Data()), "\(name)")
