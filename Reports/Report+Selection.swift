@@ -9,6 +9,7 @@ package struct Selection: Sendable, Equatable {
         /// By the names that the report has for them.
         package var models: [String: String] = [:]
         package var factors: [String: String] = [:]
+        package var categories: [String: String] = [:]
         /// Of the report's test set.
         package var suite: String?
 
@@ -34,6 +35,8 @@ package struct Selection: Sendable, Equatable {
         let byVariant = Dictionary(grouping: entries, by: variant)
         return variants.flatMap { byVariant[$0] ?? [] }
     }
+
+    func title(ofCategory name: String) -> String { names.categories[name] ?? name }
 
     func shows(_ variant: String) -> Bool { variants?.contains(variant) ?? true }
 
@@ -88,11 +91,17 @@ extension ReportContent {
 }
 
 extension System {
-    /// A new name of the model also changes the names of its variants that begin with it.
+    /// A new name of its model or of one of its factors also changes the name of a variant.
     fileprivate func renamed(by names: Selection.Names) -> System {
         var system = self
         if let name = names.models[modelName], title.hasPrefix(modelName) {
             system.title = name + title.dropFirst(modelName.count)
+        }
+        for factor in (factorSettings + components).map(\.name).uniqued() {
+            guard let name = names.factors[factor], let range = system.title.ranges(of: factor).last else {
+                continue
+            }
+            system.title.replaceSubrange(range, with: name)
         }
         system.title = names.variants[id] ?? system.title
         return system

@@ -223,9 +223,15 @@ extension ReportContext {
         var cell = number(
             printedMean(system.id, metric, category: category), metric, system, category: category)
         let facts = category == nil ? columnFacts[metric.id] : nil
-        if report.emphasisRule == .places {
+        if report.style.isPlain {
             cell.emphasis = report.emphasisByPlace(of: system.id, in: metric, category: category) {
                 printedMean($0, metric, category: category)
+            }
+            if report.emphasisRule == .ties, cell.emphasis != .best {
+                let isTied =
+                    facts?.differs == true && metric.measuresQuality
+                    && leaders[metric.id]?.systems.contains(system.id) == true
+                cell.emphasis = isTied ? .best : .none
             }
         } else if facts?.differs == true, let leaders = leaders[metric.id], marksBest(in: metric) {
             cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }

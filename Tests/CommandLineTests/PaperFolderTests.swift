@@ -62,10 +62,13 @@ struct PaperFolderTests {
             ])
         #expect(printed.output == (try project.text("paper/main.tex")))
         let frame = try MediaDecoder().image(at: project.path("paper/frames/sample1-row2-frame-1.png"))
-        #expect([frame.width, frame.height] == [24, 16])
+        #expect(frame.width == 24)
+        #expect(frame.height == 16)
         #expect(Set(frame.pixels) == [120])
 
-        try sweep("--limit", "1")
+        // A trial replaces nothing, also from a copy of the plan.
+        try project.write(project.text("plan.yaml"), to: "copy.yaml")
+        try project.run(["sweep", "copy.yaml", "--limit", "1"])
         #expect(try values() == first)
 
         // The user has edited one file and added another, and the plan has lost its figure.
@@ -82,7 +85,7 @@ struct PaperFolderTests {
 
         // These models have no components, which only the results show.
         let table = try project.text("paper/main.tex")
-        try writePlan("tables: [{ table: ablation, name: main }]")
+        try writePlan("tables: [{ table: contrasts, name: main }]")
         try sweep(status: 2)
         #expect(try project.text("paper/main.tex") == table)
     }

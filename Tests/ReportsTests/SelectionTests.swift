@@ -147,6 +147,22 @@ struct SelectionTests {
         #expect(table.note.contains("synthetic weights"))
     }
 
+    @Test func theBestIsBoldAmongTiesEvenWithoutATest() throws {
+        var few = try Report(Self.content(samples: 4))
+        few.bold = .ties
+        let table = try SelectedResults(few).printed("ablation")
+        #expect(table.column(1).map(\.emphasis) == ["bold", nil, nil, nil])
+        #expect(table.note != "")
+    }
+
+    @Test func aCaptionSaysWhichVariantAChartLacks() throws {
+        let results = SelectedResults(try Report(Self.content(lacking: "a")))
+        let overview = try #require(results.charts.first { $0.name == "overview" })
+        let text = try overview.figure.files(in: .markdown, ExcerptOptions(name: "overview")).text
+        #expect(text.contains("N = 12 videos"))
+        #expect(text.contains("Not shown: a."))
+    }
+
     @Test func aTableThatCannotFitIsNotSplit() throws {
         let content = VerdictContent.make(["a", "b"].map { System(id: $0) }, samples: 14, categories: 14) {
             _, _, _ in 0.5

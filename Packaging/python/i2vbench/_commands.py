@@ -227,7 +227,6 @@ def table(
     name: str = "main",
     format: str = "markdown",
     variants: Optional[Sequence[str]] = None,
-    metrics: Optional[Sequence[str]] = None,
     suites: Optional[Sequence[str]] = None,
     rename: Optional[Mapping[str, str]] = None,
     **options: Option,
@@ -236,11 +235,11 @@ def table(
 
     Args:
         format: ``markdown``, ``latex``, ``html``, ``csv`` or ``json``.
-        rename: new names of variants, models, factors, metrics and test sets, by their usual ones.
-        options: those of ``report``, such as ``style="plain"`` and ``width="column"``.
+        rename: new names of variants, models, factors, metrics, test sets and categories, by their usual ones.
+        options: those of ``report``, such as ``metrics=["fvd"]``, ``style="plain"`` and ``width="column"``.
     """
     renamings = [f"{old}={new}" for old, new in (rename or {}).items()]
-    words = command_options(options, table=name, formats=format, variant=variants, metrics=metrics, suite=suites, rename=renamings)
+    words = command_options(options, table=name, formats=format, variant=variants, suite=suites, rename=renamings)
     output, _ = execute(["report", *map(_folder, runs), *words])
     return output
 

@@ -127,11 +127,13 @@ package final class ReportFolder {
         entries.values.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
     }
 
-    /// The options with which the existing files of its origin were made; nil if there are none.
-    package var earlierOptions: [String]? {
-        entries.keys.sorted().filter(exists).compactMap { entries[$0]?.origin }.first {
-            $0.name == origin?.name
-        }?.options
+    /// What has made the existing files of some excerpts.
+    package func origins(ofExcerpts names: [String]) -> [Origin] {
+        names.flatMap(paths(ofExcerpt:)).filter(exists).compactMap { entries[$0]?.origin }
+    }
+
+    private func paths(ofExcerpt name: String) -> [String] {
+        entries.keys.filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") }.sorted()
     }
 
     package func file(_ path: String) -> URL { url.appendingPathComponent(path) }
@@ -208,11 +210,6 @@ extension ReportFolder {
     package func writeIfChanged(_ bytes: [UInt8], as path: String, in group: Group) throws {
         guard hash(of: path) == SHA256.hex(of: bytes) else { return try write(bytes, as: path, in: group) }
         keep(path, in: group)
-    }
-
-    /// Leaves the files of an excerpt as they are, although this update has not written them.
-    package func spareExcerpt(named name: String) {
-        renewed.formUnion(entries.keys.filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") })
     }
 
     /// Has `body` create or replace a file.
@@ -327,6 +324,60 @@ extension ReportFolder {
             try body()
         } catch {
             throw ReportError.unwritable(path: file.path, reason: error.systemReason)
+        }
+    }
+}
+
+// Single tables and figures.
+extension ReportFolder {
+    package struct WrittenExcerpts {
+        /// The paths of the files that are new or have other contents.
+        package var changed: [String] = []
+        /// Those where a file of the user's is in the way.
+        package var blocked: [String] = []
+    }
+
+    /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
+    ///
+    /// - Parameter spared: the names of excerpts whose earlier files stay.
+    package static func write(
+        _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
+        note: @escaping (String) -> Void
+    ) throws -> WrittenExcerpts {
+        try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
+            let files = excerpts.flatMap {
+                $0.images + [ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8))]
+            }
+            let earlier = folder.entries
+            var written = WrittenExcerpts()
+            for file in files.uniqued(by: \.path) {
+                if folder.hash(of: file.path) != SHA256.hex(of: file.bytes) {
+                    if folder.isForeign(file.path) {
+                        written.blocked.append(file.path)
+                    } else {
+                        written.changed.append(file.path)
+                    }
+                }
+                try folder.writeIfChanged(file.bytes, as: file.path, in: .excerpts)
+            }
+            folder.renewed.formUnion(spared.flatMap(folder.paths(ofExcerpt:)))
+
+            let others = excerpts.compactMap { earlier[$0.path]?.origin?.name }.filter { $0 != origin.name }
+            for other in others.uniqued() {
+                let paths = earlier.values.filter { $0.origin?.name == other && !$0.path.contains("/") }.map(
+                    \.path
+                ).sorted()
+                let replaced = paths.filter(written.changed.contains).joined(separator: ", ")
+                let left = paths.filter { !folder.renewed.contains($0) && folder.exists($0) }.joined(
+                    separator: ", ")
+                if !replaced.isEmpty {
+                    note("warning: \(url.relativePath): replaced \(replaced), which came from \(other)")
+                }
+                if !left.isEmpty {
+                    note("warning: \(url.relativePath): \(left) came from \(other), and may be outdated")
+                }
+            }
+            return written
         }
     }
 }

@@ -5,8 +5,15 @@ protocol Drawing: Sendable {
     /// Alternative text.
     var description: String { get }
 
+    /// Ids of the systems that it shows; nil for all.
+    var variants: [String]? { get }
+
     /// The first `Canvas.titleHeight` pixels stay empty.
     func draw(width: Double) -> Canvas
+}
+
+extension Drawing {
+    var variants: [String]? { nil }
 }
 
 /// The shapes and texts of a chart, in pixels from the top left. `SVGRenderer` and `TikZRenderer` turn them into files.

@@ -15,6 +15,7 @@ struct CategoryChart: Drawing {
     /// Empty for the models that the chart does not show.
     var series: [String]
     var rows: [Row]
+    var variants: [String]?
 
     /// Points are shifted by this many pixels against each other, so that equal values stay visible.
     private static let shift = 4.0

@@ -144,7 +144,7 @@ struct ChartSet {
         guard !isSet, !scored.isEmpty, content.suite.categories.count > 1 else { return nil }
         let rows = (content.suite.categories.map(\.name) + [nil]).map { category in
             CategoryChart.Row(
-                title: category ?? "All videos",
+                title: category.map(report.selection.title) ?? "All videos",
                 values: content.systems.map { mean($0, category).map { $0 * metric.scale } },
                 isTotal: category == nil)
         }
@@ -155,7 +155,8 @@ struct ChartSet {
             description:
                 "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
                 + "videos. The numbers are in the table above.",
-            series: content.systems.map { scored.contains($0) ? $0.title : "" }, rows: rows)
+            series: content.systems.map { scored.contains($0) ? $0.title : "" }, rows: rows,
+            variants: scored.map(\.id))
         return Chart(chart, path: names.path("categories-" + metric.id))
     }
 

@@ -137,7 +137,8 @@ struct CostTradeOff {
             subtitle: "line: the best value at each cost" + label,
             horizontalTitle: "\(unit.withCapital) per video",
             verticalTitle: metric.titleWithUnit,
-            description: description, points: points, front: front, colours: roles, shapes: [])
+            description: description, points: points, front: front, colours: roles, shapes: [],
+            variants: entries.map(\.system.id))
         chart.named = points.indices.filter {
             points[$0].y.isFinite && (points.count <= Self.mostNames || points[$0].colour != 1)
         }

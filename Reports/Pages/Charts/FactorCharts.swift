@@ -10,21 +10,26 @@ private struct Slice {
         let others = design.factors.filter { !axes.contains($0) && $0.levels.count > 1 }
         let members = design.variants.filter { variant in axes.allSatisfy { variant.levels[$0.name] != nil } }
         let slices = members.grouped { variant in others.map { design.level(of: variant.id, in: $0) } }
-        return slices.map { Slice(title: slices.count > 1 ? title(of: $0[0], others) : "", variants: $0) }
+        return slices.map {
+            Slice(
+                title: slices.count > 1 ? title(of: $0[0], others, titles: design.titles) : "", variants: $0)
+        }
     }
 
-    private static func title(of variant: Design.Variant, _ factors: [Factor]) -> String {
+    private static func title(of variant: Design.Variant, _ factors: [Factor], titles: [String: String])
+        -> String
+    {
         var parts: [String] = []
         for factor in factors where factor.kind != .component {
             if factor.kind == .model {
                 parts.append(variant.model)
             } else if let level = variant.levels[factor.name] {
-                parts.append("\(factor.name) \(level)")
+                parts.append("\(titles[factor.name] ?? factor.name) \(level)")
             }
         }
         let components = factors.components
         if !components.isEmpty {
-            let absent = components.filter(variant.lacks)
+            let absent = components.filter(variant.lacks).map { titles[$0] ?? $0 }
             parts.append(absent.isEmpty ? "full model" : "w/o " + absent.joined(separator: ", "))
         }
         return parts.joined(separator: ", ")
@@ -35,6 +40,7 @@ private struct Slice {
 /// A model without the factor is a horizontal line.
 struct FactorCurve: Drawing {
     private struct Point {
+        var variant: String
         var level: String
         var position: Double
         var value: Double
@@ -48,6 +54,7 @@ struct FactorCurve: Drawing {
 
     /// A variant to which the factor does not apply.
     private struct Constant {
+        var variant: String
         var title: String
         var value: Double
     }
@@ -74,7 +81,8 @@ struct FactorCurve: Drawing {
                     let group = report.aggregates.group(system: id, metric: metric.id)
                 else { return nil }
                 return Point(
-                    level: level.name, position: level.number ?? 0, value: group.summary.mean * metric.scale,
+                    variant: id, level: level.name, position: level.number ?? 0,
+                    value: group.summary.mean * metric.scale,
                     interval: group.interval.map { $0.lower * metric.scale...$0.upper * metric.scale })
             }
             return Line(title: slices.count > 1 ? slice.title : slice.variants[0].model, points: points)
@@ -82,7 +90,9 @@ struct FactorCurve: Drawing {
         guard all.contains(where: { $0.points.count > 1 }) else { return nil }
         let others = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap { variant in
             report.aggregates.group(system: variant.id, metric: metric.id).map {
-                Constant(title: report.content.title(of: variant.id), value: $0.summary.mean * metric.scale)
+                Constant(
+                    variant: variant.id, title: report.content.title(of: variant.id),
+                    value: $0.summary.mean * metric.scale)
             }
         }
 
@@ -97,6 +107,8 @@ struct FactorCurve: Drawing {
         let dashed = constants.isEmpty ? "" : "; dashed: without this setting"
         subtitle = "with \(report.confidence) confidence intervals" + dashed + omitted + label
     }
+
+    var variants: [String]? { lines.flatMap(\.points).map(\.variant) + constants.map(\.variant) }
 
     private var hasLegend: Bool { lines.count + constants.count > 1 }
 
@@ -168,6 +180,7 @@ struct FactorHeatMap: Drawing {
     private let columns: Factor
     private let names: FactorNames
     let subtitle: String
+    let variants: [String]?
     /// Unscaled means, by row and column.
     private let values: [[Double?]]
 
@@ -179,6 +192,9 @@ struct FactorHeatMap: Drawing {
         self.metric = metric
         self.rows = rows
         self.columns = columns
+        variants = slice.variants.map(\.id).filter {
+            report.aggregates.group(system: $0, metric: metric.id) != nil
+        }
         names = FactorNames(report.content.systems, report.design)
         let ids = Dictionary(slice.variants.map { ([$0.levels[rows.name], $0.levels[columns.name]], $0.id) })
         { first, _ in first }

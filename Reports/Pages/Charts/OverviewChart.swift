@@ -21,6 +21,7 @@ struct OverviewChart: Drawing {
     let title = "Overview of the metrics"
     let subtitle: String
     let description: String
+    let variants: [String]?
     private let series: [String]
     private let families: [(title: String, rows: [Row])]
 
@@ -95,6 +96,7 @@ extension OverviewChart {
             return (family.title, metrics.compactMap { Self.row($0, report) })
         }.filter { !$0.rows.isEmpty }
         guard families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
+        variants = ranked
         series = content.systems.map { ranked.contains($0.id) ? $0.title : "" }
         subtitle =
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"

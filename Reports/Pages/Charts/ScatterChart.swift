@@ -22,6 +22,7 @@ struct ScatterChart: Drawing {
     var shapes: [String]
     /// Places of the points that get their names; nil for those of the front.
     var named: [Int]?
+    var variants: [String]?
 
     func draw(width: Double) -> Canvas {
         // If the markers have no meaning of their own, they repeat that of the colours.

@@ -90,7 +90,7 @@ struct TradeOff {
                     name: name(entry), colour: places[0][level(entry, 0) ?? entry.system.title] ?? 0,
                     shape: level(entry, 1).flatMap { places[1][$0] } ?? shapes.count,
                     x: entry.motion * motion.scale, y: entry.consistency * consistency.scale)
-            }, front: front, colours: colours, shapes: shapes)
+            }, front: front, colours: colours, shapes: shapes, variants: entries.map(\.system.id))
         return Chart(
             chart, path: files.path("grid-" + consistency.id),
             caption: "\(title): one point for each \(names.noun); the line is the Pareto front\(label).")

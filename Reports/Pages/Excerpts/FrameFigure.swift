@@ -60,7 +60,9 @@ package struct FrameFigure: Excerpt {
             let grid = Grid(self, width: width)
             var float = LaTeXRenderer.figure(
                 latex(grid, options), caption: caption, label: options.name, width: width)
-            if grid.tile < Grid.smallestTile {
+            if grid.height > PageWidth.tallest {
+                float.warning = "it is taller than a page; show fewer samples or variants"
+            } else if grid.tile < Grid.smallestTile - 1 {
                 float.warning =
                     "its frames are only \(Int(grid.tile)) pt wide; show fewer samples, frames or variants"
             }
@@ -122,6 +124,7 @@ extension FrameFigure {
         /// The width of the variants' names, and of an image.
         let label: Double
         let tile: Double
+        let height: Double
 
         init(_ figure: FrameFigure, width: PageWidth) {
             let samples = figure.samples
@@ -143,17 +146,26 @@ extension FrameFigure {
             }
 
             let widest = tile(samplesInBand: Double(perBand), label: label)
-            var textHeight = 0.0
-            var tilesHigh = 0.0
-            for band in bands {
-                let lines =
-                    band.map { (points(samples[$0].title) / (columns * widest)).rounded(.up) }.max() ?? 1
-                textHeight += (lines + 2) * (Self.fontSize + 1)
-                for row in figure.variants.indices {
-                    tilesHigh += band.flatMap { samples[$0].images[row] }.compactMap { $0?.shape }.max() ?? 0
+            let lineHeight = Self.fontSize + 1
+            func height(tile: Double, label: Double, bands: [[Int]]) -> Double {
+                bands.reduce(0) { sum, band in
+                    let titleLines =
+                        band.map { (points(samples[$0].title) / (columns * tile)).rounded(.up) }.max() ?? 1
+                    let rows = figure.variants.enumerated().map { row, name -> Double in
+                        let shape =
+                            band.flatMap { samples[$0].images[row] }.compactMap { $0?.shape }.max() ?? 0
+                        let nameLines = (points(name) / max(label, 1)).rounded(.up)
+                        return max(tile * shape, nameLines * lineHeight) + Self.gap
+                    }
+                    return sum + (titleLines + 2) * lineHeight + rows.reduce(0, +)
                 }
             }
-            self.tile = max(8, min(widest, (PageWidth.tallest - textHeight) / max(tilesHigh, 0.1)))
+            var fitting = max(Self.smallestTile / 2, widest)
+            while fitting > Self.smallestTile,
+                height(tile: fitting, label: label, bands: bands) > PageWidth.tallest
+            { fitting -= 1 }
+            self.tile = fitting
+            self.height = height(tile: fitting, label: label, bands: bands)
         }
     }
 

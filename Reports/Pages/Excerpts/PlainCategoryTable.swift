@@ -24,7 +24,7 @@ struct PlainCategoryTable {
     private func variantsInRows(_ metric: MetricInfo, name: String) -> Table {
         let columns =
             [Table.Column(context.comparesVariants ? "Variant" : "Method")]
-            + Table.numbers(categories.map { $0 ?? "All" })
+            + Table.numbers(categories.map(title(ofCategory:)))
         let rows = context.content.systems.map { system in
             [Table.Cell(system.title)] + categories.map { cell(metric, system, $0) }
         }
@@ -44,7 +44,7 @@ struct PlainCategoryTable {
         }
         let samples = context.content.suite.categories.map(\.samples) + [context.content.suite.samples]
         let rows = zip(categories, samples).map { category, count -> [Table.Cell] in
-            [Table.Cell(category ?? "All"), "\(count)"]
+            [Table.Cell(title(ofCategory: category)), "\(count)"]
                 + metrics.flatMap { metric in systems.map { cell(metric, $0, category) } }
         }
         let table = Table(
@@ -52,6 +52,10 @@ struct PlainCategoryTable {
             Table.texts("Category") + Table.numbers("Samples") + values, rows,
             groupStarts: [rows.count - 1])
         return explained(table, metrics: metrics)
+    }
+
+    private func title(ofCategory name: String?) -> String {
+        name.map(context.report.selection.title) ?? "All"
     }
 
     private func title(of metrics: [MetricInfo]) -> String {

@@ -20,7 +20,8 @@ struct PlainResultsTable {
     var table: Table? {
         guard !measures.isEmpty else { return nil }
         let systems = main.systems
-        let levels = LevelColumn.all(results.allSystems, results.wholeDesign).filter { column in
+        let levels = LevelColumn.all(results.allSystems, results.wholeDesign).map(\.withCheckMarks).filter {
+            column in
             systems.contains { column.texts[$0.id] != nil }
         }
         let names = rowNames(beside: levels)
@@ -50,22 +51,27 @@ struct PlainResultsTable {
         return table
     }
 
-    /// The models, where the levels say the rest, or else the variants. nil if the levels say it all; real videos and controls then have their names in place of them.
+    /// The models, where the levels say the rest, or else the variants.
+    ///
+    /// - Returns: nil if the levels say it all. Real videos and controls then have their names in place of the levels.
     private func rowNames(beside levels: [LevelColumn]) -> [String]? {
         let systems = main.systems
         let titles = systems.map(\.title)
-        let isRenamed = systems.contains { results.selection.names.variants[$0.id] != nil }
+        func hasLevels(_ system: System) -> Bool { levels.contains { $0.texts[system.id] != nil } }
+        let isRenamed = systems.contains { hasLevels($0) && results.selection.names.variants[$0.id] != nil }
         guard !levels.isEmpty, !isRenamed else { return titles }
 
-        let models = systems.map { system -> String in
-            let hasLevels = levels.contains { $0.texts[system.id] != nil }
-            return (hasLevels ? results.wholeDesign.variant(system.id)?.model : nil) ?? system.title
+        let models = systems.map {
+            (hasLevels($0) ? results.wholeDesign.variant($0.id)?.model : nil) ?? $0.title
         }
         let keys = zip(systems, models).map { system, model in [model] + levels.map { $0.texts[system.id] } }
         guard Set(keys).count == keys.count else { return titles }
         let competing = Set(zip(systems, models).filter(\.0.competes).map(\.1))
         guard competing.count != 1 || !results.selection.names.models.isEmpty else { return nil }
-        return models.contains(System.unnamed) ? titles : models
+
+        // The model of an ablation from folders is called after its full variant, such as `full`, which misnames the others.
+        let isCalledAfterVariant = results.allSystems.contains { hasLevels($0) && models.contains($0.title) }
+        return isCalledAfterVariant || models.contains(System.unnamed) ? titles : models
     }
 
     private func column(_ measure: MainTable.Measure) -> Table.Column {

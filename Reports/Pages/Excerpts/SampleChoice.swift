@@ -61,6 +61,26 @@ package struct SampleChoice {
         return sample
     }
 
+    /// The positions of the variants whose scores order the samples. The order of the rows must not change their sum.
+    private var ratedRows: [Int] {
+        let systems = context.content.systems
+        let scored = systems.indices.filter { row in metric.flatMap { context.group(systems[row], $0) } != nil
+        }
+        let competing = scored.filter { systems[$0].competes }
+        return (competing.isEmpty ? scored : competing).sorted { systems[$0].id < systems[$1].id }
+    }
+
+    /// Says whose scores those are; empty for a figure with one row.
+    private var scope: String {
+        let systems = context.content.systems
+        let rated = ratedRows.sorted().map { systems[$0].title }
+        guard systems.count > 1 else { return "" }
+        guard rated.count > 1 else { return " for \(Phrase.list(rated))" }
+        return ", averaged over "
+            + (rated.count == systems.count(where: \.competes)
+                ? "the \(context.noun)s shown" : Phrase.list(rated))
+    }
+
     /// By the mean score of the videos that the figure would show.
     private var worstFirst: [Sample] {
         guard let metric else { return [] }
@@ -68,12 +88,7 @@ package struct SampleChoice {
         for score in context.content.scores where score.metric == metric.id {
             scores[score.video] = score.value
         }
-        let scored = context.content.systems.enumerated().filter { context.group($1, metric) != nil }
-        let competing = scored.filter(\.element.competes)
-        // The order of the rows must not change the sum.
-        let rows = (competing.isEmpty ? scored : competing).sorted { $0.element.id < $1.element.id }.map(
-            \.offset)
-
+        let rows = ratedRows
         let rated = videos.keys.sorted().compactMap(sample(named:)).compactMap {
             sample -> (sample: Sample, sum: Double)? in
             let values = rows.compactMap { sample.videos[$0].flatMap { scores[$0] } }
@@ -91,9 +106,10 @@ package struct SampleChoice {
             let places = roles.map { $0 == .typical ? "median" : $0.rawValue }
             let subject =
                 "The \(Phrase.list(roles.map(\.rawValue))) sample\(roles.count > 1 ? "s have" : " has")"
-            let mean = context.content.systems.count > 1 ? ", averaged over the \(context.noun)s shown" : ""
+
             sentences.append(
-                "\(subject) the \(Phrase.list(places)) \(Phrase.name(metric)) of \(CountText.text(worstFirst.count, "sample"))\(mean)."
+                "\(subject) the \(Phrase.list(places)) \(Phrase.name(metric)) of \(CountText.text(worstFirst.count, "sample"))\(scope)."
+                    .withSingleFullStops
             )
         }
         if !named.isEmpty {

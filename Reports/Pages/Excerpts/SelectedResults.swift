@@ -86,10 +86,11 @@ extension SelectedResults {
 
     /// A table by its name in `tableNames`; nil if no test set has it.
     package func table(named name: String) -> TableExcerpt? {
-        if style.isPlain,
+        // Scripts have no components, so their ablations are variants with other names or flags.
+        let isAlwaysThere =
             ["main", "summary"].contains(name)
-                || Self.tablesOfMeans.contains(name) && tableNames.contains(name)
-        {
+            || name == "ablation" && allSystems.count(where: \.competes) > 1
+        if style.isPlain, isAlwaysThere || Self.tablesOfMeans.contains(name) && tableNames.contains(name) {
             return PlainResultsTable(self, name: name).table.map {
                 TableExcerpt([.init(Document([.table($0)]))])
             }
@@ -135,8 +136,22 @@ extension SelectedResults {
             (FileSlug.text(String(chart.path.dropFirst("assets/".count).dropLast(".svg".count))), chart)
         }
         let main = FirstPage(part.context).chart.map { [("main", $0)] } ?? []
-        let facts = ShortNote([part]).statusAndDifferences
-        let data = "Data: \(part.name), \(part.context.countPhrase)."
-        return (main + named).map { ($0, ChartFigure($1.drawing, facts: [data] + facts)) }
+        return (main + named).map { ($0, ChartFigure($1.drawing, facts: facts(about: $1.drawing))) }
+    }
+
+    /// The sentences of a caption about the variants that a chart shows, and about those that it lacks.
+    private func facts(about drawing: any Drawing) -> [String] {
+        var part = parts[0]
+        let systems = part.context.content.systems
+        let omitted = systems.filter { drawing.variants?.contains($0.id) == false }
+        if !omitted.isEmpty {
+            var drawn = part.context.report.selection
+            drawn.variants = systems.filter { !omitted.contains($0) }.map(\.id)
+            part.context = ReportContext(part.context.report.showing(drawn))
+        }
+        let missing = omitted.filter(\.competes).map(\.title)
+        let omission = "Not shown: \(Phrase.list(missing, atMost: 3, of: part.context.noun))."
+        return ["Data: \(part.name), \(part.context.countPhrase)."] + ShortNote([part]).statusAndDifferences
+            + (missing.isEmpty ? [] : [omission.withSingleFullStops])
     }
 }

@@ -25,7 +25,7 @@ struct ShortNote {
     ///   - metrics: those that it shows.
     ///   - legend: further sentences that explain its marks.
     func explain(_ table: inout Table, metrics: [MetricInfo], legend: [String] = []) {
-        let scaling = metrics.scaling.map { " \($0.withCapital)." } ?? ""
+        let scaling = metrics.scaling.map { " \($0.hasPrefix("×") ? "Values " + $0 : $0.withCapital)." } ?? ""
         let emphasis = table.legend(parts[0].context.report.emphasisRule)
         table.explanation = [.text(" " + counts + scaling + emphasis + table.unifyIntervals())]
 
@@ -37,7 +37,8 @@ struct ShortNote {
         let hasCounts = table.rows.joined().contains { $0.remarks.count != nil }
         let facts =
             [weights, hasCounts ? "(n=…): only so many videos have a value." : nil].compactMap(\.self)
-            + statusAndDifferences + perSuite { [unranked(in: $0, metrics: metrics), inference(in: $0)] }
+            + statusAndDifferences
+            + perSuite { [unranked(in: $0, metrics: metrics), untested(in: $0), inference(in: $0)] }
         let note = (facts + legend).joined(separator: " ")
         table.note = note.isEmpty ? [] : [.text(note)]
         table.rowSources = facts.isEmpty ? nil : table.rows.map { _ in facts.joined(separator: " ") }
@@ -110,6 +111,18 @@ struct ShortNote {
         ]
         let texts = apart + reasons.compactMap(\.self)
         return texts.isEmpty ? nil : "not ranked: \(texts.joined(separator: "; "))"
+    }
+
+    /// Without this, a value that is not bold would seem to be significantly worse.
+    private func untested(in context: ReportContext) -> String? {
+        guard context.report.emphasisRule == .ties else { return nil }
+        let metrics = context.scoredMetrics.filter { metric in
+            let leaders = context.leaders[metric.id]
+            return metric.measuresQuality && !context.report.isNoise(metric)
+                && (leaders?.undecided != nil || leaders?.untested.isEmpty == false)
+        }
+        return metrics.isEmpty
+            ? nil : "not every value was tested against the best in \(Phrase.names(metrics))"
     }
 
     private func inference(in context: ReportContext) -> String? {

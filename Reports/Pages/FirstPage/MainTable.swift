@@ -110,7 +110,7 @@ package struct MainTable {
         let named = table(measures: count, .named)
         var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(named.systems) ? [.named] : []
         if labels.keysIdentify(named.systems) { layouts.append(.levels) }
-        if !selection.names.variants.isEmpty { layouts = [.named] }
+        if selection.needsNames { layouts = [.named] }
         // A table reads better tall than wide.
         layouts.insert(.variantRows, at: named.systems.count > max(5, count) ? 0 : layouts.count)
         let complete = layouts.lazy.map { table(measures: count, $0) }.first(where: \.fits)
@@ -266,8 +266,8 @@ extension MainTable {
         var table = Table(Table.Names("main"), title: [], columns: [], rows: [])
         let keys = labels.keys
         guard layout != .variantRows else {
-            let isRenamed = !suites[0].context.report.selection.names.variants.isEmpty
-            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation && !isRenamed
+            let needsNames = suites[0].context.report.selection.needsNames
+            let hasKeys = labels.keysIdentify(systems) && !labels.isAblation && !needsNames
             let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
             table.columns = titles.map { Table.Column($0) } + Table.numbers(measures.map(title))
             table.rows = systems.map { system in
@@ -503,4 +503,9 @@ extension ReportContent {
         }
         return splitSizes.max().flatMap { Double($0) < metric.range?.upper ?? .infinity ? $0 : nil }
     }
+}
+
+extension Selection {
+    /// Levels would hide a new name, and those that all selected variants share have no row.
+    fileprivate var needsNames: Bool { variants != nil || !names.variants.isEmpty }
 }

@@ -60,7 +60,9 @@ struct CategorySection: ReportSection {
     private func categoryRows(_ values: (String?) -> [Table.Cell]) -> [[Table.Cell]] {
         let all =
             [Table.Cell([.strong("All")]), Table.Cell([.strong("\(content.suite.samples)")])] + values(nil)
-        return content.suite.categories.map { [Table.Cell($0.name), "\($0.samples)"] + values($0.name) } + [
+        return content.suite.categories.map {
+            [Table.Cell(report.selection.title(ofCategory: $0.name)), "\($0.samples)"] + values($0.name)
+        } + [
             all
         ]
     }

@@ -71,6 +71,13 @@ package struct LevelColumn {
         return LevelColumn(title: title ?? name, isComponent: true, texts: texts)
     }
 
+    /// The same with check marks if its levels are on and off, as those of a script's flag are.
+    var withCheckMarks: LevelColumn {
+        let states = texts.compactMapValues(ComponentLevel.isOn)
+        guard !isComponent, states.count == texts.count else { return self }
+        return LevelColumn(title: title, isComponent: true, texts: states.mapValues { $0 ? "✓" : "✗" })
+    }
+
     var column: Table.Column { Table.Column(title, isComponent ? .centre : .trailing) }
 
     func cell(_ system: System) -> Table.Cell { Table.Cell(texts[system.id] ?? NumberFormat.missing) }
@@ -249,7 +256,10 @@ extension FactorSection {
         let byStep = Dictionary(grouping: shown, by: \.step)
         let rows = steps.map { step in
             let baseline = context.systemsByID[step.baseline]
-            let change = removesComponents ? step.factor : "\(step.factor) \(step.from) → \(step.to)"
+            let factor = design.titles[step.factor] ?? step.factor
+            let models = [step.baseline, step.variant].compactMap { design.variant($0)?.model }
+            let levels = step.factor == Factor.modelName && models.count == 2 ? models : [step.from, step.to]
+            let change = removesComponents ? factor : "\(factor) \(levels[0]) → \(levels[1])"
             return [Table.Cell(change), Table.Cell(baseline?.title ?? step.baseline)]
                 + metrics.map { metric in
                     guard let own = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
@@ -288,7 +298,7 @@ extension FactorSection {
         var tests: [Assessment] = []
         let rows = designs.flatMap { design in
             design.combinations.map { components in
-                let name = components.joined(separator: " × ")
+                let name = components.map { self.design.titles[$0] ?? $0 }.joined(separator: " × ")
                 return [Table.Cell(name + (designs.count > 1 ? " (\(design.title))" : ""))]
                     + metrics.map { metric in
                         guard let own = comparisons.effect(components, of: design, in: metric.id) else {

@@ -309,9 +309,10 @@ extension ReportCommand {
             return print(files[0].text, terminator: "")
         }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
-        // Other formats of the same excerpt stay.
-        let origin = ReportFolder.Origin(files.map(\.path).joined(separator: " "))
-        _ = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
+        // The origin has the files' names, so that other tables, figures and formats stay.
+        let origin = ReportFolder.Origin("`i2vbench report` for \(files.map(\.path).joined(separator: ", "))")
+        let written = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
+        guard written.blocked.isEmpty else { throw ExitCode.failure }
         for file in files {
             print("\(request.kind.rawValue): \(folder.appendingPathComponent(file.path).relativePath)")
         }

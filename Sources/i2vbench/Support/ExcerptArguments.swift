@@ -32,7 +32,8 @@ struct ExcerptArguments: ParsableArguments {
 
     @Option(
         help: .value(
-            "old=new", "Print another name for a variant, model, factor, metric or test set; can be repeated."
+            "old=new",
+            "Print another name for a variant, model, factor, metric, test set or category; can be repeated."
         ))
     var rename: [String] = []
 

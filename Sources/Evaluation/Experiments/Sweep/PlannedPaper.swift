@@ -16,8 +16,7 @@ package struct PlannedPaper: Sendable {
     }
 
     /// - Throws: `RunnerError.plan` with every name that the plans do not have.
-    func check(_ plans: [RunPlan], knowsSamples: Bool) throws {
-        let catalog = NameCatalog(plans.map { NameCatalog.Suite($0, knowsSamples: knowsSamples) })
+    func check(_ catalog: NameCatalog) throws {
         let problems = items.compactMap { item -> PlanProblem? in
             do {
                 try catalog.check(item.value)
@@ -51,11 +50,13 @@ package struct PlannedPaper: Sendable {
             return true
         }
         // A quick trial with --limit must not replace the paper's numbers.
-        if !origin.options.isEmpty, let earlier = ReportFolder(url, origin: origin).earlierOptions,
-            earlier != origin.options
+        let names = items.map(\.value.options.name)
+        let origins = ReportFolder(url, origin: origin).origins(ofExcerpts: names)
+        if !origin.options.isEmpty,
+            let earlier = origins.map(\.options).first(where: { $0 != origin.options })
         {
             let reason =
-                "its files were made \(earlier.isEmpty ? "by the plan as it is written" : "with " + ShellWords(earlier).text), and "
+                "its files were made \(earlier.isEmpty ? "without options" : "with " + ShellWords(earlier).text), and "
                 + "this sweep has \(ShellWords(origin.options).text). To replace them, put these options into the plan"
             note(reasonToKeep(reason))
             return true
@@ -85,15 +86,17 @@ package struct PlannedPaper: Sendable {
             }
         }
 
-        let changed = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
-        // A changed image counts for its figure.
-        let names = changed.map { String($0.prefix { $0 != "/" && $0 != "." }) }.uniqued()
+        let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
+        // The images of a figure count as one.
+        let changed = written.changed.map { path in
+            path.firstIndex(of: "/").map { String(path[...$0]) } ?? path
+        }.uniqued()
         note(
-            "paper: \(shownFolder) (\(names.isEmpty ? "nothing has changed" : "changed: " + names.joined(separator: ", ")))"
+            "paper: \(shownFolder) (\(changed.isEmpty ? "nothing has changed" : "changed: " + changed.joined(separator: ", ")))"
         )
         if reports.values.contains(where: { !$0.content.allFailures.isEmpty }) {
             note("warning: some videos or scores have failed, and the paper's numbers lack them")
         }
-        return failed.isEmpty
+        return failed.isEmpty && written.blocked.isEmpty
     }
 }

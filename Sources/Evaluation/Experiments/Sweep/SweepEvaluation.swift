@@ -121,7 +121,7 @@ public struct SweepEvaluation: Sendable {
         if let paper = plan.paper, filter.isWhole, changingOptions.isEmpty,
             plan.suites.count == allSuites.count
         {
-            driver.checkPlans = { try paper.check($0, knowsSamples: !$1) }
+            driver.checkNames = { try paper.check($0) }
         }
         return driver
     }
@@ -206,7 +206,7 @@ public struct SweepEvaluation: Sendable {
             return true
         }
         let options = changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
-        let origin = ReportFolder.Origin("plan \(plan.name)", options: options)
+        let origin = ReportFolder.Origin("the plan “\(plan.name)”", options: options)
         return try paper.refresh(
             from: experiment, results.reportsBySuite, origin: origin, note: observer.note)
     }

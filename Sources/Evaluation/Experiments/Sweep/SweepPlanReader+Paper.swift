@@ -68,13 +68,14 @@ extension SweepPlanReader {
         request.frames = texts("frames")
         request.renamings = renamings(in: common) + (own.map(renamings) ?? [])
         if kind == .table {
-            let bold = fields(with: "bold").word("bold", of: Report.Bold.allCases.map(\.rawValue))
+            // Common `marks` and `bold` go to the tables that have verdicts.
+            let hasVerdicts = request.hasVerdicts
+            func verdictFields(with key: String) -> PlanFields? { hasVerdicts ? fields(with: key) : own }
+            let bold = verdictFields(with: "bold")?.word("bold", of: Report.Bold.allCases.map(\.rawValue))
             request.bold = bold.flatMap(Report.Bold.init) ?? .best
-            // Common marks go to the tables that have verdicts.
-            let takesMarks = own?.node("marks") != nil || !request.subject.hasPrefix("categories")
             let plain = TableStyle.plain(
                 hasIntervals: fields(with: "intervals").flag("intervals") ?? false,
-                hasMarks: takesMarks && fields(with: "marks").flag("marks") == true)
+                hasMarks: verdictFields(with: "marks")?.flag("marks") ?? false)
             request.style =
                 fields(with: "style").word("style", of: ["plain", "full"]) == "full" ? .full : plain
         }

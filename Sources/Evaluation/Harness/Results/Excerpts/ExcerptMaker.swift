@@ -1,4 +1,3 @@
-import Foundation
 import Reports
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
@@ -84,10 +83,12 @@ package struct ExcerptMaker {
         let reason =
             switch name {
             case "ablation", "contrasts":
-                "No variants differ in a component, such as `full` and `wo_frameinit`. "
+                "No variants differ in a component, as the folders `full` and `wo_frameinit` do. For scripts, the plain style has an ablation table. "
             case _ where name.hasPrefix("categories"):
                 "Tables by category need at least two categories and a metric with values for single videos, unlike FVD. "
-            default: ""
+            default:
+                request.isNarrowed && SelectedResults.tablePrefixes.contains(name)
+                    ? "The selection may leave it empty. " : ""
             }
         let known = results.tableNames
         guard !reason.isEmpty else { throw RunnerError.unknownName(kind: "table", name, known) }
@@ -104,7 +105,8 @@ package struct ExcerptMaker {
         let matches = charts.filter { $0.name.hasPrefix(name + "-") }
         if matches.count == 1 { return matches[0].figure }
         guard matches.count > 1 else {
-            throw RunnerError.unknownName(kind: "figure", name, [FrameFigure.name] + charts.map(\.name))
+            let kind = request.isNarrowed ? "figure of this selection" : "figure"
+            throw RunnerError.unknownName(kind: kind, name, [FrameFigure.name] + charts.map(\.name))
         }
         throw RunnerError.option(
             "figure", expected: "one chart", found: matches.map(\.name).joined(separator: ", "),
@@ -113,32 +115,11 @@ package struct ExcerptMaker {
 }
 
 extension ExcerptRequest {
+    fileprivate var isNarrowed: Bool { !variants.isEmpty || !metrics.isEmpty }
+
     package func files(of excerpt: some Excerpt) throws -> [ExcerptFiles] {
         let standard: ExcerptFormat = kind == .table ? .markdown : .latex
         return try (formats.isEmpty ? [standard] : formats).map { try excerpt.files(in: $0, options) }
-    }
-}
-
-extension ReportFolder {
-    /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
-    ///
-    /// - Parameter spared: the names of excerpts whose earlier files stay.
-    /// - Returns: the paths of the files that are new or have changed.
-    package static func write(
-        _ excerpts: [ExcerptFiles], to url: URL, origin: Origin, sparing spared: [String] = [],
-        note: @escaping (String) -> Void
-    ) throws -> [String] {
-        try update(url, replacing: [.excerpts], origin: origin, note: note) { folder in
-            spared.forEach(folder.spareExcerpt)
-            let files = excerpts.flatMap {
-                $0.images + [ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8))]
-            }
-            return try files.uniqued(by: \.path).compactMap { file in
-                let before = try? Data(contentsOf: folder.file(file.path))
-                try folder.writeIfChanged(file.bytes, as: file.path, in: .excerpts)
-                return (try? Data(contentsOf: folder.file(file.path))) == before ? nil : file.path
-            }
-        }
     }
 }
 

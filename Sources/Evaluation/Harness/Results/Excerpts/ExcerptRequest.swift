@@ -4,7 +4,7 @@ import Reports
 package struct ExcerptRequest: Sendable {
     package enum Kind: String, Sendable { case table, figure }
 
-    /// A new name for a variant, a model, a factor, a metric or a test set.
+    /// A new name for a variant, a model, a factor, a metric, a test set or a category.
     package enum Renaming: Sendable {
         case pair(old: String, new: String)
         /// `OLD=NEW`. Either name may contain `=`, too.
@@ -42,6 +42,8 @@ package struct ExcerptRequest: Sendable {
 
     package var showsFrames: Bool { kind == .figure && subject == FrameFigure.name }
 
+    package var hasVerdicts: Bool { !subject.hasPrefix("categories") }
+
     package var possibleFormats: [ExcerptFormat] {
         kind == .table
             ? ExcerptFormat.ofTables : showsFrames ? ExcerptFormat.ofFrames : ExcerptFormat.ofCharts
@@ -78,9 +80,10 @@ package struct ExcerptRequest: Sendable {
                 found: "the \(kind.rawValue) “\(subject)”",
                 advice: "Means are always over all samples, because a selection changes no number.")
         }
-        if style.hasMarks, style.isPlain, subject.hasPrefix("categories") {
+        if style.isPlain, !hasVerdicts, style.hasMarks || bold == .ties {
             throw RunnerError.option(
-                "marks", expected: "a table of means", found: "the table “\(subject)”",
+                style.hasMarks ? "marks" : "bold", expected: "a table of means",
+                found: "the table “\(subject)”",
                 advice: "Categories have no verdicts.")
         }
         _ = try frames.map(FramePosition.init)

@@ -1,5 +1,7 @@
+import Files
 import Metrics
 import Reports
+import Store
 
 /// The names that a selection can use. They are the same before an experiment has run and after it.
 package struct NameCatalog {
@@ -8,12 +10,14 @@ package struct NameCatalog {
         package var name: String
         var systems: [System]
         var metrics: [MetricInfo]
+        var categories: [String]
         /// nil if they are not known yet.
         var samples: [String]?
 
         package init(_ name: String, _ report: Report) {
             self.name = name
             systems = report.content.systems
+            categories = report.content.suite.categories.map(\.name)
             metrics = report.content.metrics.filter { metric in
                 report.aggregates.all.contains { $0.metric == metric.id }
             }
@@ -21,7 +25,8 @@ package struct NameCatalog {
         }
 
         /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
-        package init(_ plan: RunPlan, knowsSamples: Bool) {
+        init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
+            categories = records.map(\.category).uniqued()
             name = plan.suiteName
             systems = plan.systems.inOrderOfTables
             metrics = plan.metrics
@@ -78,7 +83,9 @@ package struct NameCatalog {
                 newNames: names.metrics, metrics(named:))
         }
         if !request.samples.isEmpty, !request.showsFrames {
-            let known = suites.flatMap { $0.samples ?? request.samples }.uniqued()
+            let known = suites.filter { choice.suites.contains($0.name) }.flatMap {
+                $0.samples ?? request.samples
+            }.uniqued()
             choice.selection.samples = try ids(request.samples, kind: "sample", known: known, newNames: [:]) {
                 name in
                 known.filter { $0 == name }
@@ -108,7 +115,9 @@ package struct NameCatalog {
             subject.hasPrefix("categories-")
             ? byCategory.contains(subject) : prefixes.contains(where: subject.hasPrefix)
         guard isKnown else {
-            throw RunnerError.unknownName(kind: request.kind.rawValue, subject, prefixes + byCategory)
+            throw RunnerError.unknownName(
+                kind: request.kind.rawValue, subject,
+                prefixes.map { $0.hasSuffix("-") ? $0 + "…" : $0 } + byCategory)
         }
 
         let withVariants = suites.filter { suite in
@@ -194,7 +203,10 @@ package struct NameCatalog {
         guard registered.isEmpty else { return registered }
         // Custom and imported metrics are not in the registry.
         return metrics.filter { metric in
-            [metric.id, metric.title, String(metric.id.prefix { $0 != "@" })].contains {
+            [
+                metric.id, metric.title, String(metric.id.prefix { $0 != "@" }),
+                metric.program?.fileName ?? metric.id,
+            ].contains {
                 Spelling($0) == Spelling(name)
             }
         }.map(\.id)
@@ -222,7 +234,7 @@ package struct NameCatalog {
         let known =
             systems.withShortTitles.map(\.title) + design.variants.map(\.model) + design.factors.map(\.name)
             + metrics.map(\.id)
-            + suites.map(\.name)
+            + suites.map(\.name) + suites.flatMap(\.categories)
         throw RunnerError.unknownName(kind: "name to replace", readings[0].old, known.uniqued())
     }
 
@@ -231,13 +243,16 @@ package struct NameCatalog {
         let isModel = design.variants.contains { $0.model == old && !$0.levels.isEmpty }
         let isFactor = design.factors.contains { $0.name == old && $0.kind != .model }
         let isSuite = suites.contains { $0.name == old }
+        let isCategory = suites.contains { $0.categories.contains(old) }
         let variant =
-            isFactor || isSuite ? systems.withShortTitles.first { $0.title == old }?.id : variant(named: old)
+            isFactor || isSuite || isCategory
+            ? systems.withShortTitles.first { $0.title == old }?.id : variant(named: old)
         if isModel { choice.selection.names.models[old] = new }
         if isFactor { choice.selection.names.factors[old] = new }
         if isSuite { choice.newSuiteNames[old] = new }
+        if isCategory { choice.selection.names.categories[old] = new }
         if let variant { choice.selection.names.variants[variant] = new }
-        if isModel || isFactor || isSuite || variant != nil { return true }
+        if isModel || isFactor || isSuite || isCategory || variant != nil { return true }
 
         let ids = metrics(named: old)
         if ids.count == 1 { choice.selection.names.metrics[ids[0]] = new }

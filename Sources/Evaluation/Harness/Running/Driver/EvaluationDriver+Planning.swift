@@ -106,7 +106,7 @@ extension EvaluationDriver {
         return try withStoreForReading { store in
             var earlier = PlannedVideos()
             let previews = try requests.map { try preview($0, store, after: &earlier) }
-            try checkPlans(previews.map(\.plan), true)
+            try checkNames?(NameCatalog(previews.map { .init($0.plan, $0.samples, knowsSamples: false) }))
             return previews
         }
     }

@@ -51,8 +51,8 @@ package struct EvaluationDriver: Sendable {
     package var withPublished = false
     /// nil for the plain store of the context.
     package var storage: (any ResultStorage)?
-    /// Checks what depends on all plans, before the first video. In a dry run, their samples may be stand-ins.
-    package var checkPlans: @Sendable (_ plans: [RunPlan], _ isDryRun: Bool) throws -> Void = { _, _ in }
+    /// Checks names against those of all plans, before the first video.
+    package var checkNames: (@Sendable (NameCatalog) throws -> Void)?
 
     package init(_ requests: [Request], context: EvaluationContext) {
         precondition(!requests.isEmpty, "a command evaluates something")
@@ -96,7 +96,7 @@ package struct EvaluationDriver: Sendable {
         {
             var plans = try plans(observer, interruption)
             try checkFiles(of: plans)
-            try checkPlans(plans.map(\.plan), false)
+            try checkNames?(NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: true) }))
             let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             for index in plans.indices {
                 plans[index].relatedStores = related.filter(plans[index].hasSameJudges)
