@@ -94,7 +94,7 @@ struct PaperFolderTests {
         try writePlan(
             "tables: [sumary, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"
         )
-        let errors = try sweep(status: 64).errors
+        let errors = try sweep(status: 65).errors
         for nearest in ["summary", "old", "s0"] { #expect(errors.contains("Did you mean \(nearest)")) }
         #expect(!exists("runs/plan/store.sqlite"))
     }

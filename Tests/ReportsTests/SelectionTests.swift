@@ -53,7 +53,8 @@ struct SelectionTests {
     /// Four models whose means in `up` and `down` fall from a to d, far apart.
     private static func content(samples: Int = 12, lacking: String? = nil) -> ReportContent {
         let systems = ["a", "b", "c", "d"].map { System(id: $0) }
-        let metrics = [VerdictContent.metric("up"), VerdictContent.metric("down", .lower)]
+        var metrics = [VerdictContent.metric("up"), VerdictContent.metric("down", .lower)]
+        for index in metrics.indices { metrics[index].family = .motion }
         return VerdictContent.make(systems, metrics: metrics, samples: samples, categories: 2) {
             system, _, sample in
             let rank = Double(systems.firstIndex(of: system) ?? 0)
