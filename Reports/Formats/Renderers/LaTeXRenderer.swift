@@ -54,7 +54,7 @@ package struct LaTeXRenderer: DocumentRenderer {
             \\begin{\(width.environment("figure"))}[tb]
               \\centering
             \(indented)
-              \\caption{\(LaTeXText.escaped(caption))}
+              \\caption{\(LaTeXText.caption(caption))}
               \\label{fig:\(label)}
             \\end{\(width.environment("figure"))}
             """

@@ -37,6 +37,11 @@ enum LaTeXText {
         return result
     }
 
+    /// A caption in which no line breaks within `N = 8` or `× 100`.
+    static func caption(_ text: String) -> String {
+        escaped(text.replacing("N = ", with: "N\u{A0}=\u{A0}").replacing("× 100", with: "×\u{A0}100"))
+    }
+
     /// Text for a narrow box. A name without spaces, such as `wo_frame_init`, may break after its separators.
     static func breakable(_ text: String) -> String {
         escaped(text).replacing("\\_", with: "\\_\\allowbreak{}").replacing(#/([,=])(?=\S)/#) {

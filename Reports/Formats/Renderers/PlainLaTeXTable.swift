@@ -56,9 +56,9 @@ struct PlainLaTeXTable {
         let body = tabular.replacing("$\\checkmark$", with: "\\checkmark{}")
         let lines = [
             "\\begin{\(room.environment("table"))}[tb]", "  \\centering",
-            "  \\caption{\(LaTeXText.escaped(table.caption.map(\.plain).joined()))}",
+            "  \\caption{\(LaTeXText.caption(table.caption.map(\.plain).joined()))}",
             "  \\label{tab:\(label)}",
-            "  \\vspace{2pt}\\fontsize{\(Int(layout.size))}{\(Int(layout.size) + 2)}\\selectfont"
+            "  \\vspace{4pt}\\fontsize{\(Int(layout.size))}{\(Int(layout.size) + 2)}\\selectfont"
                 + "\\setlength{\\tabcolsep}{\(NumberFormat.short(layout.gap))pt}",
             body == tabular ? nil : "  \\providecommand{\\checkmark}{\\ensuremath{\\surd}}", body,
             note.isEmpty
@@ -213,8 +213,10 @@ struct PlainLaTeXTable {
 
     private var groupHeader: [String] {
         guard groups.contains(where: { $0.title != nil }) else { return [] }
-        let titles = groups.map {
-            "\\multicolumn{\($0.columns.count)}{c\($0.columns.upperBound == table.columns.count ? "@{}" : "")}{\(LaTeXText.escaped($0.title ?? ""))}"
+        let titles = groups.map { group in
+            let alignment = group.columns.upperBound == table.columns.count ? "c@{}" : "c"
+            return
+                "\\multicolumn{\(group.columns.count)}{\(alignment)}{\(LaTeXText.escaped(group.title ?? ""))}"
         }
         let rules = groups.filter { $0.title != nil }.map { group in
             let trim = group.columns.upperBound == table.columns.count ? "l{2pt}" : "l{2pt}r{2pt}"

@@ -29,14 +29,16 @@ struct DriftChart: Drawing {
             self.lines = lines
         }
 
-        init(_ metric: MetricInfo, _ drifts: [Drift]) {
+        init(_ metric: MetricInfo, _ drifts: [Drift], hasBands: Bool) {
             let isMotion = metric.id == FrameSeries.motionMetric
             axisTitle = isMotion ? "Motion (pixel change per frame)" : metric.titleWithUnit
             lines = drifts.map { drift in
                 Line(
                     variant: drift.variant,
                     points: drift.curve.map {
-                        Point(time: $0.seconds, mean: $0.value.mean, interval: $0.value.interval)
+                        Point(
+                            time: $0.seconds, mean: $0.value.mean,
+                            interval: hasBands ? $0.value.interval : nil)
                     })
             }
             scale = metric.scale
@@ -53,13 +55,16 @@ struct DriftChart: Drawing {
     private let countsFrames: Bool
     private var panels: [Panel]
 
+    /// More bands would hide the lines.
+    private static let mostBands = 5
+
     /// - Parameter label: says which weights are not the official ones.
     init(_ measure: FrameMeasure, _ report: Report, label: String) {
         let metric = measure.metric
         let own = report.drifts.filter { $0.metric == metric.id }
         let motion = report.drifts.filter { $0.metric == FrameSeries.motionMetric }
         let estimates = own.flatMap(\.curve).map(\.value)
-        let hasBands = estimates.contains { $0.interval != nil }
+        let hasBands = own.count <= Self.mostBands && estimates.contains { $0.interval != nil }
         let ends = own.map { drift in
             "\(report.content.title(of: drift.variant)): \(NumberFormat.cell(drift.start, of: metric)) at the start, "
                 + "\(NumberFormat.cell(drift.end, of: metric)) at the end."
@@ -71,8 +76,10 @@ struct DriftChart: Drawing {
             + (hasBands ? ", with pointwise \(report.confidence) intervals" : "") + label
         description = (["Lines over seconds: \(metric.title)."] + ends).joined(separator: " ")
         countsFrames = false
-        panels = [Panel(metric, own)]
-        if !motion.isEmpty, own != motion { panels.append(Panel(FrameMeasure.motion.metric, motion)) }
+        panels = [Panel(metric, own, hasBands: hasBands)]
+        if !motion.isEmpty, own != motion {
+            panels.append(Panel(FrameMeasure.motion.metric, motion, hasBands: hasBands))
+        }
     }
 
     /// For curves that come without their videos. They have no frame rate, so they are drawn over frames.

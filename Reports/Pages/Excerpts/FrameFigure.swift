@@ -181,7 +181,8 @@ extension FrameFigure {
             "\\edef\\frameunit{\\the\\dimexpr\\ifdim\\linewidth<\(Int(total))pt\\linewidth/\(Int(total))\\else 1pt\\fi\\relax}%",
             "\\def\\framecell#1#2{\\parbox{#1\\dimexpr\\frameunit\\relax}{\\centering #2}}%",
             "\\def\\frameimage#1{\\includegraphics[width=\\linewidth]{\\framefolder #1}}%",
-            "\\fontsize{\(Int(Grid.fontSize))}{\(Int(Grid.fontSize) + 1)}\\selectfont\\setlength{\\parskip}{0pt}\\setlength{\\lineskip}{1.2pt}",
+            "\\fontsize{\(Int(Grid.fontSize))}{\(Int(Grid.fontSize) + 1)}\\selectfont",
+            "\\setlength{\\parskip}{0pt}\\setlength{\\lineskip}{1.2pt}",
         ]
         return
             (opening + [grid.bands.map { latex(band: $0, grid, options) }.joined(separator: "\n\\medskip\n")])

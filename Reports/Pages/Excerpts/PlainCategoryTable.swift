@@ -28,7 +28,10 @@ struct PlainCategoryTable {
         let rows = context.content.systems.map { system in
             [Table.Cell(system.title)] + categories.map { cell(metric, system, $0) }
         }
-        return explained(Table(Table.Names(name), title(of: [metric]), "", columns, rows), metrics: [metric])
+        let table = Table(
+            Table.Names(name), title(of: [metric]), "", columns, rows,
+            groupStarts: context.content.systems.groupStarts)
+        return explained(table, metrics: [metric])
     }
 
     /// With several variants and metrics, each metric is a group of columns.

@@ -36,14 +36,10 @@ struct PlainResultsTable {
             }
             return keys + measures.map { cell($0, system) }
         }
-        // Real videos and controls are set apart.
-        let groupStarts = systems.indices.dropFirst().filter {
-            systems[$0].competes != systems[$0 - 1].competes
-        }
 
         let subject = name == "ablation" || systems.isAblation ? "Ablation" : "Results"
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
-        var table = Table(Table.Names(name), title, "", columns, rows, groupStarts: groupStarts)
+        var table = Table(Table.Names(name), title, "", columns, rows, groupStarts: systems.groupStarts)
         table.keyColumns = columns.count - measures.count
         let legend =
             style.hasMarks ? main.markLegend(of: measures, unit: "row", previous: "the row above") : []
@@ -98,4 +94,9 @@ extension MetricInfo {
         column.shortTitle = shortTitle + ending
         return column
     }
+}
+
+extension [System] {
+    /// The rows before which a plain table has a rule. It sets real videos and controls apart, which are not ranked.
+    var groupStarts: [Int] { indices.dropFirst().filter { self[$0].competes != self[$0 - 1].competes } }
 }

@@ -107,10 +107,9 @@ package struct SampleChoice {
             let subject =
                 "The \(Phrase.list(roles.map(\.rawValue))) sample\(roles.count > 1 ? "s have" : " has")"
 
-            sentences.append(
-                "\(subject) the \(Phrase.list(places)) \(Phrase.name(metric)) of \(CountText.text(worstFirst.count, "sample"))\(scope)."
-                    .withSingleFullStops
-            )
+            let value = "\(Phrase.list(places)) \(Phrase.name(metric))"
+            let count = CountText.text(worstFirst.count, "sample")
+            sentences.append("\(subject) the \(value) of \(count)\(scope).".withSingleFullStops)
         }
         if !named.isEmpty {
             let subject =

@@ -77,7 +77,9 @@ struct ShortNote {
         let metrics = Set(context.content.metrics.map(\.id))
         let found = context.unlike.filter { metrics.contains($0.metric.id) }.flatMap(\.differences)
         let kinds = found.grouped(by: \.kind).map { alike in
-            alike[0].kind.title + (BasisDifference.values(of: alike).map { " (\($0))" } ?? "")
+            // The readers of a paper have not seen the report, which says what bars are.
+            let title = alike[0].kind == .bars ? "letterbox bars" : alike[0].kind.title
+            return title + (BasisDifference.values(of: alike).map { " (\($0))" } ?? "")
         }
         return kinds.isEmpty ? nil : "the \(context.noun)s differ in \(Phrase.list(kinds))"
     }

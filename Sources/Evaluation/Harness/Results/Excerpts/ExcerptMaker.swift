@@ -83,7 +83,8 @@ package struct ExcerptMaker {
         let reason =
             switch name {
             case "ablation", "contrasts":
-                "No variants differ in a component, as the folders `full` and `wo_frameinit` do. For scripts, the plain style has an ablation table. "
+                "No variants differ in a component, as the folders `full` and `wo_frameinit` do. "
+                    + "For scripts, the plain style has an ablation table. "
             case _ where name.hasPrefix("categories"):
                 "Tables by category need at least two categories and a metric with values for single videos, unlike FVD. "
             default:
