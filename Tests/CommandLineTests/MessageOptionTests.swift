@@ -34,6 +34,8 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Planning/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Harness/Planning/DatasetOutline": generating,
         "Sources/Evaluation/Harness/Planning/Variants": generating,
+        // Their messages name the keys of plans as well.
+        "Sources/Evaluation/Harness/Results/Excerpts": ["report"],
         "Sources/Evaluation/Harness/Results/Provenance": [],
         "Sources/Evaluation/Harness/Results/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
