@@ -84,6 +84,16 @@ struct PreviewTests {
         #expect(try VideoReader.frames(of: path, at: [5, 1, 1, 9]) { $0 } == [1: all[1], 5: all[5]])
     }
 
+    @Test(arguments: [FrameRate(8), FrameRate(30000, 1001)])
+    func theLengthOfMatroskaIsKnownBeforeDecoding(rate: FrameRate) throws {
+        let frame = RGBImage(width: 16, height: 16, pixels: Array(repeating: 9, count: 16 * 16 * 3))
+        let path = project.path("a.mkv")
+        try VideoWriter.write(Array(repeating: frame, count: 81), to: path, frameRate: rate)
+        let properties = try MediaDecoder().head(of: path).properties
+        #expect(properties.declaredFrames == nil)
+        #expect(properties.expectedFrames == 81)
+    }
+
     /// Scores three arrays of each of two models.
     private func score() throws {
         for number in 0..<6 { try project.put("\(number < 3 ? "A" : "B")/v\(number % 3).npy", number) }

@@ -141,6 +141,14 @@ public struct MediaProperties: Sendable, Hashable {
         set { traits = newValue.map(FileTrait.init(words:)) }
     }
 
+    /// The declared number of frames, or an estimate for containers that declare none, such as Matroska and WebM.
+    package var expectedFrames: Int? {
+        if let declaredFrames { return declaredFrames }
+        guard let duration, let frameRate else { return nil }
+        let frames = (duration * frameRate.value).rounded()
+        return (1...Double(Limits.frames)).contains(frames) ? Int(frames) : nil
+    }
+
     /// The note for arrays of unrelated images (see `MediaContents.images`).
     public static let setOfImages = FileTrait.setOfImages.description
 

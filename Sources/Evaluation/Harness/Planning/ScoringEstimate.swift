@@ -213,7 +213,7 @@ private struct Workload {
                 Self.tried(file, decoder) { try MediaDecoder().head(of: file.path).properties }
             }.map {
                 VideoMetadata(
-                    width: $0.width, height: $0.height, frames: $0.declaredFrames,
+                    width: $0.width, height: $0.height, frames: $0.expectedFrames,
                     framesPerSecond: $0.frameRate?.value ?? form.framesPerSecond)
             }
         }

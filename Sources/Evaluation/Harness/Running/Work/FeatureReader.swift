@@ -180,7 +180,9 @@ struct FeatureReader {
         }
         defer { ahead.stop() }
         let accumulator = try networks.begin(keys, of: result.metadata)
-        let shown = Set(metadata.frames.map(ShownFrames.places) ?? [])
+        // If the estimate is wrong, the report decodes the video again.
+        let expectedFrames = metadata.frames ?? source.properties.expectedFrames
+        let shown = Set(expectedFrames.map(ShownFrames.places) ?? [])
         var frames = 0
         var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
         while case let images = try ahead.next(), let first = images.first {
