@@ -38,7 +38,7 @@ package struct Selection: Sendable, Equatable {
 
     func title(ofCategory name: String) -> String { names.categories[name] ?? name }
 
-    func shows(_ variant: String) -> Bool { variants?.contains(variant) ?? true }
+    package func shows(_ variant: String) -> Bool { variants?.contains(variant) ?? true }
 
     var withAllVariants: Selection {
         var selection = self
@@ -105,31 +105,5 @@ extension System {
         }
         system.title = names.variants[id] ?? system.title
         return system
-    }
-}
-
-extension Report {
-    /// What bold, italic and underlined numbers are.
-    enum EmphasisRule {
-        case best, ties
-        /// The best value and the second best, whatever the tests say.
-        case places
-    }
-
-    var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .places : .best }
-
-    /// The emphasis of a value by its place among the variants that are shown and ranked.
-    ///
-    /// - Parameter printed: the value of a variant as the table prints it. Values that read alike share a place.
-    func emphasisByPlace(
-        of system: String, in metric: MetricInfo, category: String?, printed: (String) -> String?
-    ) -> Table.Emphasis {
-        guard metric.measuresQuality, !isNoise(metric), !content.isSequential(metric.id) else { return .none }
-        let order = aggregates.bestFirst(in: metric, category: category).map(\.system).filter(selection.shows)
-        let values = order.compactMap(printed).uniqued()
-        guard order.contains(system), values.count > 1 else { return .none }
-        if printed(system) == values[0] { return .best }
-        // The last place is no second best.
-        return printed(system) == values[1] && values.count > 2 ? .runnerUp : .none
     }
 }

@@ -22,11 +22,11 @@ final class ReportContext {
     private(set) var videoCounts: [String: Int] = [:]
     /// By the ids of the metrics.
     private var columnFacts: [String: ColumnFacts] = [:]
+    /// By metric and category. They are found on first use, because few tables mark categories.
+    private var knownRankMarks: [String: [String?: RankMarks]] = [:]
 
     /// What each cell of a metric needs to know about the others.
     private struct ColumnFacts {
-        /// Whether the ranked systems have different values as they are printed.
-        var differs: Bool
         var rangeEnd: RangeEnd?
         /// The size of the largest set; nil for a metric of single videos.
         var mostVideos: Int?
@@ -58,9 +58,8 @@ final class ReportContext {
             videoCounts[system.id] = videos(of: system, scored: scored[system.id]?.count ?? 0)
         }
         for metric in scoredMetrics {
-            let ranked = rankedSystems(in: metric)
             columnFacts[metric.id] = ColumnFacts(
-                differs: Set(ranked.map { printedMean($0, metric) }).count > 1, rangeEnd: rangeEnd(metric),
+                rangeEnd: rangeEnd(metric),
                 mostVideos: content.setValues.filter { $0.metric == metric.id }.map(\.videos).max())
         }
     }
@@ -72,7 +71,10 @@ final class ReportContext {
         guard !isNamed, let first = systems.first else { return content.title }
         let varied = design.variedSettings.filter { $0.kind == .setting }.map(\.name)
         if !varied.isEmpty, !first.isGridPoint {
-            let models = design.variants.map(\.model).uniqued()
+            let withSettings = design.variants.filter { variant in
+                varied.contains { variant.levels[$0] != nil }
+            }
+            let models = withSettings.map(\.model).uniqued()
             let swept = (varied + (systems.isAblation ? ["ablation"] : [])).joined(separator: " × ")
             guard models != [System.unnamed] else { return "\(content.title): \(swept)" }
             return
@@ -223,19 +225,8 @@ extension ReportContext {
         var cell = number(
             printedMean(system.id, metric, category: category), metric, system, category: category)
         let facts = category == nil ? columnFacts[metric.id] : nil
-        if report.style.isPlain {
-            cell.emphasis = report.emphasisByPlace(of: system.id, in: metric, category: category) {
-                printedMean($0, metric, category: category)
-            }
-            if report.emphasisRule == .ties, cell.emphasis != .best {
-                let isTied =
-                    facts?.differs == true && metric.measuresQuality
-                    && leaders[metric.id]?.systems.contains(system.id) == true
-                cell.emphasis = isTied ? .best : .none
-            }
-        } else if facts?.differs == true, let leaders = leaders[metric.id], marksBest(in: metric) {
-            cell.emphasis = leaders.emphasis(system.id, report.bold) { printedMean($0, metric) }
-            cell.remarks.isUntested = cell.emphasis == .none && leaders.untested.contains(system.id)
+        if category == nil || report.style.isPlain {
+            rankMarks(metric, category: category).mark(&cell, of: system.id)
         }
         if let end = facts?.rangeEnd, !report.style.isPlain {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
@@ -244,19 +235,13 @@ extension ReportContext {
         return cell
     }
 
-    /// Below this, the bias of FVD and FID can put models in the wrong order.
-    static let samplesForStableDistances = 400
-
-    /// False for a metric of single videos.
-    func hasFewSamples(for metric: MetricInfo) -> Bool {
-        guard let videos = columnFacts[metric.id]?.mostVideos else { return false }
-        return min(videos, content.suite.samples) < Self.samplesForStableDistances
-    }
-
-    /// The best value of a small set often belongs to a worse model, so it takes a significant lead over all others.
-    private func marksBest(in metric: MetricInfo) -> Bool {
-        guard metric.measuresQuality else { return false }
-        return !hasFewSamples(for: metric) || leaders[metric.id]?.systems.count == 1
+    func rankMarks(_ metric: MetricInfo, category: String?) -> RankMarks {
+        if let known = knownRankMarks[metric.id]?[category] { return known }
+        let marks = RankMarks(report, metric, category: category) {
+            printedMean($0, metric, category: category)
+        }
+        knownRankMarks[metric.id, default: [:]][category] = marks
+        return marks
     }
 
     private func printedMean(_ system: String, _ metric: MetricInfo, category: String? = nil) -> String {

@@ -78,9 +78,11 @@ import Testing
                 == "The models differ in frame rate (8 and 6 fps). This may explain a difference in TEMPORAL_FLICKERING."
         )
         #expect(both.comparisons.all.map { $0.differences?.count } == [1, nil])
+        #expect(FirstPage(both).tableText.contains("fps"))
 
         let unaffected = try report(["isim_first", "clipsim"])
         #expect(unaffected.unlikeScores == [])
+        #expect(!FirstPage(unaffected).tableText.contains("fps"))
         #expect(!FirstPage(unaffected).findings.contains { $0.kind == .unlike })
     }
 

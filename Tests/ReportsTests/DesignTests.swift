@@ -36,6 +36,14 @@ struct DesignTests {
         #expect(fixed == ["width 64", "frames 16 (model0)", "num_frames 17 (model1)"])
     }
 
+    @Test func theTitleGivesASettingOnlyToTheModelThatHasIt() throws {
+        let content = PlantedScores.content(systems(guidance: [1, 2]) + [System(id: "Baseline")])
+        let text = MarkdownRenderer().render(try PlantedScores.report(content).document)
+        let title = text.prefix { !$0.isNewline }
+        #expect(title.contains("guidance of Model"))
+        #expect(!title.contains("Baseline"))
+    }
+
     private func guidance(of system: System) -> Double { Double(system.settings?[0].value ?? "") ?? 0 }
 
     /// Scores that peak at a guidance of 4, with a little noise.

@@ -167,6 +167,24 @@ import Testing
         #expect(try table(PaperDocument([run]), "I2V-Bench").rows[1][5].emphasis == .best)
     }
 
+    @Test func moreMotionIsNotBold() throws {
+        let values = (0..<12).map { ("Pet", 0.9 - 0.01 * Double($0), 0.5) }
+        let run = try Self.run("i2v-bench", metric: "dynamic_degree", values: values)
+        let cells = try table(PaperDocument([run]), "I2V-Bench").rows[0]
+        #expect(try #require(cells.first { text($0).hasPrefix("84.") }).emphasis == .none)
+    }
+
+    @Test(arguments: [56, 400]) func aSmallSetNeedsASignificantLeadToBeBold(samples: Int) throws {
+        var content = PlantedScores.content(samples: samples)
+        content.suite.id = "ucf-101"
+        VerdictContent.addDistance(to: &content) { $0.id == "new" ? 1 : 1.02 }
+        content.metrics[1].id = "fid@inception-2015"
+        for index in content.setValues.indices { content.setValues[index].metric = content.metrics[1].id }
+        let cells = PaperDocument([try PlantedScores.report(content)]).tables.flatMap { $0.rows.joined() }
+        let best = try #require(cells.first { text($0).hasPrefix("1.00") })
+        #expect(best.emphasis == (samples < 400 ? .none : .best))
+    }
+
     @Test func rowsOfAnotherSuiteSayWhichOneTheyAreOf() throws {
         let run = try Self.run("mine", metric: "subject_consistency", values: [("x", 0.9, 0.5)])
         let document = PaperDocument([run])

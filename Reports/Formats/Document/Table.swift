@@ -194,14 +194,16 @@ extension Table {
     /// What bold and italic numbers are; nothing where none is.
     func legend(_ rule: Report.EmphasisRule) -> String {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
-        let untested =
-            rows.joined().contains(where: \.remarks.isUntested) ? " °: not tested against the best." : ""
         let hasRunnersUp = rows.joined().contains { $0.emphasis == .runnerUp }
         return switch rule {
         case .places: hasRunnersUp ? " Bold: best; underlined: second best." : " Bold: best."
-        case .best: " Bold: best; italics: not significantly worse." + untested
-        case .ties: " Bold: best, or not significantly worse." + untested
+        case .best: " Bold: best; italics: not significantly worse." + untestedNote
+        case .ties: " Bold: best, or not significantly worse." + untestedNote
         }
+    }
+
+    private var untestedNote: String {
+        rows.joined().contains(where: \.remarks.isUntested) ? " °: not tested against the best." : ""
     }
 
     /// Marks numbers whose weights are not those of all others.
@@ -243,7 +245,7 @@ extension Table {
         var table = self
         let hasCounts = rows.joined().contains { $0.remarks.count != nil }
         let sentences = [
-            rule.map(legend) ?? "", table.unifyIntervals(),
+            rule.map(legend) ?? untestedNote, table.unifyIntervals(),
             hasCounts ? " (n=…): fewer videos have a value." : "", saturationNote, table.markWeights(),
         ].joined()
         if !sentences.isEmpty { table.explanation.append(.text(sentences)) }

@@ -117,12 +117,7 @@ struct ShortNote {
 
     /// Without this, a value that is not bold would seem to be significantly worse.
     private func untested(in context: ReportContext) -> String? {
-        guard context.report.emphasisRule == .ties else { return nil }
-        let metrics = context.scoredMetrics.filter { metric in
-            let leaders = context.leaders[metric.id]
-            return metric.measuresQuality && !context.report.isNoise(metric)
-                && (leaders?.undecided != nil || leaders?.untested.isEmpty == false)
-        }
+        let metrics = context.scoredMetrics.filter { !context.rankMarks($0, category: nil).untested.isEmpty }
         return metrics.isEmpty
             ? nil : "not every value was tested against the best in \(Phrase.names(metrics))"
     }

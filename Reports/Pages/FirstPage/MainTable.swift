@@ -296,10 +296,12 @@ extension MainTable {
     /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
     func table(details: String?) -> Table {
         var table = grid.explained(nil)
-        let bars = suites.flatMap { $0.context.notes(on: [.bars], among: systems) }.uniqued()
+        // On the page, findings name the other differences.
+        let kinds = details == nil ? Set(BasisDifference.Kind.allCases) : [.bars]
+        let differences = suites.flatMap { $0.context.notes(on: kinds, among: systems) }.uniqued()
         let sentences =
             legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
-            + smallSetLimits + bars
+            + smallSetLimits + differences
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [
@@ -425,7 +427,7 @@ extension MainTable {
 
     /// What the values of distribution metrics cannot say if there are few samples.
     private var smallSetLimits: [String] {
-        let small = measures.filter { suites[$0.source].context.hasFewSamples(for: $0.metric) }
+        let small = measures.filter { report(of: $0).hasFewSamples(for: $0.metric) }
         let distances = small.map(\.metric).filter { ["fvd", "fid"].contains($0.name) }.uniqued(by: \.id)
         let ceilings = small.compactMap { measure in
             suites[measure.source].content.ceiling(of: measure.metric).map { ceiling in
@@ -435,7 +437,7 @@ extension MainTable {
         }
         guard !distances.isEmpty else { return ceilings }
         return [
-            "Below \(ReportContext.samplesForStableDistances) samples, \(Phrase.names(distances)) can favour a model with less diversity."
+            "Below \(Report.samplesForStableDistances) samples, \(Phrase.names(distances)) can favour a model with less diversity."
         ] + ceilings
     }
 

@@ -172,23 +172,16 @@ extension PaperTable {
         func isRanked(_ measured: Measured?) -> Bool {
             measured.map { $0.member.place == main?.place } ?? false
         }
-        let metric = found.first(where: isRanked)??.metric
-        let leaders = metric.flatMap { main?.run.ranking?.leaders(of: $0, in: category) }
         func text(_ system: String) -> String? {
             found.first { isRanked($0) && $0?.member.system.id == system }??.text
         }
-        let areAllEqual = Set(found.filter(isRanked).map { $0?.text }).count < 2
+        let marks = found.compactMap(\.self).first(where: isRanked).map { first in
+            RankMarks(first.member.run, first.metric, category: category, printed: text)
+        }
         return found.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
-                if isRanked($0), rule == .places {
-                    cell.emphasis = $0.member.run.emphasisByPlace(
-                        of: $0.member.system.id, in: $0.metric, category: category, printed: text)
-                } else if isRanked($0), !areAllEqual, let leaders {
-                    cell.emphasis = leaders.emphasis($0.member.system.id, $0.member.run.bold, printed: text)
-                    cell.remarks.isUntested =
-                        cell.emphasis == .none && leaders.untested.contains($0.member.system.id)
-                }
+                if isRanked($0) { marks?.mark(&cell, of: $0.member.system.id) }
                 cell.remarks.margin = style.hasIntervals ? $0.margin : nil
                 cell.remarks.weights = [$0.member.system.weights, $0.metric.weights].compactMap(\.self)
                 cell.remarks.count = $0.group.isComplete ? nil : $0.group.summary.count

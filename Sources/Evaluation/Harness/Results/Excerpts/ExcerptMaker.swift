@@ -67,7 +67,7 @@ package struct ExcerptMaker {
     private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) -> [Suite] {
         choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
             let systems = suite.report.content.systems
-            guard systems.contains(where: { choice.selection.variants?.contains($0.id) ?? true }) else {
+            guard systems.contains(where: { choice.selection.shows($0.id) }) else {
                 return nil
             }
             var styled = suite

@@ -92,8 +92,7 @@ package struct NameCatalog {
             }
         }
 
-        let shown = zip(systems, titles).filter { choice.selection.variants?.contains($0.0.id) ?? true }.map(
-            \.1)
+        let shown = zip(systems, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
         if let repeated = shown.grouped(by: \.self).first(where: { $0.count > 1 }),
             names.variants.values.contains(repeated[0])
         {
@@ -122,7 +121,7 @@ package struct NameCatalog {
 
         let withVariants = suites.filter { suite in
             choice.suites.contains(suite.name)
-                && suite.systems.contains { choice.selection.variants?.contains($0.id) ?? true }
+                && suite.systems.contains { choice.selection.shows($0.id) }
         }
         if request.kind == .figure, withVariants.count > 1 {
             throw Self.needsOneSuite(among: withVariants.map(\.name))
