@@ -45,13 +45,12 @@ struct FrameOptionTests {
     }
 
     @Test func aPlanSelectsFilesAndFrames() throws {
+        try project.write(Project.generator, to: "model.py")
+        for name in ["first", "second"] { try project.write(name, to: "\(name).ckpt") }
         try project.write(
             """
             suites: [{suite: real, exclude: [c]}]
-            systems: [consisti2v]
-            ablations: [full, FrameInit]
-            weights: demo
-            options: {steps: 1}
+            systems: [{system: model.py, options: {ckpt: [first.ckpt, second.ckpt]}}]
             metrics: [flicker]
             crop: left
             """, to: "plan.yaml")
