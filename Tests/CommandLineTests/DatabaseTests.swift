@@ -49,6 +49,15 @@ struct DatabaseTests {
         }
     }
 
+    @Test func aRenamedFolderFindsItsDatabaseUnderAnyName() throws {
+        let project = try Project()
+        try project.put("videos/a.npy", 1)
+        try project.run(line: "score videos --metrics flicker --out first --store first/mine.sqlite")
+        let table = try project.run(line: "report first --table main --formats json").output
+        try FileManager.default.moveItem(atPath: project.path("first"), toPath: project.path("second"))
+        #expect(try project.run(line: "report second --table main --formats json").output == table)
+    }
+
     @Test func theManualsQueriesAndColumnsAreThoseOfTheDatabase() throws {
         let command = try #require(manual.firstMatch(of: #/\ni2vbench (ablate .*) --out runs/ablation/#))
         try project.run(command.1.components(separatedBy: " ") + ["--out", "out"])
