@@ -62,8 +62,7 @@ extension Report {
 
     /// False for a metric of single videos.
     func hasFewSamples(for metric: MetricInfo) -> Bool {
-        let sets = content.setValues.filter { $0.metric == metric.id }
-        guard let videos = sets.map(\.videos).max() else { return false }
+        guard let videos = content.largestSet(in: metric)?.videos else { return false }
         return min(videos, content.suite.samples) < Self.samplesForStableDistances
     }
 }

@@ -59,8 +59,7 @@ final class ReportContext {
         }
         for metric in scoredMetrics {
             columnFacts[metric.id] = ColumnFacts(
-                rangeEnd: rangeEnd(metric),
-                mostVideos: content.setValues.filter { $0.metric == metric.id }.map(\.videos).max())
+                rangeEnd: rangeEnd(metric), mostVideos: content.largestSet(in: metric)?.videos)
         }
     }
 

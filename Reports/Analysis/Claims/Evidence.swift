@@ -273,7 +273,12 @@ extension ReportContent {
 
     /// Whether a distribution metric has so few samples that its values are mostly noise.
     func hasSmallSets(in metric: MetricInfo) -> Bool {
-        let largest = setValues.filter { $0.metric == metric.id }.max { $0.videos < $1.videos }
-        return largest.flatMap { Shortfall(sets: [$0], samples: suite.samples) }?.reason == .smallSet
+        guard let largest = largestSet(in: metric) else { return false }
+        return Shortfall(sets: [largest], samples: suite.samples)?.reason == .smallSet
+    }
+
+    /// nil for a metric of single videos.
+    func largestSet(in metric: MetricInfo) -> SetValue? {
+        setValues.filter { $0.metric == metric.id }.max { $0.videos < $1.videos }
     }
 }
