@@ -4,11 +4,13 @@
 # Usage: Tests/trained-copies.sh RECIPE TARGET
 #   real-i3d       writes I3D as a file
 #   real-networks  writes Inception v3, RAFT and AlexNet into a folder
+#   classifier     writes torchvision's Inception v3 as a file
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 readonly target="${2:?usage: Tests/trained-copies.sh RECIPE TARGET}"
-readonly recipe="${I2VBENCH_SHARED:-../shared}/parity/$1/weights.py"
+recipe="${I2VBENCH_SHARED:-../shared}/parity/$1/weights.py"
+[[ $1 != classifier ]] || recipe=Tests/Parity/inception_classifier.py
 readonly environment="$PWD/.build/trained-copies"
 
 [[ ! -e $target ]] || exit 0

@@ -17,6 +17,8 @@ if "$program" weights fetch clip_vit_b32 dino_vitb16 vgg16 consisti2v_vae >&2; t
         printf 'skipped: FVD with the trained I3D, because its weights cannot be had\n' >&2
     Tests/trained-copies.sh real-networks "$folder/trained/copies" >&2 ||
         printf 'skipped: the trained Inception, RAFT and AlexNet, because their weights cannot be had\n' >&2
+    Tests/trained-copies.sh classifier "$folder/trained/inception_classifier.safetensors" >&2 ||
+        printf 'skipped: the Inception Score with a trained classifier, because its weights cannot be had\n' >&2
     # The inputs of the checks come with them. The tests judge the results.
     "$program" weights check --quick >&2 || true
     echo "$folder"

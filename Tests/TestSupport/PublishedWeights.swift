@@ -22,6 +22,8 @@ public enum PublishedWeights {
     public static let trainedI3D = trained("i3d_k400.safetensors")
     /// The same for a folder with Inception v3 without its classifier, RAFT's Sintel checkpoint, and AlexNet.
     public static let trainedCopies = trained("copies")
+    /// The same for torchvision's Inception v3 with its classifier.
+    public static let trainedClassifier = trained("inception_classifier.safetensors")
 
     private static func trained(_ name: String) -> String? {
         guard let folder = environment?["I2VBENCH_CACHE"] else { return nil }
@@ -31,6 +33,8 @@ public enum PublishedWeights {
 
     public static let trainedCopiesReason: Comment =
         "needs the trained Inception, RAFT and AlexNet; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
+    public static let trainedClassifierReason: Comment =
+        "needs Inception's trained classifier; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
     public static let trainedI3DReason: Comment =
         "needs the trained I3D; set I2VBENCH_TEST_WEIGHTS to what scripts/published-weights.sh prints"
 
