@@ -52,6 +52,7 @@ package final class ExternalGenerator: VideoGenerator {
         self.processes = processes
         self.pool = pool
         description = first.description
+        try Self.checkCut(of: first)
         var settings = Self.settings(of: first)
         settings.floatRange = try ModelFloats.declaredRange(of: first)
         code = history.code(of: first, with: settings)
@@ -71,6 +72,36 @@ package final class ExternalGenerator: VideoGenerator {
             }
         }
     }
+
+    private static func checkCut(of worker: Worker) throws {
+        let advice = "It says how reference clips are cut; omit it if you do not know."
+        if let stride = worker.description.frameStride, !strides.contains(stride) {
+            throw WorkerError.unusable(
+                path: worker.program.path, expected: "a frame_stride from 1 to 1000", found: "\(stride)",
+                advice: advice)
+        }
+        if let fit = worker.description.imageFit, !["crop", "stretch", "pad"].contains(fit) {
+            throw WorkerError.unusable(
+                path: worker.program.path, expected: "an image_fit of crop, stretch or pad", found: fit,
+                advice: advice)
+        }
+    }
+
+    private static let strides = 1.0...1000
+
+    /// The value of its option `frame_stride`, or else what it declares.
+    private var frameStride: Double? {
+        let name = optionNames.spelt(like: "frame-stride") ?? option(withAlias: "frame-stride")
+        if let name, let text = options[name]?.text, let stride = Double(text), Self.strides.contains(stride)
+        {
+            return stride
+        }
+        return description.frameStride
+    }
+
+    package var declaredFrames: Int? { description.frames }
+
+    package var declaredFit: String? { description.imageFit }
 
     private static func settings(of worker: Worker) -> ProgramHistory.Settings {
         let description = worker.description
@@ -129,6 +160,7 @@ package final class ExternalGenerator: VideoGenerator {
     package var abilities: GeneratorAbilities {
         var abilities = GeneratorAbilities()
         abilities.title = title
+        abilities.frameStride = frameStride
         if let frames = description.frames, let width = description.width, let height = description.height,
             let pace = description.fps
         {

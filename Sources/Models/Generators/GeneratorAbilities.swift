@@ -20,6 +20,8 @@ public struct GeneratorAbilities: Sendable {
     package var layout: LayoutSource?
     /// How input images are resized; nil if that is unknown, or if they are not used.
     package var firstFrame: FirstFramePreparation?
+    /// The number of frames of a real video that one generated frame spans; nil if the model does not say.
+    package var frameStride: Double?
     /// Whether prompts go through the tokenizer of Stable Diffusion, which cuts long ones.
     package var cutsPrompts = false
     /// The settings that are switched off, by name, each with the reason. Two generators that differ only in a setting that

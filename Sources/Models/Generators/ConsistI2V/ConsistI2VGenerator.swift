@@ -98,6 +98,7 @@ public struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchGe
         if let configurationWarning { abilities.warnings.append(configurationWarning) }
         // A layout uses more of the image, or none of it.
         if settings.layout != .still { abilities.firstFrame = nil }
+        abilities.frameStride = Double(settings.frameStride)
         abilities.stream = self
         abilities.ablation = .init(current: ablation, make: ablated)
         abilities.withOptions = { try ConsistI2VGenerator(model, $0) }

@@ -69,6 +69,10 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var fps: Double?
     /// Whether `fps` is only a guess, which the option of that name replaces.
     package var guessedFps: Bool?
+    /// The number of frames of a real video that one generated frame spans. An option of this name replaces it.
+    package var frameStride: Double?
+    /// How it brings an input image to the shape of its videos: `crop`, `stretch` or `pad`.
+    package var imageFit: String?
     /// Black and white of frames in floats.
     package var valueRange: [Double]?
     /// The fields of a request that it cannot use: `prompt`, `negative_prompt`.
