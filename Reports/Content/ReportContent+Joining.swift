@@ -123,6 +123,9 @@ extension ReportContent {
         timelines = Self.joinedTimelines(of: contents)
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
+        referenceCuts = contents.flatMap(\.referenceCuts).uniqued()
+        referenceAssumptions = contents.flatMap(\.referenceAssumptions).uniqued()
+        referenceMetrics = contents.flatMap(\.referenceMetrics).uniqued()
         notes = contents.flatMap(\.notes).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil
@@ -192,7 +195,7 @@ extension ReportContent {
         for alike in columns.grouped(by: \.metric.id) {
             let differences = alike.dropFirst().flatMap { ColumnPair(alike[0], $0).differences }
             guard let difference = differences.first(where: \.changesQuantity) else { continue }
-            let isReference = difference.kind == .reference
+            let isReference = difference.kind.isOfReferences
             let references = contents.compactMap(\.reference).uniqued()
             throw ReportError.incomparable(
                 what: alike[0].metric.id,

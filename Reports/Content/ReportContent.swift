@@ -49,6 +49,12 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var mainMetrics: [String] = []
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
+    /// How the samples' own videos were cut to reference clips; empty for other references.
+    package var referenceCuts: [String] = []
+    /// Those of the notes that say what was assumed about that. Tables print them beside the affected metrics.
+    package var referenceAssumptions: [String] = []
+    /// Ids of those metrics.
+    package var referenceMetrics: [String] = []
     /// By the id of their system.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.

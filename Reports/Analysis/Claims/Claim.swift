@@ -113,12 +113,23 @@ struct Lead {
 extension Aggregates {
     /// The means of the ranked systems, the best first; empty if neither direction is better.
     func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
-        guard metric.direction != .neither else { return [] }
+        guard metric.direction != .neither, !hasSeveralCuts(in: metric) else { return [] }
         let sign = metric.sign
         let groups = (common[metric.id]?.systems ?? []).compactMap {
             group(system: $0, metric: metric.id, category: category)
         }
         return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
+    }
+
+    /// Whether the ranked systems were compared with differently cut reference clips. None of them is then the best.
+    func hasSeveralCuts(in metric: MetricInfo) -> Bool {
+        cuts(of: common[metric.id]?.systems ?? [], in: metric).count > 1
+    }
+
+    /// The ways in which the reference clips of some systems were cut.
+    func cuts(of systems: [String], in metric: MetricInfo) -> Set<String> {
+        let bases = systems.compactMap { self.set($0, metric.id)?.basis ?? all($0, metric.id).first?.basis }
+        return Set(bases.compactMap { $0.values[.cut] })
     }
 }
 

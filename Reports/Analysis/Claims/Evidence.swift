@@ -152,7 +152,8 @@ package final class Evidence: Sendable {
         let members = ids.compactMap { positions[$0] }
         guard members.count == ids.count,
             members.dropFirst().allSatisfy({ ColumnPair.canCompare(systems[$0], systems[members[0]]) }),
-            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil })
+            ids.allSatisfy({ aggregates.group(system: $0, metric: metric.id) != nil }),
+            sharesCuts(contrast, in: metric)
         else { return nil }
 
         var method = Assessment.Method(metric, content.pageMargins, ClusterBootstrap())
@@ -174,6 +175,13 @@ package final class Evidence: Sendable {
         let own = ColumnPair(pair.model, pair.baseline).assessment(method)
         return own?.limited(toShare: equivalenceShare, samples: test.samples ?? 0)
             .tested(by: kernel, test, hasGroups: !content.sampleGroups.isEmpty)
+    }
+
+    /// An effect may be averaged over several cuts of the reference clips, but each of its pairs must share one.
+    private func sharesCuts(_ contrast: VariantContrast, in metric: MetricInfo) -> Bool {
+        zip(contrast.variants, contrast.baselines).allSatisfy { variant, baseline in
+            aggregates.cuts(of: [variant, baseline], in: metric).count < 2
+        }
     }
 
     private func columns(of contrast: VariantContrast, in metric: MetricInfo) -> (

@@ -38,8 +38,9 @@ package struct ColumnPair {
 
     /// Measures the difference. It has a verdict once its family is corrected.
     ///
-    /// - Returns: nil if nothing can be paired.
+    /// - Returns: nil if nothing can be paired, or if the reference clips were cut differently.
     func assessment(_ method: Assessment.Method) -> Assessment? {
+        guard !differences.contains(where: { $0.kind == .cut }) else { return nil }
         var result: Assessment?
         // Too small a test set has no sequential test of a distribution, and the usual one says so.
         let isTestable = model.set == nil || sequence?.order.count ?? 0 >= Shortfall.fewestSamplesOfSets

@@ -73,9 +73,12 @@ package struct ScoreBasis: Sendable, Hashable {
 /// One way in which the scores of two models were not computed alike. It may explain their difference.
 package struct BasisDifference: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable, CaseIterable {
-        case version, weights, frames, crop, images, prompts, labels, reference, length, size, rate
+        case version, weights, frames, crop, images, prompts, labels, reference, cut, length, size, rate
         /// The values are the percentage of the scored frame that is bars.
         case bars
+
+        /// Whether it concerns which real videos were compared with, or how they were cut.
+        var isOfReferences: Bool { self == .reference || self == .cut }
 
         var title: String {
             switch self {
@@ -83,6 +86,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
             case .weights: "the metric's weights"
             case .images: "input images"
             case .reference: "reference videos"
+            case .cut: "reference clips"
             case .length: "video length"
             case .size: "frame size"
             case .rate: "frame rate"
@@ -99,11 +103,13 @@ package struct BasisDifference: Sendable, Hashable, Codable {
     package var videos: Int?
 
     /// Whether the two columns are different quantities. They are then tested only on request, and never share a table.
-    var changesQuantity: Bool { [.version, .weights].contains(kind) || kind == .reference && videos == nil }
+    var changesQuantity: Bool {
+        [.version, .weights, .cut].contains(kind) || kind == .reference && videos == nil
+    }
 
     /// Values against different references have no blocks in common, so they cannot be tested even on request.
     func preventsTest(despite allowed: Allowances) -> Bool {
-        changesQuantity && (kind == .reference || !allowed.contains(kind))
+        changesQuantity && (kind.isOfReferences || !allowed.contains(kind))
     }
 
     var reversed: BasisDifference {
@@ -119,7 +125,7 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         case .prompts, .labels: "“\(value.prefix(40))” against “\(baselineValue.prefix(40))”"
         case .rate: "\(value) against \(baselineValue) fps"
         case .bars: "\(value) % against \(baselineValue) % of the frame"
-        case .version, .frames, .crop, .size: "\(value) against \(baselineValue)"
+        case .version, .frames, .crop, .cut, .size: "\(value) against \(baselineValue)"
         }
     }
 

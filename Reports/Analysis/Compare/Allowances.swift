@@ -3,7 +3,8 @@ package struct Allowances: Sendable {
     private var names: Set<String> = []
 
     package static let known =
-        BasisDifference.Kind.allCases.map(\.rawValue) + VideoDefect.Kind.allCases.map(\.rawValue)
+        BasisDifference.Kind.allCases.filter { $0 != .cut }.map(\.rawValue)
+        + VideoDefect.Kind.allCases.map(\.rawValue)
 
     package init() {}
 

@@ -159,7 +159,7 @@ extension RegressionGate.Check {
         let advice = "--allow \(open.map(\.rawValue).joined(separator: ",")) accepts that"
         guard let assessment else {
             let gap = comparison.gaps.first { $0.metric == metric.id }?.reason
-            let canBeAllowed = gap != nil && !open.isEmpty && !open.contains(.reference)
+            let canBeAllowed = gap != nil && !open.isEmpty && !open.contains(where: \.isOfReferences)
             let unpaired =
                 comparison.differsInAllSeeds(pair)
                 ? "\(RunComparison.otherSeeds); \(RunComparison.otherSeedsAdvice)"

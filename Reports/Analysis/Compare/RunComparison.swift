@@ -261,6 +261,7 @@ extension RunComparison {
         case .version: "computed as version \(values[0]) here and version \(values[1]) there"
         case .weights:
             "computed with other weights or arithmetic (\(values[0].prefix(12))… and \(values[1].prefix(12))…)"
+        case .cut: "computed against other reference clips (here: \(values[0]); there: \(values[1]))"
         default: "computed against other reference videos"
         }
     }

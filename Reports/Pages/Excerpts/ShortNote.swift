@@ -39,6 +39,7 @@ struct ShortNote {
             [weights, hasCounts ? "(n=…): only so many videos have a value." : nil].compactMap(\.self)
             + statusAndDifferences
             + perSuite { [unranked(in: $0, metrics: metrics), untested(in: $0), inference(in: $0)] }
+            + perSuite { $0.content.assumptions(about: metrics) }
         let note = (facts + legend).joined(separator: " ")
         table.note = note.isEmpty ? [] : [.text(note)]
         table.rowSources = facts.isEmpty ? nil : table.rows.map { _ in facts.joined(separator: " ") }

@@ -348,6 +348,9 @@ extension MainTable {
             ? markLegend(of: measures, unit: "row", previous: "the row above")
             : markLegend(of: measures, unit: "column", previous: "the column to the left")
         return marks + unranked
+            + suites.flatMap { $0.content.assumptions(about: measures.map(\.metric)) }.uniqued().map {
+                $0 + "."
+            }
     }
 
     func boldLegend(of table: Table) -> [String] {
@@ -401,7 +404,9 @@ extension MainTable {
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         if used.contains(.untested) {
             let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
-                .uniqued(by: isNoise).map { markedSuites[$0.source].reasonForNoTest(in: $0.metric) }.uniqued()
+                .uniqued { [isNoise($0), report(of: $0).aggregates.hasSeveralCuts(in: $0.metric)] }.map {
+                    markedSuites[$0.source].reasonForNoTest(in: $0.metric)
+                }.uniqued()
             sentences.append("°\u{A0}Not tested: \(reasons.joined(separator: ". Also, ")).")
         }
         return sentences
@@ -483,6 +488,9 @@ extension PageSuite {
         guard metric.direction != .neither || reference != .best else {
             return "\(Phrase.name(metric)) has no best value"
         }
+        if context.aggregates.hasSeveralCuts(in: metric) {
+            return "the \(context.noun)s have different reference clips"
+        }
         let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested
         }
@@ -494,6 +502,13 @@ extension PageSuite {
 }
 
 extension ReportContent {
+    /// Such as `FVD and FID: stride 1 is assumed…`; empty if none of the metrics reads reference clips.
+    func assumptions(about shown: [MetricInfo]) -> [String] {
+        let affected = shown.uniqued(by: \.id).filter { referenceMetrics.contains($0.id) }
+        guard !affected.isEmpty else { return [] }
+        return referenceAssumptions.map { "\(Phrase.names(affected)): \($0)" }
+    }
+
     /// The Inception Score is a mean over splits, and that of a split cannot exceed its size. nil for other metrics, and where
     /// the number of classes is the lower limit.
     fileprivate func ceiling(of metric: MetricInfo) -> Int? {

@@ -280,7 +280,8 @@ extension PageSuite {
     private func isBeatenByControl(_ variants: [String], in metric: MetricInfo) -> Bool {
         guard let control = content.systems.first(where: { $0.isControl == true }),
             let own = mean(control.id, metric),
-            metric.measuresQuality, !context.report.isNoise(metric)
+            metric.measuresQuality, !context.report.isNoise(metric),
+            context.aggregates.cuts(of: variants + [control.id], in: metric).count < 2
         else { return false }
         let means = variants.compactMap { mean($0, metric) }
         return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }

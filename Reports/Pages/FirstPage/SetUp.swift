@@ -24,7 +24,8 @@ struct SetUp {
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Faulty videos": events, "Cost": costs, "Tests": tests,
+            "Videos": videos, "Reference clips": referenceClips, "Faulty videos": events, "Cost": costs,
+            "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
         ]
         let items = facts.filter { !$1.isEmpty }.map {
@@ -64,6 +65,10 @@ struct SetUp {
     }
 
     private func place(_ suite: PageSuite) -> String { suite.name.map { " in \($0)" } ?? "" }
+
+    private var referenceClips: String {
+        listed(suites.flatMap { suite in suite.content.referenceCuts.map { $0 + place(suite) } })
+    }
 
     private var videos: String {
         let gaps = suites.flatMap { suite -> [String] in
@@ -126,7 +131,9 @@ struct SetUp {
     }
 
     private var notes: [Block] {
-        let all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
+        var all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
+        // These stand below the table.
+        all.removeAll(where: suites.flatMap(\.content.referenceAssumptions).contains)
         var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
         if suites.flatMap(\.content.systems).contains(where: \.lacksConditioning) {
             texts.insert("Components are switched off at inference, without retraining", at: 0)
