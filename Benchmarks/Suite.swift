@@ -74,8 +74,14 @@ extension Suite {
                 file: id,
                 reason: "sample “\(sample.id)” has neither an image nor a video; a first frame is needed")
         }
-        let number = try sample.video == nil ? start(inClipOf: sample) : input(of: sample, in: video)
+        let number = try inputFrame(of: sample)
         return try number == 0 ? decoder.image(at: video) : decoder.video(at: video).frame(number)
+    }
+
+    /// The number of the frame of a sample's video that is its input image; 0 if it has an image of its own.
+    package func inputFrame(of sample: Sample) throws -> Int {
+        guard sample.image == nil, let video = sample.video else { return try start(inClipOf: sample) }
+        return try input(of: sample, in: video)
     }
 
     /// An image or a video of the sample's own begins with the clip.
@@ -146,7 +152,7 @@ extension VideoReader {
     }
 
     /// Skips to a frame that has not been read yet, counted from 0. Throws: `MediaError.noFrames` for a video that ends before.
-    func frame(_ number: Int) throws -> RGBImage {
+    package func frame(_ number: Int) throws -> RGBImage {
         while frameCount < number, try next() != nil {}
         guard let image = try next() else {
             throw MediaError.noFrames(

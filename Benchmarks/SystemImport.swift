@@ -125,6 +125,8 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     package let source: String
     /// The frames to take of one particular video; nil for the first ones.
     package private(set) var clip: ReferenceClip?
+    /// What a model was shown of that video. It replaces the centred window.
+    private var window: ReferenceWindow?
 
     /// The protocol of ConsistI2V's human evaluation: 256×256, 16 frames, 8 fps.
     ///
@@ -144,11 +146,12 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
 
     /// The protocol for one video, of which a clip is taken. Its id names the clip, so cached features of other frames are
     /// not reused.
-    package func taking(_ clip: ReferenceClip?) -> ComparisonProtocol {
+    package func taking(_ clip: ReferenceClip?, in window: ReferenceWindow? = nil) -> ComparisonProtocol {
         guard let clip else { return self }
         var copy = self
         copy.clip = clip
-        copy.id = "\(id) \(clip.id)"
+        copy.window = window
+        copy.id = [id, clip.id, window?.id].compactMap(\.self).joined(separator: " ")
         return copy
     }
 
@@ -163,7 +166,7 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
 
     package var summary: String {
         let taken =
-            clip.map { "\(frames) frames at stride \($0.stride) from the input frame" }
+            clip.map { "\(frames) frames at stride \(Int($0.stride)) from the input frame" }
             ?? "first \(frames) frames"
         return
             "scaled (pil-bicubic) to cover \(width)×\(height), centred window, \(taken), \(framesPerSecond) fps"
@@ -190,7 +193,11 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
             try clip?.reading(video, decoder: decoder) ?? {
                 video.frameCount < frames ? try video.next() : nil
             }
-        return { try next().map(frame) }
+        guard let window else { return { try next().map(frame) } }
+        return {
+            guard let real = try next()?.cropped(to: window.crop, of: video.path) else { return nil }
+            return window.fit.frame(real, size: .init(width: width, height: height))
+        }
     }
 
     /// Converts a video to this protocol.

@@ -15,7 +15,7 @@ struct FrameArguments: ParsableArguments {
         help: .value(
             "rule",
             "For psnr, ssim and lpips: pair frames by time or by index (default: time if the frame rates and the "
-                + "numbers of frames differ, otherwise index)."))
+                + "numbers of frames differ, otherwise index; a test set's own videos follow their stride)."))
     var align: [String] = []
 
     @Option(
@@ -32,14 +32,14 @@ struct FrameArguments: ParsableArguments {
         parsing: .unconditionalSingleValue,
         help: .value(
             "n",
-            "For psnr, ssim and lpips: the frame of the reference video that the video starts with; 1 if only "
+            "For paired metrics and reference clips: the real frame that the video starts with; 1 if only "
                 + "predicted frames were saved (default: 0)."))
     var referenceOffset: [String] = []
 
     @Option(
         help: .value(
             "rule",
-            "For psnr, ssim and lpips: resize reference videos, and crop or stretch those of another aspect ratio."
+            "For paired metrics and reference clips: resize reference videos, and crop or stretch those of another aspect ratio."
         ))
     var referenceFit: [String] = []
 
@@ -47,7 +47,11 @@ struct FrameArguments: ParsableArguments {
         help: .value("rate", "Frame rate of the reference videos, if their files state none or a wrong one."))
     var referenceFps: String?
 
-    @Option(help: .value("n", "Use every n-th frame of the reference videos, such as 2 or 30/16."))
+    @Option(
+        help: .value(
+            "n",
+            "Use every n-th frame of the reference videos, such as 2 or 30/16 (default for a test set's own videos: the model's frame stride)."
+        ))
     var referenceStride: String?
 
     @Option(help: .value("area", "Use only a part of each frame of the reference videos."))

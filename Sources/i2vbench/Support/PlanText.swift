@@ -120,7 +120,9 @@ struct PlanText {
     }
 
     private var reference: String? {
-        guard let title = plan.reference?.title, plan.reference?.kind != .realClips else { return nil }
+        guard let title = plan.requestedReference?.title, plan.reference?.kind != .realClips else {
+            return nil
+        }
         let sizes = preview?.inputs.referenceSizes ?? []
         guard let usual = sizes.first else { return title }
         return

@@ -13,6 +13,31 @@ extension PlanResolver {
         /// The user's videos, which may belong to single samples.
         var clips: [Sample] = []
 
+        /// Makes the samples' own real videos the references.
+        mutating func take(_ files: [String: String], of samples: [Sample]) {
+            let ordered = samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
+            let videos = ordered.compactMap { sample in
+                files[sample.id].map { ReferenceVideo(path: $0, sample: sample.id) }
+            }
+            source = .videos(videos)
+            planned?.counts?.select(Set(files.values).count)
+            guard planned == nil else { return }
+            planned = PlannedReference(
+                kind: .videos, title: "\(CountText.text(videos.count, "real video")) of the samples",
+                hash: PlanResolver.hash(of: videos.map(\.path)))
+        }
+
+        /// Describes their clips as far as they are known, for the dry run and its estimates.
+        mutating func cut(to clips: ReferenceClips) {
+            guard case .videos(let videos) = source else { return }
+            planned?.title = clips.title
+            let expected = videos.flatMap { video in
+                let known = clips.clips(of: video).uniqued(by: \.comparison)
+                return known.isEmpty ? [video] : known
+            }
+            source = .videos(expected)
+        }
+
         /// Without real videos, a run of nothing but metrics that need them would be in vain.
         func require(for metrics: [any Metric]) throws {
             guard case .none = source, let first = metrics.first,
@@ -162,8 +187,7 @@ package enum ReferenceSource: Sendable {
     case none
     /// The suite's own real clips, as a system of the plan.
     case system(Int)
-    /// Real videos by path. The user's are used as they are; a data set's are converted to the size and length of the
-    /// compared videos.
+    /// Real videos by path. A separate set is used as it is; the samples' own videos are cut to their clips.
     case videos([ReferenceVideo])
     case statistics(paths: [String], [ReferenceStatistics])
 
@@ -175,12 +199,14 @@ package enum ReferenceSource: Sendable {
 }
 
 /// A video of the reference set.
-package struct ReferenceVideo: Sendable {
+package struct ReferenceVideo: Sendable, Equatable {
     package var path: String
     /// Selects its frames and converts them; nil uses the video as it is.
     package var comparison: ComparisonProtocol?
     /// The position of the only system that is compared with it; nil for all.
     package var system: Int?
+    /// The sample whose own real video it is; nil in a plan without cuts.
+    var sample: String?
     /// What the user's frame options leave of it.
     var view = FrameView()
 }

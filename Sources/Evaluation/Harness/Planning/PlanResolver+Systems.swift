@@ -32,7 +32,7 @@ extension PlanResolver {
             (settings.frames, settings.width, settings.height) = size
         }
         return Answers(
-            systems: systems, settings: settings, firstFrame: firstFrame, variants: variants,
+            systems: systems, allSystems: all, settings: settings, firstFrame: firstFrame, variants: variants,
             designNotes: (folders?.notes ?? []) + design.notes)
     }
 

@@ -61,13 +61,17 @@ public struct PlanResolver: Sendable {
             return try SampleRecord(place.sample, position: place.position, suite: suite, input: input)
         }
         var reference = try reference(configuration, answers.systems, suite, samples)
-        try reference.require(for: metrics)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
         let frames = try FramePlanner(
             configuration, answers.systems, members, in: suite, settings: answers.settings,
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
+        var cutPlanner = CutPlanner(configuration, suite, frames)
+        let ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips)
+        if let ownVideos { reference.take(ownVideos.files, of: samples) }
+        try reference.require(for: metrics)
         let matchClips = { @Sendable [clips = reference.clips] in
-            try RealClips(clips, for: samples, in: suite, hash: described.hash, configuration, frames)
+            try RealClips(
+                clips, own: ownVideos, for: samples, in: suite, hash: described.hash, configuration, frames)
         }
         let realClips = metrics.contains { $0.descriptor.inputs.contains(.realClip) } ? try matchClips() : nil
         realClips?.mark(&columns)
@@ -83,8 +87,11 @@ public struct PlanResolver: Sendable {
         plan.datasetWarnings = warnings.isEmpty ? nil : warnings
         plan.designNotes = answers.designNotes
         plan.notices = try versionNotices(for: suite) + answers.designNotes
-        plan.reference = reference.planned
+        plan.cuts = ownVideos?.cuts
         frames.complete(&plan, reference: &reference.source, pairNotes: realClips?.alignment.notes ?? [])
+        let referenceClips = try ReferenceClips(plan, planner: frames)
+        if let referenceClips { reference.cut(to: referenceClips) }
+        plan.reference = reference.planned
         (plan.realClips, plan.clipGaps) = (realClips?.contents, realClips?.gaps)
         var resolved = ResolvedPlan(
             plan: plan, suite: suite, members: members, sources: answers.systems,
@@ -93,6 +100,7 @@ public struct PlanResolver: Sendable {
         resolved.settingWarnings = (answers.variants?.warnings ?? []) + resolved.programWarnings
         plan.programs = resolved.plannedPrograms
         for option in answers.variants?.unusedOptions ?? [] { plan.removeFromCommand(option) }
+        resolved.clipWarnings = referenceClips?.warnings ?? []
         resolved.realClips = realClips
         resolved.matchClips = matchClips
         resolved.areMetricsChosen = configuration.metrics != nil
@@ -110,6 +118,8 @@ public struct PlanResolver: Sendable {
     /// Who answers the samples.
     struct Answers {
         var systems: [PlannedSystem]
+        /// With those that the command has not selected.
+        var allSystems: [PlannedSystem]
         /// The form of videos that are made; else the suite's.
         var settings: SuiteProtocol
         /// Reads the image that a sample's videos are made from; nil where they are only scored.
@@ -128,7 +138,7 @@ public struct PlanResolver: Sendable {
         let design = try PlannedDesign(systems, configuration)
         return Answers(
             systems: try Self.narrowed(design.systems, to: configuration.onlySystems),
-            settings: suite.protocolSettings, designNotes: design.notes)
+            allSystems: design.systems, settings: suite.protocolSettings, designNotes: design.notes)
     }
 
     private func suite(_ configuration: RunConfiguration) throws -> any Suite {

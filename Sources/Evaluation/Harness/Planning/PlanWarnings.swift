@@ -23,7 +23,9 @@ struct PlanWarnings {
 
     var notices: [Notice] {
         get throws {
-            let inputs = try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
+            let inputs =
+                try GeneratorInputs(resolved, decoder: decoder).warnings + missingVideos
+                + resolved.clipWarnings
             var notices = missingWeights + inputs.map(Notice.init(note:))
             notices += Self.sentences(computed.flatMap { missingInputs(of: $0) + shortcomings(of: $0) })
             notices += fewSamples.map(Notice.init(note:)) + Self.sentences(smallSets)
@@ -206,7 +208,8 @@ struct PlanWarnings {
         let frames = compared.compactMap {
             try? MetricRegistry.metric($0.id).demands(framesPerSecond: rate).frames
         }
-        guard resolved.makesVideos, let needed = frames.max(), case .videos(let videos) = resolved.reference
+        guard resolved.makesVideos, resolved.plan.cuts == nil, let needed = frames.max(),
+            case .videos(let videos) = resolved.reference
         else { return [] }
         let paths = videos.map(\.path)
         let unusable = paths.filter { path in

@@ -51,7 +51,7 @@ struct PlannedInputs {
         values.scene = sample.scene
         values.labels = sample.completedLabels
         values.movement = sample.requestedMovement
-        values.clip = clips.flatMap { $0.identity(of: sample, at: place, $0.pairing(of: unit)) }
+        values.clip = clips.flatMap { $0.identity(of: sample, at: place, .init(unit)) }
         return RecordedInputs(
             values, imagePath: sample.image.map(Self.fullPath),
             clipPath: clips?.file(at: place).map(Self.fullPath))

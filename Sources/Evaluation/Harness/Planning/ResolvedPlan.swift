@@ -185,6 +185,8 @@ public struct ResolvedPlan: Sendable {
     var realClips: RealClips?
     /// Matches the real clips when only a row of an earlier command needs them.
     var matchClips: (@Sendable () throws -> RealClips)?
+    /// What is known about the reference clips before the first video.
+    var clipWarnings: [String] = []
     /// Names the settings that do not take effect.
     var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.

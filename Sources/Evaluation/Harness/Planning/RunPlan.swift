@@ -85,6 +85,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     var omittedSetMetrics: [String]?
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
+    /// nil unless the references are the samples' own videos, and in plans of earlier versions.
+    var cuts: PlannedCuts?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
     public var files: FileCounts?
     /// What identifies the real clip of each sample, for metrics of pairs. Not part of the plan's hash.
@@ -112,7 +114,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, planText, declaredGroups, designNotes, programs
+            omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts
     }
 
     public init(
@@ -382,10 +384,11 @@ extension RunPlan {
         var frames: PlannedFrames?
         var stopping: [String]?
         var networkArithmetic: String?
+        var cuts: String?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs, frames, stopping, networkArithmetic
+                reference, inputs, frames, stopping, networkArithmetic, cuts
         }
     }
 
@@ -402,6 +405,11 @@ extension RunPlan {
         systems.filter { $0.isBaseline == true }.map { "baseline \($0.id)" }
     }
 
+    /// nil for the videos of a test set that nobody has named as references, and that no metric reads.
+    package var requestedReference: PlannedReference? {
+        cuts?.isImplied == true && usedCuts == nil ? nil : reference
+    }
+
     /// SHA-256 that identifies the plan.
     public var hash: String {
         get throws {
@@ -410,12 +418,13 @@ extension RunPlan {
                 systems: try systems.map { [$0.id, try $0.generatorHash(arithmetic: arithmetic)] },
                 seeds: seeds, metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights,
                 encoding: encoding, arithmetic: arithmetic,
-                reference: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash }, inputs: ownInputsHash,
+                reference: requestedReference.flatMap { $0.hash.isEmpty ? nil : $0.hash },
+                inputs: ownInputsHash,
                 frames: frames,
                 stopping: stopping.map {
                     $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
                         + ($0.clearsMargin == true ? ["clears the margin"] : []) + statedBaseline
-                }, networkArithmetic: networkArithmetic)
+                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id)
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }

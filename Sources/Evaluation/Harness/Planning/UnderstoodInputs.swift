@@ -52,9 +52,11 @@ package struct UnderstoodInputs: Sendable {
         independentGroups = resolved.members.count - groups.count + Set(groups.values).count
 
         var reader = VideoHeader.Reader { nil }
-        if !configuration.reference.isEmpty, case .videos(let videos) = resolved.reference {
+        if !configuration.reference.isEmpty, plan.usedCuts == nil,
+            case .videos(let videos) = resolved.reference
+        {
             let sizes = try videos.prefix(Self.inspectedReferences).compactMap {
-                try reader.header(of: $0.path).map(Self.size)
+                try reader.header(of: $0.path)?.size.description
             }
             referenceSizes = sizes.grouped(by: \.self).sorted { $0.count > $1.count }.map { $0[0] }
         }
@@ -64,13 +66,11 @@ package struct UnderstoodInputs: Sendable {
         }
     }
 
-    private static func size(_ header: VideoHeader) -> String { "\(header.width)×\(header.height)" }
-
     /// Paired metrics fail on a reference video of another size, unless it is fitted or either video is cropped.
     private static func sizeWarning(_ resolved: ResolvedPlan, _ reader: inout VideoHeader.Reader) throws
         -> String?
     {
-        guard let clips = resolved.realClips else { return nil }
+        guard let clips = resolved.realClips, clips.cuts == nil else { return nil }
         let plan = resolved.plan
         let samples = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0.sample) })
         let videos = resolved.sources.enumerated().flatMap {
@@ -83,9 +83,9 @@ package struct UnderstoodInputs: Sendable {
                 let path = clips.file(at: video.place), let sample = samples[video.address.sample],
                 !clips.isPreparedBySuite(sample, in: path),
                 let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
-                let theirs = try reader.header(of: path), size(own) != size(theirs)
+                let theirs = try reader.header(of: path), own.size != theirs.size
             else { continue }
-            misfits.append("\(path) is \(size(theirs)), and its video \(size(own))")
+            misfits.append("\(path) is \(theirs.size), and its video \(own.size)")
         }
         guard let example = misfits.first else { return nil }
         let metrics = plan.metrics.filter { $0.neededInputs.contains(.realClip) }.map(\.id)
@@ -101,7 +101,7 @@ extension ResolvedPlan {
     /// A test set's own reference videos do not count if its videos are generated: nobody has asked for them.
     func hasUnusedReference(_ configuration: RunConfiguration) -> Bool {
         plan.reference != nil
-            && !plan.metrics.flatMap(\.neededInputs).contains { $0 == .referenceSet || $0 == .realClip }
+            && !plan.metrics.contains(where: \.readsReferences)
             && (!makesVideos || !configuration.reference.isEmpty)
     }
 }

@@ -132,7 +132,7 @@ extension FrameNotes {
     private var rateOfReference: [String] {
         let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
         let members = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
-        guard plan.isReferenceRateUnknown != true,
+        guard plan.cuts == nil, plan.isReferenceRateUnknown != true,
             let theirs = Self.median(members.map(\.metadata.framesPerSecond))
         else { return [] }
         let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }

@@ -46,13 +46,17 @@ extension FramePlanner {
         for video in videos {
             let selection = frames.selection(of: video.address)
             result.pairings[video.address] = FramePairing(selection)
+            if let stride = clips.stride(of: video.address.system) {
+                result.pairings[video.address] = FramePairing(selection, step: stride)
+                continue
+            }
             // A suite's protocol has chosen the frames of its clips already.
             guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
                 !clips.isPreparedBySuite(sample, in: path),
                 var own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 var theirs = try reader.header(of: path)
             else { continue }
-            let mayCropReference = fitting.matchesSize && selection.referenceFit == nil
+            let mayCropReference = fitting.matchesSize && selection.referenceFit == nil && clips.cuts == nil
             var crop = selection.crop
             // Only the remark on the aspect ratio needs the size of the picture so early.
             if crop == .auto, mayCropReference, let file = video.path {
@@ -147,9 +151,9 @@ extension FramePlanner {
 }
 
 extension VideoHeader {
-    fileprivate var size: String { "\(width)×\(height)" }
+    var size: ReferenceWindow.Size { .init(width: width, height: height) }
 
-    fileprivate mutating func apply(rate given: Double?, crop: FrameCrop?) {
+    mutating func apply(rate given: Double?, crop: FrameCrop?) {
         rate = given ?? rate
         guard let window = crop?.window(width: width, height: height) else { return }
         width = window.width
@@ -157,7 +161,7 @@ extension VideoHeader {
     }
 
     /// Whether the aspect ratios differ by more than rounding a side explains.
-    fileprivate func hasOtherShape(than other: VideoHeader) -> Bool {
+    func hasOtherShape(than other: VideoHeader) -> Bool {
         let products = [width * other.height, height * other.width].sorted()
         return 100 * products[1] > 102 * products[0]
     }

@@ -143,7 +143,7 @@ struct FramePlanner: Sendable {
     func complete(_ plan: inout RunPlan, reference: inout ReferenceSource, pairNotes: [String]) {
         plan.frames = frames.isDefault ? nil : frames
         plan.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
-        guard case .videos(var videos) = reference else { return }
+        guard plan.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
         for index in videos.indices where videos[index].comparison == nil {
             let path = videos[index].path
@@ -158,7 +158,7 @@ struct FramePlanner: Sendable {
 }
 
 /// What a file says about its video, without decoding it.
-struct VideoHeader: Sendable, Codable {
+struct VideoHeader: Sendable, Hashable, Codable {
     var width: Int
     var height: Int
     var frames: Int?
@@ -183,6 +183,13 @@ struct VideoHeader: Sendable, Codable {
             }
         }
 
+        /// The same with a length also where the container declares none.
+        mutating func headerWithLength(of path: String) throws -> VideoHeader? {
+            guard var header = try header(of: path) else { return nil }
+            if header.frames == nil { header.frames = try length(of: path) }
+            return header
+        }
+
         /// Cost: decodes the video. Only containers that do not declare a length need it.
         mutating func length(of path: String) throws -> Int? {
             try fact("length", of: path) {
@@ -203,13 +210,18 @@ struct VideoHeader: Sendable, Codable {
             return findings?.croppedTo
         }
 
-        private mutating func fact<Fact: Codable>(_ name: String, of path: String, read: () throws -> Fact)
+        /// - Parameter other: SHA-256 of a second file that `read` decodes. A crash is then laid to the pair.
+        mutating func fact<Fact: Codable>(
+            _ name: String, of path: String, beside other: String? = nil, read: () throws -> Fact
+        )
             throws -> Fact?
         {
             guard let content = try? FileHash.of(path) else { return nil }
             let decoder = try decoder.get()
+            let decoded = other.map { SHA256.hex(of: "\(content) \($0)".utf8) } ?? content
             return try? FileDigests.current.fact(FileStamp(path: "\(path)?\(name)", text: content)) {
-                try decoder?.decode(path, content: content, read) ?? read()
+                try decoder?.check(path, content: content)
+                return try decoder?.decode(path, content: decoded, read) ?? read()
             }
         }
     }

@@ -1,9 +1,10 @@
+import Benchmarks
 import Hashing
 import Media
 import Metrics
 
 /// The part of a `FrameSelection` that concerns one file: what its features are computed from.
-struct FrameView: Sendable {
+struct FrameView: Sendable, Equatable {
     private var rate: Double?
     private var crop: FrameCrop?
     /// Takes every n-th frame; nil for all frames.
@@ -67,15 +68,15 @@ struct FrameView: Sendable {
     }
 }
 
-extension RGBImage {
-    /// - Throws: `MediaError.unsupported` if the crop does not fit.
-    func cropped(to crop: FrameCrop?, of path: String) throws -> RGBImage {
-        guard let crop else { return self }
-        guard let part = crop.window(width: width, height: height) else {
-            throw MediaError.unsupported(
-                path: path, found: "the crop \(crop) of frames of \(width)×\(height)",
-                advice: "Choose a crop that fits, or give each model its own with --crop NAME=VALUE.")
-        }
-        return window(x: part.x, y: part.y, width: part.width, height: part.height)
+extension FrameView {
+    /// The fits under which a video's first frame shows frame `number` of a real video. Sets of images have none.
+    func fits(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws -> [ReferenceWindow
+        .Fit]
+    {
+        let reader = try VideoReader(path: video)
+        guard !reader.properties.traits.contains(.setOfImages) else { return [] }
+        let first = try reader.frame(max(0, -number)).cropped(to: appliedCrop, of: video)
+        let partner = try VideoReader(path: real).frame(max(0, number)).cropped(to: crop, of: real)
+        return ReferenceWindow.Fit.matching(first, real: partner)
     }
 }

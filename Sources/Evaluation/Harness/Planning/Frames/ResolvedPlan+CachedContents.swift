@@ -21,10 +21,9 @@ extension ResolvedPlan {
                 found[content] = StoredFindings.key(ofPicture: content)
                 guard let realClips, let paired else { continue }
                 let place = VideoPlace(sample: video.sample, system: name, seed: video.index)
-                let pairing = realClips.alignment.pairing(of: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
-                guard let clip = realClips.identity(of: sample, at: place, pairing),
-                    let pair = try? realClips.pairContent(of: sample, at: place, hash: content, pairing)
+                guard let clip = realClips.identity(of: sample, at: place, address),
+                    let pair = try? realClips.pairContent(of: sample, at: place, hash: content, address)
                 else { continue }
                 found[pair] = StoredFindings.key(ofPair: content, clip: clip, paired)
             }

@@ -1,3 +1,4 @@
+import Benchmarks
 import Media
 import Store
 
@@ -13,6 +14,18 @@ struct StoredFindings {
     static func key(ofPair content: String, clip: String, _ metric: MetricInfo) -> String {
         "pair \(content) \(clip) \(metric.counterpart ?? "")"
     }
+
+    /// nil for a video whose first frame is not checked against its real video.
+    static func key(ofFits unit: RunUnit, in plan: RunPlan) -> String? {
+        guard let cuts = plan.cuts, cuts.rules[unit.system].checksWindow, let file = unit.file,
+            let real = cuts.sources[unit.sample]
+        else { return nil }
+        let first = cuts.firstFrame(of: unit.sample, system: unit.system)
+        return
+            "fits \(plan.view(of: unit).content(file.sha256)) \(real.content) \(first) \(cuts.crop?.description ?? "whole")"
+    }
+
+    func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
 
     /// Stores what a pass has noticed in a video's own frames.
     func keep(_ pass: FeatureReader.Pass, for key: InspectionKey) throws {
@@ -53,7 +66,7 @@ struct StoredFindings {
         try read(Self.key(ofPair: content, clip: clip, metric))
     }
 
-    private func keep(_ findings: some Encodable, under key: String) throws {
+    func keep(_ findings: some Encodable, under key: String) throws {
         try store.keep([], extractors: [], traits: [key: [.other(try CanonicalJSON.text(findings))]])
     }
 

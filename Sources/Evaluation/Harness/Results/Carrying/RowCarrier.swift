@@ -199,6 +199,9 @@ extension RowCarrier {
         if read.contains(.referenceSet) {
             let isSame = plan.reference.map { $0.hash == source.run.plan.reference?.hash }
             guard isSame ?? !source.hasReferenceChanged else { return nil }
+            if let own = resolved?.plan, own.reference != nil, own.cuts?.id != source.run.plan.cuts?.id {
+                return nil
+            }
         }
         if read.contains(.realClip) { try matchClips() }
         let matches = try targets.indices.compactMap { index -> Part.Match? in

@@ -257,8 +257,11 @@ extension RunInputs {
             changes.append(PlanChange(.videos, "another video for \(PlanWarnings.listed(names))"))
         }
 
-        if old.plan.reference?.hash ?? "" != plan.reference?.hash ?? "" {
-            changes.append(PlanChange(.samples, "another reference set: \(plan.reference?.title ?? "none")"))
+        if old.plan.requestedReference?.hash ?? "" != plan.requestedReference?.hash ?? "" {
+            changes.append(
+                PlanChange(.samples, "another reference set: \(plan.requestedReference?.title ?? "none")"))
+        } else if let cuts = plan.usedCuts, cuts.id != old.plan.cuts?.id {
+            changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
         return changes
     }

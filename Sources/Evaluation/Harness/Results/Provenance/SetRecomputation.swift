@@ -49,7 +49,7 @@ struct SetRecomputation {
         else { throw Obstacle(text: "this version of the program computes \(id) differently") }
         guard let stored = report.sets.first(where: { $0.score.system == system && $0.score.metric == id })
         else { throw Obstacle(text: "the experiment has no value for it") }
-        let videos = sets.set(of: system, metric)
+        let videos = sets.set(of: system, metric, without: stored.details.omittedSamples)
         let (reference, words) = try reference(metric, stored.details)
         try requireFeatures(of: videos, metric)
         if let real = reference?.stored { try requireFeatures(of: real, metric) }

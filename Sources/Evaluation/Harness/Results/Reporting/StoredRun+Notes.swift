@@ -21,7 +21,8 @@ extension StoredRun {
             ? ["some arrays were read as 0…1, others as −1…1; if all are −1…1, the former are wrong"] : []
         let ofSets = Set(sets.flatMap { $0.details.reading ?? [] }).sorted()
         let warnings = plan.warningNotes + [plan.stoppingNote].compactMap(\.self) + (plan.designNotes ?? [])
-        return warnings + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
+        let ofClips = referenceClips?.notes ?? []
+        return warnings + ofClips + weightCaveats + traits + mixture + ofSets + unevenSeeds + carriedNotes
             + metricAdvice + (plan.programs ?? []).flatMap(\.notes).uniqued() + repeatedVideos
     }
 

@@ -88,7 +88,7 @@ extension StoredRun {
         guard let stored, source.plan.stopping == nil, !sets.areImages(system) else { return nil }
 
         let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
-        let videos = sets.videos(of: system, value.metric).map {
+        let videos = sets.videos(of: system, value.metric, without: stored.details.omittedSamples).map {
             SharedSets.Video(sample: names[$0.sample] ?? $0.sample, seed: $0.seed)
         }
         var column = SharedSets.Column(value, isRanked: isRanked, videos: videos) {
@@ -113,6 +113,7 @@ extension StoredRun {
     /// each sample; for unrelated videos, that does no harm.
     private func samples(ofReference real: [SetMember], system: Int, videos: [SetMember]) throws -> [String?]
     {
+        guard plan.cuts == nil else { return real.map(\.sample) }
         let planned = plan.inOrderOfSets(units.filter { $0.system == system }).map(\.sample).uniqued()
         let finished = videos.compactMap(\.sample).uniqued()
         // A set has matched the files with its finished samples only, so their paths are matched again.

@@ -44,6 +44,11 @@ package struct StoredRun {
     /// The SHA-256 of the files in which anything was looked for.
     let inspectedFiles: Set<String>
 
+    /// nil unless a metric that it shows has read clips of the samples' own videos.
+    private(set) var referenceClips: ReferenceClips?
+    /// `ModelClips.summary` by the position of the system, for those whose real videos were cut.
+    private(set) var cutsOfSystems: [Int: String] = [:]
+
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
 
@@ -56,6 +61,7 @@ package struct StoredRun {
         try self.init(alone: run, in: store)
         self.status = status
         try showCarriedRows(without: omitted)
+        if referenceClips == nil { try findReferenceClips() }
     }
 
     /// The same with the status that the run has in the store's last experiment.
@@ -99,6 +105,16 @@ package struct StoredRun {
             }
         }
         videosWithAssumedRate = Set(units.filter(hasAssumedRate).map(\.video))
+        try findReferenceClips()
+    }
+
+    private mutating func findReferenceClips() throws {
+        guard let clips = try ReferenceClips(plan, units: units, store: store) else { return }
+        referenceClips = clips
+        plan.reference?.title = clips.title
+        for (system, model) in clips.models.enumerated() where !model.isUncut {
+            cutsOfSystems[system] = model.summary
+        }
     }
 
     private func hasAssumedRate(_ unit: RunUnit) -> Bool {
@@ -212,7 +228,7 @@ package struct StoredRun {
         var content = ReportContent(
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
-            setValues: setValues, setGaps: setGaps, reference: plan.reference?.title,
+            setValues: setValues, setGaps: setGaps, reference: plan.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
             notes: try notes + packageNotes + FrameNotes(self).all, provenance: provenance, files: try files()
@@ -228,7 +244,10 @@ package struct StoredRun {
         content.timelines = try timelines()
         content.curves = content.curvesOfTimelines
         try addClipValues(to: &content)
-        content.referenceHash = plan.reference?.hash
+        content.referenceHash = hashOfReferenceClips
+        content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
+        content.referenceAssumptions = [referenceClips?.assumption].compactMap(\.self)
+        content.referenceMetrics = referenceClips?.metricsAtStride ?? []
         content.videoForms = videoForms
         content.storedVideos = storedVideos
         content.crops = automaticCrops

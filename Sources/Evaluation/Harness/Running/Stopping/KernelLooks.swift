@@ -39,10 +39,15 @@ struct KernelLooks {
             member.sample.map(taken.contains) == true
         }
         let all = sets.set(of: system, metric)
-        let videos = all.replacing(members: all.members.filter(isTaken))
         let real = referenceMembers(for: system, metric)
         let partners = real.filter(isTaken)
-        let isPaired = 2 * partners.count >= count
+        var members = all.members.filter(isTaken)
+        if resolved.plan.cuts != nil {
+            let withClip = Set(partners.map(\.sample))
+            members.removeAll { !withClip.contains($0.sample) }
+        }
+        let videos = all.replacing(members: members)
+        let isPaired = resolved.plan.cuts != nil || 2 * partners.count >= count
         let reference = sets.reference(isPaired ? partners : real)
         guard Set(videos.members.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
             let distance = try metric.distance(

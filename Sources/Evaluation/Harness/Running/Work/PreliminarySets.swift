@@ -5,7 +5,7 @@ import Store
 /// records its number of videos, and the final values replace them.
 struct PreliminarySets {
     private let run: RecordedRun
-    private let references: ReferenceVideos
+    private let references: ReferenceReader
     private let share: SharedWork
     private var nextTime: Double
 
@@ -14,7 +14,7 @@ struct PreliminarySets {
     /// A pause of twenty times their duration keeps them at 5 % of the run's time.
     private static let pauseFactor = 20.0
 
-    init(_ run: RecordedRun, against references: ReferenceVideos, _ share: SharedWork) {
+    init(_ run: RecordedRun, against references: ReferenceReader, _ share: SharedWork) {
         self.run = run
         self.references = references
         self.share = share
@@ -27,7 +27,8 @@ struct PreliminarySets {
             run.resolved.metrics.contains(where: { $0 is any SetMetric })
         else { return }
         let store = run.store
-        let evaluation = try SetEvaluation(run, against: references, share.interruption, SilentObserver())
+        let evaluation = try SetEvaluation(
+            run, against: references.read(), share.interruption, SilentObserver())
         try store.together {
             // Another process may have stored the final values meanwhile.
             guard try store.run(run.id).state == .running else { return }

@@ -14,6 +14,9 @@ final class RealClip {
     private let fitting: PairFitting
     private let pairing: FramePairing
     private let framing: ComparisonProtocol?
+    /// The rule for a sample's own video. The first pair decides its fit if nobody has stated one.
+    private var cut: PlannedCuts.Rule?
+    private var firstFrame: RGBImage?
     private let open: () throws -> Frames
     private var next: Frames?
     /// Frames of the video, and of the clip.
@@ -28,13 +31,14 @@ final class RealClip {
     ///   - open: is called when the first frame is wanted.
     init(
         pair: String?, name: String, _ fitting: PairFitting, _ pairing: FramePairing,
-        framing: ComparisonProtocol? = nil, open: @escaping () throws -> Frames
+        framing: ComparisonProtocol? = nil, cut: PlannedCuts.Rule? = nil, open: @escaping () throws -> Frames
     ) {
         self.pair = pair
         self.name = name
         self.fitting = fitting
         self.pairing = pairing
         self.framing = framing
+        self.cut = cut
         self.open = open
     }
 
@@ -42,7 +46,34 @@ final class RealClip {
     var findings: PairFindings {
         var findings = inspector.findings
         findings.shift = findings.shift.map { Int((Double($0) * max(1, pairing.step)).rounded()) }
+        // The pairs have been read, so only frames beyond them can fail here. The estimate then stands.
+        if pairing.step > 1, let exact = try? exactShift(near: findings.shift ?? 0) {
+            findings.shift = exact == 0 ? nil : exact
+        }
         return findings
+    }
+
+    /// The pairs show a shift only in multiples of the step, so the frames between them are compared with the first frame too.
+    private func exactShift(near estimate: Int) throws -> Int {
+        guard let firstFrame else { return estimate }
+        let own = PixelGrid(firstFrame)
+        let reach = Int(pairing.step.rounded(.up)) - 1
+        let next = try open()
+        var errors: [Int: Double] = [:]
+        var shift = -pairing.offset
+        while shift <= estimate + reach, let real = try next() {
+            if shift >= estimate - reach {
+                errors[shift] = own.difference(to: PixelGrid(try fitted(real, to: firstFrame)))
+            }
+            shift += 1
+        }
+        guard let nearest = errors.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }),
+            let error = errors[estimate]
+        else { return estimate }
+
+        // Where the pairs show no shift, noise must not suggest one.
+        let isClear = estimate != 0 || error > 1.5 && nearest.value < 0.7 * error
+        return isClear ? nearest.key : estimate
     }
 
     /// The video's next frame together with the clip's; nil for a frame that is not compared, and where the clip has ended.
@@ -53,7 +84,8 @@ final class RealClip {
         guard let number = pairing.referenceFrame(for: framesSeen), let found = try self.frame(number) else {
             return nil
         }
-        let real = try fitted(found.cropped(to: pairing.selection.referenceCrop, of: name), to: frame)
+        if framesSeen == 0 { firstFrame = frame }
+        let real = try fitted(found, to: frame)
         pairs += 1
         inspector.add(frame, number: framesSeen, reference: real)
         return PairedFrame.joined(frame, real)
@@ -84,7 +116,13 @@ final class RealClip {
     }
 
     /// Source: covers the video by antialiased bicubic scaling, then the centre; values rounded half to even.
-    private func fitted(_ real: RGBImage, to frame: RGBImage) throws -> RGBImage {
+    private func fitted(_ whole: RGBImage, to frame: RGBImage) throws -> RGBImage {
+        let real = try whole.cropped(to: pairing.selection.referenceCrop, of: name)
+        if let cut {
+            let fit = cut.fit ?? ReferenceWindow.Fit.matching(frame, real: real).first ?? .crop
+            self.cut?.fit = fit
+            return fit.frame(real, size: .init(of: frame))
+        }
         let (width, height) = (frame.width, frame.height)
         if (real.width, real.height) == (width, height) { return real }
         let fit = pairing.selection.referenceFit

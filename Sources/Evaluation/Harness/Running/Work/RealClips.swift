@@ -52,27 +52,39 @@ struct RealClips: Sendable {
     private let fitting: PairFitting
     /// The conversion that distribution metrics apply to a dataset's clips; nil if the suite has no clips.
     private let framing: ComparisonProtocol?
+    /// nil unless the clips are cut from the samples' own videos.
+    let cuts: PlannedCuts?
 
     /// - Parameters:
     ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
+    ///   - own: the samples' own videos, if they are the references.
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
-        _ given: [Sample], for samples: [Sample], in suite: any Suite, hash: String,
+        _ given: [Sample], own: CutPlanner.Result?, for samples: [Sample], in suite: any Suite, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
         (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
-        framing = suite.definition.clipStride == nil ? nil : ComparisonProtocol(suite.protocolSettings)
-        let groups = Self.groups(in: suite)
-        let matched = match(given.filter { $0.video != nil }, to: groups, configuration)
+        cuts = own?.cuts
+        // Without a stride, a dataset's clip is the first frames of its video, unless the user says otherwise.
+        let takesFirstFrames =
+            suite.definition.source == .dataset && suite.definition.conditioningFrame == .first
+            && given.isEmpty
+            && frames.frames.systems.allSatisfy { $0.alignment != .time }
+        let hasClips = suite.definition.clipStride != nil || takesFirstFrames
+        framing = hasClips ? ComparisonProtocol(suite.protocolSettings) : nil
+        let isTestSetItself = own != nil && suite.finished == nil
+        let matching = ClipMatching(isTestSetItself ? [] : given, in: suite, configuration)
+        let matched = matching.files
+        notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         var reasons: [String: [(video: String, parts: [String]?)]] = [:]
-        let own = suite.finished?.inputs
-        for place in groups.flatMap(\.places) {
+        let inputs = suite.finished?.inputs
+        for place in matching.places {
             guard let shared = chosen[place.sample] else { continue }
             let sample =
-                place.system.flatMap { own?.sample(shared, system: $0, number: place.seed) } ?? shared
+                place.system.flatMap { inputs?.sample(shared, system: $0, number: place.seed) } ?? shared
             var reason: Reason?
-            if let file = (try? matched[place]?.get()) ?? sample.reference {
+            if let file = (try? matched[place]?.get()) ?? own?.files[sample.id] ?? sample.reference {
                 files[place] = file
                 if let content = try? FileHash.of(file) {
                     let clip = suite.referenceClip(of: sample).map { "-\($0.id)" } ?? ""
@@ -94,55 +106,10 @@ struct RealClips: Sendable {
 
     private var areRendered: Bool { suite.definition.source == .procedural }
 
-    /// Videos that are matched together, each with the ways to call it.
-    private typealias Group = (places: [VideoPlace], names: [[SampleMatching.Name]])
-
-    /// The videos of each system, or the samples where videos are yet to be made. All of them, so that a selection changes no pair.
-    private static func groups(in suite: any Suite) -> [Group] {
-        guard let found = suite.finished else {
-            return [(suite.samples.map { VideoPlace(sample: $0.id) }, suite.samples.map(\.matchingNames))]
-        }
-        return found.systems.map { system in
-            let places = system.videos.map {
-                VideoPlace(sample: $0.sample, system: system.name, seed: $0.index)
-            }
-            return (places, found.names[system.name] ?? [])
-        }
-    }
-
-    /// The file that has a video's name, or why that cannot be told.
-    private mutating func match(_ clips: [Sample], to groups: [Group], _ configuration: RunConfiguration)
-        -> [VideoPlace: Result<String, Reason>]
-    {
-        guard !clips.isEmpty else { return [:] }
-        let (files, names) = (clips.compactMap(\.video), clips.map { $0.matchingNames[0] })
-        let given = configuration.reference
-        let folder = given.count > 3 ? "\(given[0]) …" : given.joined(separator: " ")
-        var matched: [VideoPlace: Result<String, Reason>] = [:]
-        var reports: [MatchReport] = []
-        for group in groups where !group.places.isEmpty {
-            let (ids, paths) = (group.names.map { $0[0] }, group.names.map { $0[1] })
-            do {
-                let matching = try SampleMatching(
-                    trying: [ids, paths], with: names, for: .clips, by: configuration.match)
-                for (place, partners) in zip(group.places, matching.partners) where !partners.isEmpty {
-                    let first = files[partners[0]]
-                    matched[place] =
-                        partners.count == 1
-                        ? .success(first) : .failure(.severalClips(first, files[partners[1]]))
-                }
-                reports.append(
-                    MatchReport(
-                        matching, place: folder, use: .clips, videos: ids.map { $0.path ?? "" },
-                        files: names.map { $0.path ?? "" }))
-            } catch {
-                let text = error.text(folder, .clips)
-                for place in group.places { matched[place] = .failure(.other(text)) }
-                if !notes.contains(text) { notes.append(text) }
-            }
-        }
-        notes += [MatchReport.joined(reports)?.text].compactMap(\.self)
-        return matched
+    /// The stride at which a system's videos are paired; nil if the frame rates decide, as they do by default in `score`.
+    func stride(of system: Int) -> Double? {
+        guard let cuts, !cuts.pairsByRate else { return nil }
+        return cuts.rules[system].stride
     }
 
     /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
@@ -155,7 +122,7 @@ struct RealClips: Sendable {
     /// Tells the columns that compare with these clips from those of other clips.
     func mark(_ columns: inout [MetricInfo]) {
         let lines = pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
-        let stride = suite.definition.clipStride.map { " at stride \($0)" } ?? ""
+        let stride = framing == nil ? "" : " at stride \(suite.definition.clipStride ?? 1)"
         for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
             columns[place].counterpart =
                 "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")\(stride)"
@@ -169,19 +136,28 @@ struct RealClips: Sendable {
     func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
 
     /// Whether the suite's protocol chooses the frames of a clip.
-    func isPreparedBySuite(_ sample: Sample, in file: String) -> Bool { section(of: sample, in: file) != nil }
+    func isPreparedBySuite(_ sample: Sample, in file: String) -> Bool { framing(of: sample, in: file) != nil }
+
+    private func framing(of sample: Sample, in file: String?) -> ComparisonProtocol? {
+        sample.reference == nil ? nil : framing?.taking(section(of: sample, in: file))
+    }
+
+    /// Identifies which frames and pixels of its clip a video is compared with.
+    private func selectionID(of video: PlannedFrames.Address) -> String {
+        let pairing = alignment.pairing(of: video).id
+        guard let rule = cuts?.rules[video.system] else { return pairing }
+        return "\(pairing) window \(rule.fit?.rawValue ?? "found")"
+    }
 
     /// Identifies the frames that a video is compared with; nil if it has no clip. It begins with the hash of the clip's file.
-    func identity(of sample: Sample, at place: VideoPlace, _ pairing: FramePairing) -> String? {
-        identity(ofClipOf: sample, at: place).map { $0 + pairing.id }
+    func identity(of sample: Sample, at place: VideoPlace, _ video: PlannedFrames.Address) -> String? {
+        identity(ofClipOf: sample, at: place).map { $0 + selectionID(of: video) }
     }
 
     private func identity(ofClipOf sample: Sample, at place: VideoPlace) -> String? {
         guard let file = file(at: place) else { return areRendered ? "rendered \(hash) \(sample.id)" : nil }
         let content = (try? FileHash.of(file)) ?? "unreadable"
-        if let framing = section(of: sample, in: file).flatMap({ self.framing?.taking($0) }) {
-            return "\(content) \(framing.id)"
-        }
+        if let framing = framing(of: sample, in: file) { return "\(content) \(framing.id)" }
         // The frame that such a suite starts from is drawn by the sample's id.
         return suite.definition.conditioningFrame == .first
             ? content : "\(content) from \(suite.id) \(sample.id)"
@@ -197,6 +173,7 @@ struct RealClips: Sendable {
 
     /// The number of the frame at which a clip without a section starts.
     private func firstFrame(of sample: Sample, in file: String?) throws -> Int {
+        if let source = cuts?.sources[sample.id] { return source.inputFrame }
         let startsLater = section(of: sample, in: file) == nil && suite.definition.conditioningFrame != .first
         return startsLater ? try suite.start(inClipOf: sample) : 0
     }
@@ -204,35 +181,42 @@ struct RealClips: Sendable {
     /// What the features of a video and its real clip are cached under.
     ///
     /// - Parameter digest: `FrameView.content` of the video.
-    func pairContent(of sample: Sample, at place: VideoPlace, hash digest: String, _ pairing: FramePairing)
+    func pairContent(
+        of sample: Sample, at place: VideoPlace, hash digest: String, _ video: PlannedFrames.Address
+    )
         throws -> String
     {
         let file = file(at: place)
         let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
-        let framing = section(of: sample, in: file).flatMap { self.framing?.taking($0) }
+        let framing = framing(of: sample, in: file)
         let start = try firstFrame(of: sample, in: file)
         let selection = framing.map { " \($0.id)" } ?? (start == 0 ? "" : " from \(start)")
-        return SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(selection)\(pairing.id)".utf8)
+        return SHA256.hex(
+            of: "pair \(digest) \(real) \(fitting.label)\(selection)\(selectionID(of: video))".utf8)
     }
 
     /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
     ///
     /// - Parameter digest: `FrameView.content` of the video.
     func clip(
-        of sample: Sample, at place: VideoPlace, hash digest: String, _ pairing: FramePairing,
+        of sample: Sample, at place: VideoPlace, hash digest: String, _ video: PlannedFrames.Address,
         _ decoder: GuardedDecoder
     )
         -> RealClip
     {
         let file = file(at: place)
+        let pairing = alignment.pairing(of: video)
         do {
             let clip = section(of: sample, in: file)
-            let framing = clip.flatMap { self.framing?.taking($0) }
+            let framing = framing(of: sample, in: file)
             let start = try firstFrame(of: sample, in: file)
-            let pair = try pairContent(of: sample, at: place, hash: digest, pairing)
+            let pair = try pairContent(of: sample, at: place, hash: digest, video)
             // The video is then read alone, which tells whether the fault was its own.
             try decoder.check(file ?? sample.id, content: pair)
-            return RealClip(pair: pair, name: file ?? sample.id, fitting, pairing, framing: framing) {
+            return RealClip(
+                pair: pair, name: file ?? sample.id, fitting, pairing, framing: framing,
+                cut: cuts?.rules[video.system]
+            ) {
                 [suite, clip] in
                 if let file {
                     let reader = try VideoReader(path: file)

@@ -24,6 +24,13 @@ struct ReferenceVideos {
         var traits: [FileTrait] = []
         /// See `ReferenceVideo.system`.
         var system: Int?
+        var sample: String?
+
+        /// A video that ends before its clip has no member, although it can be read.
+        var isReadable: Bool {
+            if case .tooShort = failures.values.first?.unnamed { return true }
+            return member != nil
+        }
     }
 
     private struct Job: Claimable {
@@ -59,6 +66,8 @@ struct ReferenceVideos {
             var video = found
             video.hash = job.hash
             video.system = job.reference.system
+            video.sample = job.reference.sample
+            video.member?.sample = job.reference.sample
             pipeline.reader.cache.store.release(video: job.claim)
             pipeline.share.tell { observer in
                 videos[job.index] = video
@@ -120,8 +129,15 @@ extension ReferenceVideos {
         videos.compactMap { video in
             (metric?.frameFeatures ?? video.failures.keys.sorted()).lazy.compactMap { video.failures[$0] }
                 .first
-                .map { (video.path, $0) }
-        }
+                .map { (path: video.path, reason: $0) }
+        }.uniqued(by: \.path)
+    }
+
+    /// Those that a system is compared with.
+    func of(system: Int) -> ReferenceVideos {
+        var own = self
+        own.videos.removeAll { $0.system != nil && $0.system != system }
+        return own
     }
 
     /// What the store lists for a run.
@@ -130,13 +146,13 @@ extension ReferenceVideos {
             let reason = video.failures.keys.min().flatMap { video.failures[$0] }
             return ReferenceRecord(
                 path: store.recorded(video.path), sha256: video.hash, system: video.system,
-                status: reason == nil ? .used : video.member == nil ? .failed : .unsuitable,
+                status: reason == nil ? .used : video.isReadable ? .unsuitable : .failed,
                 reason: reason?.unnamed.description)
         }
     }
 
     /// Paths of those that cannot be read at all.
-    var unreadable: [String] { videos.filter { $0.member == nil }.map(\.path) }
+    var unreadable: [String] { videos.filter { !$0.isReadable }.map(\.path) }
 
     /// Whether they are sets of images.
     var areImages: Bool { videos.contains { $0.member?.metadata.areImages == true } }
@@ -154,6 +170,10 @@ extension ReferenceVideos {
                 && video.member.map { metric.takesImages || $0.metadata.areImages != true } == true
         }
         let members = used.compactMap(\.member)
+        if videos.contains(where: { $0.sample != nil }) {
+            let bySample = Dictionary(grouping: members, by: \.sample)
+            return samples.compactMap { bySample[$0]?.first }
+        }
         guard let owners = Self.owners(of: used.map(\.path), among: samples), owners != samples else {
             return members
         }

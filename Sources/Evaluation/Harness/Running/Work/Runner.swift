@@ -29,8 +29,8 @@ public final class Runner {
     private(set) var carried = CarriedRows()
     /// The plan that the command runs next. The custom models and metrics that it uses too stay loaded for it.
     var nextPlan: ResolvedPlan?
-    /// Set when the first video is about to be generated.
-    private var references: ReferenceVideos?
+    private let references: ReferenceReader
+    private var hasWarnedOfReferences = false
     /// Registers the plan again.
     private let makeSuccessor: () throws -> Runner
     /// Has the new run, if a deleted video of a finished one was generated again with other bytes.
@@ -65,6 +65,7 @@ public final class Runner {
         scorer = VideoScorer(
             run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),
             shown: ShownFrames(resolved.members), logs: logs.path)
+        references = ReferenceReader(recorded, scorer.pipeline)
         pipeline = GenerationPipeline(intake, scorer: scorer, decoder: reader.decoder, logs: logs.path)
         // What was read before the store was open is not read again by the next process.
         try store.keep(FileDigests.current.takeFresh())
@@ -84,10 +85,10 @@ public final class Runner {
         do {
             var stillNeeded: ResolvedPlan?
             defer { endPrograms(except: stillNeeded) }
-            let references = try complete()
+            try complete()
             stillNeeded = nextPlan
             outcome = try recorded.outcome(after: share.done)
-            outcome.failedReferences = references.failures().count
+            outcome.failedReferences = references.latest.failures().count
         } catch is CancellationError {
             outcome = try recorded.outcome(after: share.done)
             outcome.isInterrupted = true
@@ -152,8 +153,8 @@ public final class Runner {
         return isComplete ? .finished : .partial
     }
 
-    /// Videos, their scores, then the values of sets. Returns the reference videos that were read.
-    private func complete() throws -> ReferenceVideos {
+    /// Videos, their scores, then the values of sets.
+    private func complete() throws {
         if recorded.part != .joined {
             intake.files.removeAbandoned()
             defer { pipeline.rest() }
@@ -169,11 +170,10 @@ public final class Runner {
         } else {
             _ = try intake.discardMisreadVideos()
         }
-        if try isSuperseded { return ReferenceVideos() }
+        if try isSuperseded { return }
         if !recorded.wasFinished {
-            let read = try references ?? readReferences()
+            let read = try references.read()
             if !recorded.part.isShard { try evaluateSets(against: read) }
-            references = read
         } else if try recorded.store.hasUncalibratedSets(
             run: recorded.id, code: recorded.origin.engine?.code, revision: SetValue.currentCalibration)
         {
@@ -186,7 +186,6 @@ public final class Runner {
                 )
             }
         }
-        return references ?? ReferenceVideos()
     }
 
     /// Shows the progress of the processes that do the work.
@@ -230,31 +229,19 @@ public final class Runner {
         }
         let addresses = Set(missing.map(VideoAddress.init))
         let existing = try recorded.units().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
+        _ = try referencesBeforeGenerating()
         try pipeline.complete(
-            missing, existing: recorded.wasFinished ? [] : existing, references: referencesBeforeGenerating())
+            missing, existing: recorded.wasFinished ? [] : existing, references: references)
     }
 
     /// Reference videos that cannot be used are reported before days of generating, not after.
     private func referencesBeforeGenerating() throws -> ReferenceVideos {
-        if let references { return references }
-        let read = try readReferences()
-        if let warning = read.warning { share.observer.note("warning: \(warning)") }
-        references = read
+        let read = try references.read()
+        if !hasWarnedOfReferences, let warning = read.warning {
+            share.observer.note("warning: \(warning)")
+            hasWarnedOfReferences = true
+        }
         return read
-    }
-
-    private func readReferences() throws -> ReferenceVideos {
-        guard case .videos(let videos) = recorded.resolved.reference else {
-            return ReferenceVideos()
-        }
-        let metrics = recorded.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
-        let references = try ReferenceVideos(recorded.part.references(videos), for: metrics, scorer.pipeline)
-        // A shard has read only its own part; the merged run lists them all.
-        if !recorded.part.isShard {
-            try recorded.store.replaceReferences(
-                of: recorded.id, with: references.records(in: recorded.store))
-        }
-        return references
     }
 
     /// Corrects the error estimates of a run that an earlier program has finished. It keeps its values if any of them cannot be
@@ -262,7 +249,7 @@ public final class Runner {
     private func recalibrateSets() throws {
         guard !recorded.part.isShard else { return }
         let evaluation = try SetEvaluation(
-            recorded, against: readReferences(), share.interruption, share.observer)
+            recorded, against: references.read(), share.interruption, share.observer)
         guard evaluation.values.count == (try recorded.store.setScores(run: recorded.id).count) else {
             return
         }

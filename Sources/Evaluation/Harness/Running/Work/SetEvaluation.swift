@@ -21,6 +21,8 @@ struct SetEvaluation {
         var pairing: String?
         /// The videos of the reference that belong to no row, so that the value can be computed again from the store.
         var reference: [SetMember]?
+        /// The samples that are left out of the set because they have no reference clip.
+        var omittedSamples: [String]?
         /// Paths of reference videos that were not used.
         var unreadReferences: [String]?
         /// Those of them that can be read, such as short ones.
@@ -38,7 +40,8 @@ struct SetEvaluation {
         }
 
         private enum CodingKeys: String, CodingKey {
-            case inputs, value, pairing, reference, unreadReferences, unsuitableReferences, reading, cautions
+            case inputs, value, pairing, reference, unreadReferences, unsuitableReferences, reading, cautions,
+                omittedSamples
         }
     }
 
@@ -109,10 +112,13 @@ struct SetEvaluation {
 
     private mutating func value(of metric: any SetMetric, system: Int) throws -> SetScore {
         let descriptor = metric.descriptor
-        let videos = sets.set(of: system, metric)
-        let reference = reference(of: metric, for: system, videos)
+        let all = sets.set(of: system, metric)
+        let reference = reference(of: metric, for: system, all)
         let real = reference?.stored
-        try requireVideos(videos, of: system, real, metric)
+        try requireVideos(all, of: system, real, metric)
+        let omitted = samplesWithoutClip(in: all, real)
+        let videos = sets.set(of: system, metric, without: omitted)
+        let references = references.of(system: system)
         let referenceHash = sets.hash(of: real)
         let key = sets.key(resolved.planned(metric), metric, videos: videos, reference: real).digest
         let known = try unsaved[key] ?? stored(descriptor.id, key: key)
@@ -124,18 +130,26 @@ struct SetEvaluation {
         } else {
             value.looks = nil
         }
-        let reading =
-            [real.flatMap { Self.difference(of: videos, from: $0) }].compactMap(\.self)
-            + (metric.isCompared ? references.cautions(for: descriptor) : [])
+        var reading: [SetValue.Caution] = []
+        if let real, resolved.plan.cuts == nil { reading += Self.differences(of: videos, from: real) }
+        if metric.isCompared { reading += references.cautions(for: descriptor) }
+        let withoutVideo = (omitted ?? []).filter { resolved.plan.cuts?.sources[$0] == nil }
+        if !withoutVideo.isEmpty {
+            let subject = "\(CountText.text(withoutVideo.count, "sample")) without a real video"
+            reading.append(
+                .init(subject, "not compared with references (\(PlanWarnings.listed(withoutVideo)))"))
+        }
         value.cautions += reading
         try descriptor.check(value.value, of: videos.name)
-        let places = sets.videos(of: system, descriptor.id).map { "\($0.sample) \($0.seed)" }
+        let places = sets.videos(of: system, descriptor.id, without: omitted).map {
+            "\($0.sample) \($0.seed)"
+        }
         let isOfNoRow = if case .videos = resolved.reference { true } else { false }
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         let details = Details(
             inputs: key, value: value,
             pairing: SHA256.hex(of: (places + [referenceHash]).joined(separator: "\n").utf8),
-            reference: isOfNoRow ? real?.members : nil,
+            reference: isOfNoRow ? real?.members : nil, omittedSamples: omitted,
             unreadReferences: unused,
             unsuitableReferences: unused.map { Set($0).subtracting(references.unreadable).sorted() },
             reading: reading.map(\.description), cautions: value.cautions.map { [$0.subject, $0.matter] })
@@ -146,6 +160,14 @@ struct SetEvaluation {
             engine: run.origin.engine)
         if isFinal, known == nil { try run.store.add(score, run: run.id) }
         return score
+    }
+
+    /// Scenes that only one of the two sets has would count against the model. nil for none, and for a separate set of references.
+    private func samplesWithoutClip(in videos: StoredFeatureSet, _ real: StoredFeatureSet?) -> [String]? {
+        guard resolved.plan.cuts != nil, let real else { return nil }
+        let withClip = Set(real.members.map(\.sample))
+        let others = videos.members.compactMap(\.sample).uniqued().filter { !withClip.contains($0) }
+        return others.isEmpty ? nil : others
     }
 
     /// A value of any run, without the warnings about how that run's files were read.
@@ -216,19 +238,41 @@ struct SetEvaluation {
         if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
     }
 
-    /// Writing a video at another size than the reference's moves distances between sets by itself.
-    private static func difference(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> SetValue
-        .Caution?
+    /// Another size, shape or length than the reference's moves distances between sets by itself.
+    private static func differences(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> [SetValue
+        .Caution]
     {
-        func sizes(_ set: StoredFeatureSet) -> [String] {
-            Set(set.members.map { "\($0.metadata.width)×\($0.metadata.height)" }).sorted()
+        func formats(_ set: StoredFeatureSet) -> [VideoHeader] {
+            set.members.map(\.metadata).map {
+                VideoHeader(
+                    width: $0.width, height: $0.height, frames: $0.areImages == true ? nil : $0.frames)
+            }.uniqued()
         }
-        let (ours, theirs) = (sizes(videos), sizes(real))
-        func named(_ sizes: [String]) -> String {
-            sizes.count > 1 ? "videos of \(sizes.count) sizes" : "videos of \(sizes.first ?? "no size")"
+        func sizes(_ formats: [VideoHeader]) -> String {
+            let sizes = formats.map(\.size.description).uniqued()
+            return sizes.count > 1 ? "\(sizes.count) sizes" : sizes.first ?? "no size"
         }
-        guard ours != theirs else { return nil }
-        return .init("Sizes differ", "\(named(ours)) are compared with \(named(theirs))")
+        func lengths(_ formats: [VideoHeader]) -> String? {
+            let lengths = formats.compactMap(\.frames)
+            guard let shortest = lengths.min(), let longest = lengths.max() else { return nil }
+            return shortest == longest ? CountText.text(longest, "frame") : "\(shortest) to \(longest) frames"
+        }
+        let ours = formats(videos)
+        let theirs = formats(real)
+
+        var cautions: [SetValue.Caution] = []
+        if Set(ours.map(\.size)) != Set(theirs.map(\.size)) {
+            var text = "videos of \(sizes(ours)) are compared with videos of \(sizes(theirs))"
+            if theirs.contains(where: { ours.allSatisfy($0.hasOtherShape) }) {
+                text += "; the references have another shape, and are not cropped to match"
+            }
+            cautions.append(.init("Sizes differ", text))
+        }
+        if let own = lengths(ours), let other = lengths(theirs), own != other {
+            cautions.append(
+                .init("Lengths differ", "videos of \(own) are compared with references of \(other)"))
+        }
+        return cautions
     }
 }
 

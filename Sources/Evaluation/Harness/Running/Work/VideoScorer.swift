@@ -60,7 +60,7 @@ struct VideoScorer {
         resolved.realClips.map { clips in
             clips.clip(
                 of: run.inputs.sample(of: unit), at: resolved.plan.place(of: unit),
-                hash: resolved.plan.view(of: unit).content(content), clips.pairing(of: unit), reader.decoder)
+                hash: resolved.plan.view(of: unit).content(content), .init(unit), reader.decoder)
         }
     }
 

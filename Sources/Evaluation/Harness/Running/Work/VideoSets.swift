@@ -32,10 +32,13 @@ struct VideoSets {
     }
 
     /// The videos of a system that add to the value of a metric: those that have a file and its features.
-    func videos(of system: Int, _ metric: String) -> [RunUnit] {
+    ///
+    /// - Parameter omitted: samples to leave out.
+    func videos(of system: Int, _ metric: String, without omitted: [String]? = nil) -> [RunUnit] {
+        let omitted = Set(omitted ?? [])
         // The score that a metric of sets has for a video says that its features are there.
         let found = units.filter { unit in
-            unit.system == system && unit.file != nil
+            unit.system == system && unit.file != nil && !omitted.contains(unit.sample)
                 && scores[unit.video]?.contains { $0.metric == metric && $0.status == .finished } == true
         }
         return plan.inOrderOfSets(found)
@@ -59,8 +62,9 @@ struct VideoSets {
         }
     }
 
-    func set(of system: Int, _ metric: any SetMetric) -> StoredFeatureSet {
-        let members = videos(of: system, metric.descriptor.id).compactMap { unit -> SetMember? in
+    func set(of system: Int, _ metric: any SetMetric, without omitted: [String]? = nil) -> StoredFeatureSet {
+        let members = videos(of: system, metric.descriptor.id, without: omitted).compactMap {
+            unit -> SetMember? in
             let prompt = unit.inputs.map(\.values.prompt) ?? samples[unit.sample]?.prompt
             guard let file = unit.file else { return nil }
             let planned = plan.view(of: unit)

@@ -45,7 +45,7 @@ final class GenerationPipeline {
     func rest() { maker.rest() }
 
     /// Generates and scores `missing`, and scores `existing`. Whatever ends it, the generated videos are stored first.
-    func complete(_ missing: [RunUnit], existing: [RunUnit], references: ReferenceVideos) throws {
+    func complete(_ missing: [RunUnit], existing: [RunUnit], references: ReferenceReader) throws {
         addresses = Dictionary(grouping: missing, by: \.video).mapValues { $0.map(VideoAddress.init) }
         unscored = Set(existing.map(VideoAddress.init))
         held = []

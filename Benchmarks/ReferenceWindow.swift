@@ -1,0 +1,106 @@
+import Media
+
+/// The part of a real video's frames that a model was shown.
+package struct ReferenceWindow: Sendable, Hashable, Codable {
+    /// How a model brings its input image to the shape of its videos, the most common way first.
+    package enum Fit: String, Sendable, Codable, CaseIterable {
+        /// The largest centred part of that shape.
+        case crop
+        /// The whole image, distorted.
+        case stretch
+        /// The whole image between black bars.
+        case pad
+        /// ConsistI2V's rule: the shorter side gets the video's height, and the centre is cropped or padded.
+        case shortSide = "short-side"
+    }
+
+    package struct Size: Sendable, Hashable, Codable, CustomStringConvertible {
+        package var width: Int
+        package var height: Int
+
+        package init(width: Int, height: Int) {
+            self.width = width
+            self.height = height
+        }
+
+        package init(of image: RGBImage) { self.init(width: image.width, height: image.height) }
+
+        package var description: String { "\(width)×\(height)" }
+    }
+
+    /// The user's crop, which is applied first.
+    package let crop: FrameCrop?
+    package let fit: Fit
+
+    package init(crop: FrameCrop?, fit: Fit) {
+        self.crop = crop
+        self.fit = fit
+    }
+
+    /// Part of the keys of cached features.
+    var id: String { "window \(fit.rawValue)" + (crop.map { " of \($0)" } ?? "") }
+}
+
+extension ReferenceWindow.Fit {
+    package typealias Size = ReferenceWindow.Size
+
+    /// A first frame shows a window up to this distance of their `ImagePattern`s, a correlation of 0.95.
+    private static let largestDistance: Float = 0.32
+
+    /// The fits under which a real frame looks like a video's first frame, in the order of `allCases`. There are several if the
+    /// frames cannot tell them apart, and none if the video shows something else.
+    package static func matching(_ firstFrame: RGBImage, real: RGBImage) -> [Self] {
+        let pattern = GreyImage(firstFrame).pattern
+        let distances = allCases.map { fit in
+            let window = fit.window(of: real, for: Size(of: firstFrame))
+            return pattern.distance(toNearestOf: [GreyImage(window).pattern])
+        }
+        guard let nearest = distances.min(), nearest <= largestDistance else { return [] }
+
+        // Models redraw their first frame, so a slightly smaller distance proves nothing.
+        let limit = 1.5 * nearest + 0.02
+        return zip(allCases, distances).filter { _, distance in distance <= limit }.map { fit, _ in fit }
+    }
+
+    /// The size of the centred window in pixels of the real frame. A side that exceeds the frame is padded.
+    package func windowSize(in real: Size, for video: Size) -> Size {
+        let across = Double(real.width) / Double(video.width)
+        let down = Double(real.height) / Double(video.height)
+        let scale: Double
+        switch self {
+        case .stretch: return real
+        case .crop: scale = min(across, down)
+        case .pad: scale = max(across, down)
+        case .shortSide: scale = Double(min(real.width, real.height)) / Double(video.height)
+        }
+        func scaled(_ side: Int) -> Int { max(1, Int((Double(side) * scale).rounded())) }
+        return Size(width: scaled(video.width), height: scaled(video.height))
+    }
+
+    /// A real frame at the size of a video. It is cropped first, because the filter would mix in pixels outside the window.
+    package func frame(_ real: RGBImage, size: Size) -> RGBImage {
+        let window = window(of: real, for: size)
+        guard Size(of: window) != size else { return window }
+        return Resize.pilBicubic(window, width: size.width, height: size.height)
+    }
+
+    private func window(of real: RGBImage, for video: Size) -> RGBImage {
+        let size = windowSize(in: Size(of: real), for: video)
+        return real.window(
+            x: (real.width - size.width) / 2, y: (real.height - size.height) / 2, width: size.width,
+            height: size.height)
+    }
+}
+
+extension RGBImage {
+    /// - Throws: `MediaError.unsupported` if the crop does not fit.
+    package func cropped(to crop: FrameCrop?, of path: String) throws -> RGBImage {
+        guard let crop else { return self }
+        guard let part = crop.window(width: width, height: height) else {
+            throw MediaError.unsupported(
+                path: path, found: "the crop \(crop) of frames of \(width)×\(height)",
+                advice: "Choose a crop that fits, or give each model its own with --crop NAME=VALUE.")
+        }
+        return window(x: part.x, y: part.y, width: part.width, height: part.height)
+    }
+}

@@ -1,0 +1,251 @@
+import Benchmarks
+import Files
+import Foundation
+import Generators
+import Hashing
+import Media
+
+/// Decides whether a plan's references are the samples' own real videos, and by which rules they are cut.
+struct CutPlanner {
+    struct Result {
+        var cuts: PlannedCuts
+        /// Paths of the real videos of the selected samples, by sample.
+        var files: [String: String]
+    }
+
+    private let configuration: RunConfiguration
+    private let suite: any Suite
+    private let frames: PlannedFrames
+    private var reader: VideoHeader.Reader
+
+    /// So many videos of each model show whether it continues the reference videos.
+    private static let inspectedVideos = 16
+
+    init(_ configuration: RunConfiguration, _ suite: any Suite, _ planner: FramePlanner) {
+        self.configuration = configuration
+        self.suite = suite
+        frames = planner.frames
+        reader = VideoHeader.Reader(planner.makeDecoder)
+    }
+
+    /// nil if the references are a separate set, or follow a public protocol.
+    ///
+    /// - Parameter given: the videos of `--reference`.
+    mutating func plan(_ answers: PlanResolver.Answers, _ samples: [Sample], given: [Sample]) throws
+        -> Result?
+    {
+        let areStatistics = given.isEmpty && !configuration.reference.isEmpty
+        guard !areStatistics, ![.dataset, .procedural].contains(suite.definition.source) else { return nil }
+
+        let all: [String: String]
+        if let finished = suite.finished {
+            all = try realVideos(of: finished, given: given)
+        } else {
+            all = realVideosOfTestSet(given: given)
+        }
+        var sources: [String: PlannedCuts.Source] = [:]
+        for sample in samples {
+            if let path = all[sample.id] { sources[sample.id] = try source(of: sample, at: path) }
+        }
+        guard !sources.isEmpty else { return nil }
+
+        // All samples and systems count, so that selecting some of them changes no clip.
+        let length = try commonLength(of: all.values.sorted())
+        let rules = rules(of: answers.allSystems, realLength: length)
+        let cuts = PlannedCuts(
+            rules: answers.systems.compactMap { rules[$0.system.id] }, sources: sources,
+            crop: frames.shared.referenceCrop,
+            isImplied: given.isEmpty && samples.allSatisfy { $0.reference == nil },
+            pairsByRate: suite.finished != nil)
+        return Result(cuts: cuts, files: all.filter { sources[$0.key] != nil })
+    }
+
+    private mutating func source(of sample: Sample, at path: String) throws -> PlannedCuts.Source {
+        // A file that cannot be read fails with its reason when its clip is needed.
+        let header = try realHeader(of: path)
+        let inputFrame = header == nil ? nil : try? suite.inputFrame(of: sample)
+        let content = (try? FileHash.of(path)) ?? ""
+        return PlannedCuts.Source(
+            content: String(content.prefix(16)), inputFrame: inputFrame ?? 0, header: header)
+    }
+
+    private mutating func realHeader(of path: String) throws -> VideoHeader? {
+        let selection = frames.selection(ofReference: try? FileHash.of(path))
+        var header = try reader.headerWithLength(of: path)
+        header?.apply(rate: selection.referenceRate, crop: selection.referenceCrop)
+        return header
+    }
+
+    /// nil if the videos differ in length.
+    private mutating func commonLength(of paths: [String]) throws -> Int? {
+        var common: Int?
+        for path in paths {
+            guard let length = try realHeader(of: path)?.frames else { continue }
+            if let common, common != length { return nil }
+            common = length
+        }
+        return common
+    }
+}
+
+// The rules: the user's options, then the model's settings, then an assumption.
+extension CutPlanner {
+    /// By the id of the system.
+    private func rules(of systems: [PlannedSystem], realLength: Int?) -> [String: PlannedCuts.Rule] {
+        var rules = systems.map { rule(of: $0, realLength: realLength) }
+
+        // A control, or a model that states no stride, shares the references of the models beside it.
+        let shared = rules.filter { $0.strideOrigin == .model }.compactMap(\.stride).min() ?? 1
+        for index in rules.indices where rules[index].strideOrigin == .assumed {
+            rules[index].stride = shared
+        }
+        return Dictionary(zip(systems.map(\.system.id), rules)) { first, _ in first }
+    }
+
+    private func rule(of planned: PlannedSystem, realLength: Int?) -> PlannedCuts.Rule {
+        let selection = configuration.frames.selection(for: [planned.system.id, planned.system.title])
+        var rule = PlannedCuts.Rule(strideOrigin: .assumed, offset: selection.offset ?? 0)
+        rule.modelStride = planned.abilities?.frameStride
+        rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames
+        if let size = planned.size {
+            rule.format = VideoHeader(
+                width: size.width, height: size.height, frames: size.frames,
+                rate: planned.videoFormat?.framesPerSecond)
+            rule.format?.apply(rate: selection.rate, crop: selection.crop)
+        }
+
+        if selection.referenceStride != nil || selection.alignment == .time {
+            rule.stride = selection.referenceStride
+            rule.strideOrigin = .option
+        } else if let stride = rule.modelStride {
+            let isAlreadyCut = stride > 1 && realLength != nil && realLength == rule.frames
+            rule.stride = isAlreadyCut ? 1 : stride
+            rule.strideOrigin = isAlreadyCut ? .alreadyCut : .model
+        }
+
+        let modelFit = planned.abilities?.firstFrame?.fit.rawValue ?? planned.custom?.declaredFit
+        if let stated = selection.referenceFit {
+            rule.fit = stated == .stretch ? .stretch : .crop
+        } else if configuration.fitting.matchesSize {
+            rule.fit = .crop
+        } else if let modelFit {
+            rule.fit = ReferenceWindow.Fit(rawValue: modelFit)
+            rule.checksWindow =
+                planned.custom != nil || selection.crop != nil || selection.referenceCrop != nil
+        }
+        if planned.system.generator?.generatesFirstFrame == true {
+            rule.fit = rule.fit ?? .crop
+            rule.checksWindow = false
+        }
+        return rule
+    }
+}
+
+// Whether the references are the samples' own videos.
+extension CutPlanner {
+    /// By sample; empty if `--reference` names other files.
+    private func realVideosOfTestSet(given: [Sample]) -> [String: String] {
+        var files: [String: String] = [:]
+        for sample in suite.samples { files[sample.id] = sample.reference ?? sample.video }
+        guard !given.isEmpty else { return files }
+
+        // `--exclude` leaves files of the same folder out of the test set, but not out of the references.
+        if case .generate(_, let folder?) = configuration.task,
+            configuration.reference.map(\.standardizedPath) == [folder.standardizedPath]
+        {
+            return files
+        }
+        func contents(_ paths: some Sequence<String>) -> Set<String> {
+            Set(paths.compactMap { try? FileHash.of($0) })
+        }
+        return contents(files.values) == contents(given.compactMap(\.video)) ? files : [:]
+    }
+
+    /// A finished video with the real one that its name or its manifest gives it.
+    private struct Pair {
+        var sample: String
+        var system: String
+        var video: String
+        var real: String
+        var selection: FrameSelection
+    }
+
+    /// By sample; empty if the references are a separate set, or are cut already.
+    private mutating func realVideos(of finished: VideoSet, given: [Sample]) throws -> [String: String] {
+        let pairs = pairs(in: finished, given: given)
+        let files = Dictionary(pairs.map { ($0.sample, $0.real) }) { first, _ in first }
+        let hasOneForEachSample = pairs.allSatisfy { files[$0.sample] == $0.real }
+        let areMostPaired =
+            2 * files.count >= suite.samples.count && 2 * Set(files.values).count >= given.count
+        guard hasOneForEachSample, areMostPaired, try needCutting(pairs) else { return [:] }
+        guard !given.isEmpty else { return files }
+
+        // Equal names prove nothing: two unrelated sets may both be numbered.
+        for ofModel in pairs.grouped(by: \.system) {
+            let inspected = ofModel.sorted { $0.sample < $1.sample }.prefix(Self.inspectedVideos)
+            let continued = try inspected.count { try reader.starts($0.video, from: $0.real, $0.selection) }
+            if 2 * continued > inspected.count { return files }
+        }
+        return [:]
+    }
+
+    private func pairs(in finished: VideoSet, given: [Sample]) -> [Pair] {
+        guard !given.isEmpty || suite.samples.contains(where: { $0.reference != nil }) else { return [] }
+        let matching = ClipMatching(given, in: suite, configuration)
+        let samples = Dictionary(suite.samples.map { ($0.id, $0) }) { first, _ in first }
+        return finished.systems.flatMap { system in
+            let selection = configuration.frames.selection(for: [system.name])
+            return system.videos.compactMap { video -> Pair? in
+                guard let sample = samples[video.sample] else { return nil }
+                let place = VideoPlace(sample: video.sample, system: system.name, seed: video.index)
+                let listed = finished.inputs.sample(sample, system: system.name, number: video.index)
+                    .reference
+                guard let real = given.isEmpty ? listed : try? matching.files[place]?.get() else {
+                    return nil
+                }
+                return Pair(
+                    sample: sample.id, system: system.name, video: video.file, real: real,
+                    selection: selection)
+            }
+        }
+    }
+
+    /// Whether the real videos have other pixels or more frames than the finished ones. If most are too short, they cannot be
+    /// what the models were asked to make.
+    private mutating func needCutting(_ pairs: [Pair]) throws -> Bool {
+        var differing = 0
+        var short = 0
+        for pair in pairs {
+            guard var video = try reader.headerWithLength(of: pair.video),
+                let real = try realHeader(of: pair.real),
+                let length = video.frames, let available = real.frames, length > 1
+            else { continue }
+            video.apply(rate: pair.selection.rate, crop: pair.selection.crop)
+
+            let pairing = FramePairing(pair.selection)
+            if available < pairing.neededFrames(forVideoOf: length) {
+                short += 1
+            } else if video.size != real.size || pairing.offset != 0
+                || available >= pairing.neededFrames(forVideoOf: length + 1)
+            {
+                differing += 1
+            }
+        }
+        return differing > 0 && 2 * short <= pairs.count
+    }
+}
+
+extension VideoHeader.Reader {
+    /// Whether a video's first frame is a view of the real frame that it should start with.
+    fileprivate mutating func starts(_ video: String, from real: String, _ selection: FrameSelection) throws
+        -> Bool
+    {
+        var view = FrameView(ofVideo: selection)
+        if view.removesBars { view.foundPicture = try picture(of: video) }
+        guard let content = try? FileHash.of(real) else { return false }
+        let fits = try fact("start in \(content) \(selection.text)", of: video, beside: content) {
+            try view.fits(of: video, to: real, at: selection.offset ?? 0, crop: selection.referenceCrop)
+        }
+        return fits?.isEmpty == false
+    }
+}

@@ -1,0 +1,76 @@
+import Benchmarks
+
+/// How each sample's own real video is cut to its reference clip, as far as that is known before the first video.
+///
+/// `ModelClips` adds what only a model's videos can tell. Public datasets and separate sets of references have no cuts.
+struct PlannedCuts: Sendable, Hashable, Codable {
+    enum StrideOrigin: String, Sendable, Codable {
+        case option, model
+        /// Nobody has stated it.
+        case assumed
+        /// The model has a larger stride, but the real videos are only as long as its own.
+        case alreadyCut
+    }
+
+    /// What one system was asked to make.
+    struct Rule: Sendable, Hashable, Codable {
+        /// Real frames per frame of a video; nil for the ratio of the frame rates, which only `--align time` asks for.
+        var stride: Double?
+        var strideOrigin: StrideOrigin
+        /// The real frame that a video starts with, counted from the input image.
+        var offset = 0
+        /// nil if the first frames decide.
+        var fit: ReferenceWindow.Fit?
+        /// False if the window is that of a bundled model, which needs no evidence.
+        var checksWindow = true
+        /// These are nil unless the model states them.
+        var modelStride: Double?
+        var frames: Int?
+        var format: VideoHeader?
+
+        fileprivate var id: String {
+            "stride \(stride?.description ?? "by time") offset \(offset) fit \(fit?.rawValue ?? "found")"
+        }
+    }
+
+    /// A sample's real video.
+    struct Source: Sendable, Hashable, Codable {
+        /// The beginning of its SHA-256; empty if it cannot be read.
+        var content: String
+        /// The number of the frame that is the input image.
+        var inputFrame: Int
+        /// After the user's crop; nil if it cannot be read.
+        var header: VideoHeader?
+    }
+
+    /// By the position of the system.
+    var rules: [Rule]
+    /// By sample.
+    var sources: [String: Source]
+    var crop: FrameCrop?
+    /// Whether neither an option nor a manifest names the real videos as references.
+    var isImplied: Bool
+    /// Whether paired metrics follow the frame rates unless a stride is stated, as they do in `score`.
+    var pairsByRate: Bool
+
+    /// Identifies the rules. Adding a model that shares the others' rule does not change it.
+    var id: String {
+        let ids = rules.map(\.id)
+        return Set(ids).count == 1 ? ids[0] : ids.joined(separator: ", ")
+    }
+
+    /// The number of the real frame that a system's video of a sample starts with.
+    func firstFrame(of sample: String, system: Int) -> Int {
+        (sources[sample]?.inputFrame ?? 0) + rules[system].offset
+    }
+}
+
+extension MetricInfo {
+    /// Whether it compares videos with real ones, one by one or as sets.
+    var readsReferences: Bool { neededInputs.contains(.referenceSet) || neededInputs.contains(.realClip) }
+}
+
+extension RunPlan {
+    /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
+    var usedCuts: PlannedCuts? { metrics.contains(where: \.readsReferences) ? cuts : nil }
+}

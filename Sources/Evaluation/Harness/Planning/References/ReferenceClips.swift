@@ -1,0 +1,166 @@
+import Benchmarks
+import Metrics
+import Store
+
+/// The reference clips of all systems of a plan, and what a reader must know about them.
+struct ReferenceClips {
+    /// By the position of the system.
+    let models: [ModelClips]
+    private let plan: RunPlan
+    private let cuts: PlannedCuts
+
+    /// Before the run, from the models' settings and the headers of finished videos; nil for a plan without cuts.
+    init?(_ plan: RunPlan, planner: FramePlanner) throws {
+        guard let cuts = plan.usedCuts else { return nil }
+        var reader = VideoHeader.Reader(planner.makeDecoder)
+        var videos: [Int: [ModelClips.Video]] = [:]
+        for video in planner.videos {
+            let selection = planner.frames.selection(of: video.address)
+            guard selection.crop != .auto, let path = video.path,
+                var format = try reader.headerWithLength(of: path)
+            else { continue }
+            format.apply(rate: selection.rate, crop: selection.crop)
+            videos[video.address.system, default: []].append(
+                .init(sample: video.address.sample, format: format))
+        }
+        self.init(plan, cuts, videos)
+    }
+
+    /// From what the store knows of a run's videos, without reading a file; nil for a plan without cuts.
+    init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
+        guard let cuts = plan.usedCuts else { return nil }
+        let findings = StoredFindings(store: store)
+        var videos: [Int: [ModelClips.Video]] = [:]
+        for unit in units {
+            guard let file = unit.file else { continue }
+            let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
+            let seen = view.metadata(of: VideoMetadata(file))
+            let format = VideoHeader(
+                width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
+            let fits = try StoredFindings.key(ofFits: unit, in: plan).flatMap(findings.fits)
+            videos[unit.system, default: []].append(.init(sample: unit.sample, format: format, fits: fits))
+        }
+        self.init(plan, cuts, videos)
+    }
+
+    private init(_ plan: RunPlan, _ cuts: PlannedCuts, _ videos: [Int: [ModelClips.Video]]) {
+        self.plan = plan
+        self.cuts = cuts
+        models = plan.systems.indices.map { ModelClips(cuts, system: $0, videos: videos[$0] ?? []) }
+    }
+
+    /// The clips of a sample's real video that are known so far: one for all systems, or else one for each.
+    func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
+        guard let sample = real.sample else { return [] }
+        let rate = plan.suite.settings.framesPerSecond
+        let clips = models.enumerated().compactMap { system, model -> ReferenceVideo? in
+            guard let comparison = model.comparison(of: sample, framesPerSecond: rate) else { return nil }
+            return ReferenceVideo(
+                path: real.path, comparison: model.isWhole(sample) ? nil : comparison, system: system,
+                sample: sample)
+        }
+        guard var shared = clips.first, clips.allSatisfy({ $0.comparison == shared.comparison }) else {
+            return clips
+        }
+        shared.system = nil
+        return [shared]
+    }
+}
+
+// In words.
+extension ReferenceClips {
+    private func names(_ systems: [Int]) -> String {
+        PlanWarnings.listed(systems.map { plan.systems[$0].title })
+    }
+
+    private var metrics: String {
+        PlanWarnings.listed(plan.metrics.filter(\.readsReferences).map(\.id))
+    }
+
+    /// The cut in one line.
+    var summary: String {
+        let texts = models.map { model in
+            let offset = model.rule.offset
+            let start =
+                offset == 0 ? "the input frame" : "the input frame \(offset > 0 ? "+" : "−") \(abs(offset))"
+            return "\(model.summary), from \(start)"
+        }
+        let groups = models.indices.grouped { texts[$0] }
+        var remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
+        let hasPairsByRate = metricsAtStride.count < plan.metrics.count(where: \.readsReferences)
+        if hasPairsByRate, models.contains(where: { $0.rule.strideOrigin == .assumed }),
+            plan.frames?.shared.alignment == nil
+        {
+            remarks += "; paired metrics follow the frame rates instead of the stride"
+        }
+        guard groups.count > 1 else { return texts[0] + remarks }
+        return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + remarks
+    }
+
+    /// What `PlannedReference.title` says of them.
+    var title: String { "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)" }
+
+    /// Ids of the metrics that an assumed stride applies to.
+    var metricsAtStride: [String] {
+        plan.metrics.filter { $0.readsReferences && !(cuts.pairsByRate && $0.describesSets != true) }.map(
+            \.id)
+    }
+
+    /// nil if every stride is stated or cannot matter.
+    var assumption: String? {
+        guard !metricsAtStride.isEmpty else { return nil }
+        if models.contains(where: { $0.rule.strideOrigin == .alreadyCut }) {
+            return
+                "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
+                + "read at stride 1; --reference-stride sets the stride"
+        }
+        // A control does not move, so it matters only if it is alone.
+        let competing = models.indices.filter { plan.systems[$0].competes }
+        let relevant = competing.isEmpty ? Array(models.indices) : competing
+        let assumed = relevant.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
+        guard let first = assumed.first else { return nil }
+
+        let scope = assumed.count < relevant.count ? " of \(names(assumed))" : ""
+        let advice =
+            models[first].strideHint ?? "if one generated frame spans N real frames, add --reference-stride N"
+        return "\(models[first].strideText) is assumed for the reference clips\(scope); \(advice)"
+    }
+
+    /// For the report, whose metrics name the real videos that were too short.
+    var notes: [String] {
+        let ofModels = zip(models, plan.systems).flatMap { model, system in
+            [model.strideWarning(about: system.title), model.windowWarning(about: system.title)]
+        }
+        return (ofModels + [differences, assumption, unusedRate]).compactMap(\.self).uniqued()
+    }
+
+    /// Before the first video.
+    var warnings: [String] { notes + shortVideos }
+
+    private var unusedRate: String? {
+        guard plan.frames?.shared.referenceRate != nil, !cuts.pairsByRate,
+            cuts.rules.allSatisfy({ $0.stride != nil })
+        else { return nil }
+        return
+            "--reference-fps has no effect on clips that are cut by a stride; --align time cuts them by the frame rates"
+    }
+
+    private var differences: String? {
+        let distinct = models.uniqued(by: \.summary)
+        guard distinct.contains(where: { distinct.contains(where: $0.differs) }) else { return nil }
+        return
+            "the variants have different reference clips, and there is no verdict across them in \(metrics): \(summary)"
+    }
+
+    private var shortVideos: [String] {
+        let short = models.map(\.shortSamples)
+        return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { systems in
+            let samples = short[systems[0]]
+            let scope = systems.count < models.count ? " of \(names(systems))" : ""
+            return "\(samples.count) of \(CountText.text(cuts.sources.count, "real video")) "
+                + "\(samples.count == 1 ? "is" : "are") too short for the reference clips\(scope) at "
+                + "\(models[systems[0]].strideText) (\(PlanWarnings.listed(samples))); distribution metrics leave such samples "
+                + "out, and paired metrics fail for them without --match-length"
+        }
+    }
+}
