@@ -1,0 +1,255 @@
+import Foundation
+import Media
+import SharedCases
+import TestSupport
+import Testing
+
+@Suite("Every route gives a perfect model perfect scores", .slow)
+struct PerfectModelTests {
+    private let options = PerfectModel.options
+    private let run = "run real --generator model.py --lossless \(PerfectModel.options)"
+
+    private func writePlan(_ model: PerfectModel, systems: String, more: String = "") throws {
+        try model.project.write(
+            "suites: [real]\nsystems: [\(systems)]\nlossless: true\n\(more)", to: "plan.yaml")
+    }
+
+    @Test("A stride that nobody states is named, and stating it generates nothing again")
+    func assumedStride() throws {
+        let model = try PerfectModel()
+        try model.writeScript(declaring: "fps=8")
+        let assumed = try model.results(run)
+        #expect(assumed.hasNote("--reference-stride"))
+        #expect(model.project.takeCalls() == 3)
+
+        let stated = try model.results("\(run) --reference real --reference-stride 3")
+        #expect(model.project.takeCalls() == 0)
+        #expect(!stated.hasNote("assumed"))
+        #expect(try stated.summary("psnr", of: "perfect").mean == 100)
+        #expect(
+            try stated.summary("fvd", of: "perfect").mean < 0.01 * assumed.summary("fvd", of: "perfect").mean)
+    }
+
+    @Test func anOptionReplacesTheModelsStrideAndSaysSo() throws {
+        let model = try PerfectModel(stride: 2)
+        try model.writeScript(declaring: "frame_stride=3")
+        let results = try model.results(
+            "run real --generator model.py --lossless --metrics psnr --reference-stride 2")
+        #expect(try results.summary("psnr", of: "perfect").mean == 100)
+        #expect(results.hasNote("stride 3"))
+    }
+
+    @Test func realVideosThatAreCutAlready() throws {
+        let model = try PerfectModel()
+        for scene in PerfectModel.scenes {
+            try model.write((0..<16).map { scene.frame(3 * $0) }, to: "real/\(scene.id).mkv")
+        }
+        let command = "run real --generator model.py --lossless --metrics psnr"
+        #expect(try model.results("\(command) --match-length").hasNote("--reference-stride 1"))
+
+        try model.writeScript(declaring: "frame_stride=3, frames=16")
+        #expect(try model.results(command).summary("psnr", of: "perfect").mean == 100)
+    }
+
+    @Test func aPlaybackRateIsNoStride() throws {
+        let model = try PerfectModel(stride: 1)
+        try model.writeScript(declaring: "fps=8")
+        try writePlan(model, systems: "model.py, frozen/")
+        try model.results("sweep plan.yaml \(options)").expectPerfect()
+    }
+
+    @Test func foldersShareTheStrideOfTheBundledModel() throws {
+        let model = try PerfectModel(stride: 2)
+        try writePlan(
+            model, systems: "consisti2v, perfect/, frozen/",
+            more: "options: {steps: 1, frame-stride: 2, width: 32, height: 32}")
+        try model.results("sweep plan.yaml \(options)").expectPerfect()
+    }
+
+    @Test func finishedVideos() throws {
+        let model = try PerfectModel()
+        try model.results("score perfect frozen --reference real --reference-stride 3 \(options)")
+            .expectPerfect()
+
+        for name in ["perfect", "frozen"] {
+            try model.project.run(["import", name, name, "--suite", "real", "--out", "out"])
+        }
+        try model.results(
+            "run real --generator none --systems perfect,frozen --reference-stride 3 --out out \(options)"
+        )
+        .expectPerfect()
+    }
+
+    @Test func shardsGiveTheSameScores() throws {
+        let model = try PerfectModel()
+        try writePlan(
+            model, systems: "model.py, frozen/",
+            more: "metrics: [fvd@i3d-tats, fid, psnr]\nweights: demo")
+        for shard in ["1/2", "2/2"] { try model.project.run(["sweep", "plan.yaml", "--shard", shard]) }
+        let merged = try model.results("merge plan.yaml")
+        try merged.expectPerfect()
+        #expect(try merged.aggregates == model.results("sweep plan.yaml --out fresh/out").aggregates)
+    }
+
+    @Test("First frames show that a model stretches its input")
+    func stretching() throws {
+        let model = try PerfectModel()
+        for scene in PerfectModel.scenes {
+            let frames = (0..<16).map {
+                RGBImage(
+                    rounding: Resize.torchBicubicAntialias(scene.frame(3 * $0).tensor, height: 32, width: 32))
+            }
+            try model.write(frames, to: "perfect/\(scene.id).mkv")
+        }
+        try writePlan(model, systems: "model.py, frozen/")
+        let results = try model.results("sweep plan.yaml \(options)")
+        try results.expectPerfect(psnr: 45)
+        #expect(results.comparisons?.isEmpty == true)
+        #expect(
+            try model.results("sweep plan.yaml --reference-fit crop \(options)").hasNote(
+                "--reference-fit stretch"))
+    }
+
+    @Test func framesAndPixelsOutsideTheClipChangeNoScore() throws {
+        let model = try PerfectModel()
+        // At another size, so that the clips are resized.
+        for scene in PerfectModel.scenes {
+            let frame = Resize.pilBicubic(scene.square(0), width: 24, height: 24)
+            try model.write(Array(repeating: frame, count: 16), to: "perfect/\(scene.id).mkv")
+        }
+        let before = try model.results(run)
+        for scene in PerfectModel.scenes {
+            let frames = (0..<70).map { number in
+                let isInClip = number.isMultiple(of: 3) && number < 46
+                return Framing.centreCrop(
+                    scene.square(isInClip ? number : 1), width: scene.width, height: scene.height)
+            }
+            try model.write(frames, to: "real/\(scene.id).mkv", rate: 60)
+        }
+        #expect(try model.results(run).aggregates == before.aggregates)
+    }
+
+    @Test func aShortClipIsLeftOutOfBothSets() throws {
+        let model = try PerfectModel()
+        let scene = PerfectModel.scenes[0]
+        try model.write((0..<45).map(scene.frame), to: "real/\(scene.id).mkv")
+        try writePlan(model, systems: "model.py, frozen/")
+        let preview = try model.project.run(["sweep", "plan.yaml", "--metrics", "psnr", "--dry-run"])
+        #expect(
+            preview.output.split(separator: "\n").contains {
+                $0.hasPrefix("warning") && $0.contains(scene.id)
+            })
+
+        let results = try model.results("sweep plan.yaml \(options)", status: 2)
+        try results.expectPerfect()
+        #expect(try results.summary("fvd", of: "perfect").count == 2)
+        #expect(results.hasNote(scene.name))
+    }
+
+    @Test func variantsOfDifferentStridesGetNoVerdict() throws {
+        let model = try PerfectModel(stride: 2)
+        try model.project.move("perfect", to: "2")
+        for scene in PerfectModel.scenes { try model.writeAnswers(to: scene, as: scene.id, stride: 3) }
+        try model.project.move("perfect", to: "3")
+        try model.writeScript(
+            declaring: "options={'frame_stride': {'type': 'integer'}}",
+            folder: "str(request['options']['frame_stride'])")
+
+        let results = try model.results(
+            "run real --generator model.py --lossless --vary frame_stride=2,3 --metrics fid,psnr,flicker --weights demo"
+        )
+        let means = results.aggregates.filter { $0.metric == "psnr" && $0.category == nil }
+        #expect(means.map(\.summary.mean) == [100, 100])
+        #expect(results.comparisons?.map(\.metric) == ["temporal_flickering"])
+    }
+
+    @Test func aSeparateSetOfReferencesIsNotCut() throws {
+        let model = try PerfectModel()
+        #expect(try model.results("\(run) --reference perfect").summary("psnr", of: "perfect").mean == 100)
+
+        for (index, scene) in PerfectModel.scenes.enumerated() {
+            try model.write((0..<20).map(scene.frame), to: "others/\(index).mkv")
+        }
+        let results = try model.results(
+            "run real --generator model.py --lossless --reference others --metrics fid --weights demo")
+        #expect(results.hasNote("shape"))
+        #expect(results.hasNote("20 frames"))
+    }
+
+    @Test("The advised offset is right between two steps", arguments: [1, 10])
+    func advisedOffset(first: Int) throws {
+        let scene = PanningScene("field", width: 32, height: 32, length: 60, rate: 24)
+        let model = try PerfectModel(scenes: [scene])
+        try model.writeAnswers(to: scene, as: scene.id, first: first, stride: 3)
+        let score = "score perfect --reference real --metrics psnr"
+        #expect(try model.results(score).hasNote("--reference-offset \(first) aligns"))
+
+        let aligned = try model.results("\(score) --reference-offset \(first)")
+        #expect(aligned.aggregates.first?.summary.mean == 100)
+        #expect(!aligned.hasNote("aligns"))
+    }
+
+    struct Layout: Sendable, CustomTestStringConvertible {
+        var suite: String
+        var stride: Int
+        var videos: [String]
+        var annotations: [String: String]
+
+        var testDescription: String { suite }
+    }
+
+    private static let layouts = [
+        Layout(
+            suite: "ucf-101", stride: 3,
+            videos: ["UCF-101/Archery/v_Archery_g01_c01.avi", "UCF-101/Biking/v_Biking_g01_c01.avi"],
+            annotations: [
+                "ucfTrainTestlist/classInd.txt": "1 Archery\n2 Biking\n",
+                "ucfTrainTestlist/trainlist01.txt": "Archery/v_Archery_g01_c01.avi 1\n",
+                "ucfTrainTestlist/testlist01.txt": "Biking/v_Biking_g01_c01.avi\n",
+            ]),
+        Layout(
+            suite: "msr-vtt", stride: 3, videos: ["TestVideo/video7010.mp4", "TestVideo/video7011.mp4"],
+            annotations: [
+                "test_videodatainfo.json": """
+                {"videos": [{"video_id": "video7010", "category": 1, "split": "test"},
+                            {"video_id": "video7011", "category": 2, "split": "test"}],
+                 "sentences": [{"video_id": "video7010", "caption": "a cat", "sen_id": 0},
+                               {"video_id": "video7011", "caption": "a car", "sen_id": 1}]}
+                """
+            ]),
+        Layout(
+            suite: "i2v-bench", stride: 1, videos: ["Pet/dog.mp4", "Food/cake.mp4"],
+            annotations: [
+                "annotation.csv": "video,category,caption\ndog.mp4,Pet,a dog\ncake.mp4,Food,a cake\n"
+            ]),
+    ]
+
+    @Test(arguments: layouts)
+    func publicDataset(_ layout: Layout) throws {
+        let model = try PerfectModel(scenes: [])
+        let project = model.project
+        let scenes = [
+            PanningScene(layout.videos[0], width: 288, height: 256, length: 53, rate: 25),
+            PanningScene(layout.videos[1], width: 256, height: 272, length: 50, rate: 30),
+        ]
+        for scene in scenes {
+            try model.write((0..<scene.length).map(scene.frame), to: "data/\(scene.id)", rate: scene.rate)
+        }
+        for (file, text) in layout.annotations { try project.write(text, to: "data/\(file)") }
+
+        // The exported image is all that a model learns about where its clip starts.
+        try project.run(["suite", "export", layout.suite, "--data", "data", "-o", "inputs"])
+        let files = try FileManager.default.subpathsOfDirectory(atPath: project.path("inputs"))
+        for scene in scenes {
+            let name = String(scene.name.dropLast(4))
+            let file = try #require(files.first { $0.hasSuffix(".png") && $0.contains(name) })
+            let input = try MediaDecoder().image(at: project.path("inputs/\(file)"))
+            let first = try #require((0..<scene.length).first { scene.frame($0).pixels == input.pixels })
+            try model.writeAnswers(to: scene, as: name, first: first, stride: layout.stride)
+        }
+        try project.write(
+            "suites: [{suite: \(layout.suite), data: data}]\nsystems: [perfect/, frozen/]\n",
+            to: "plan.yaml")
+        try model.results("sweep plan.yaml \(options)").expectPerfect()
+    }
+}
