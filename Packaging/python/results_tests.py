@@ -55,6 +55,12 @@ class ScoredTests(unittest.TestCase):
         self.assertEqual([row.frame for row in rows], list(range(1, len(rows) + 1)))
         self.assertAlmostEqual(1 - statistics.mean(row.value for row in rows) / 255, score.value)
 
+    def test_a_result_without_a_report_has_its_scores_and_folder(self) -> None:
+        result = i2vbench.score("videos", metrics=[FLICKER], out="bare", no_report=True, threads=1, progress=False)
+        self.assertEqual(result.video_scores(), self.result.video_scores())
+        self.assertEqual(result.folder, Path("bare").resolve())
+        self.assertFalse((result.folder / "report.md").exists())
+
     def test_events_have_their_kind_and_frames(self) -> None:
         Path("black").mkdir()
         header = "{'descr': '|u1', 'fortran_order': False, 'shape': (4, 16, 16, 3), }".ljust(117) + "\n"

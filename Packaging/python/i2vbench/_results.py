@@ -172,6 +172,8 @@ class Result:
     @property
     def folder(self) -> Path:
         """The folder with ``report.html``, ``report.json``, tables and the database; a :class:`Scorer` writes none."""
+        if "folder" in self._record:
+            return Path(self._record["folder"])
         if "report" not in self._record:
             raise AttributeError("a Scorer writes no report; use i2vbench.score")
         return Path(self._record["report"]).parent
@@ -261,7 +263,7 @@ class Result:
         """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
         if self._video_scores is None:
             content = self._record["content"]
-            if not content["scores"] and "report" in self._record:
+            if not content["scores"] and ("report" in self._record or "folder" in self._record):
                 # Commands omit them by default, because a large run has hundreds of thousands.
                 content = json.loads(execute(["show", "--json", "--", self.reference], progress=False)[0])["content"]
             self._video_scores = _video_scores(content)

@@ -159,6 +159,8 @@ public struct EvaluationReport: Sendable {
     public let folder: URL
     /// Every file and folder that was read, in the state that it was in.
     public internal(set) var inputs: Set<FileStamp> = []
+    /// False if the command has left out the report's files.
+    package var isWritten = true
 
     /// The report as a web page.
     public var page: URL { folder.appendingPathComponent("report.html") }

@@ -19,9 +19,11 @@ package struct ScoreImport {
     /// A video's value is the mean over its judges. Values of a video that cannot be read are kept.
     /// - Returns: the run's report, the rows without a sample, and why videos could not be read.
     /// - Throws: `SuiteError` for a table that cannot be read, `RunnerError.unknown` for a name in `lower` that is no metric.
-    package func run(_ file: String, folder: ResultFolder, command: [String]) throws -> (
-        report: EvaluationReport, strays: [VideoMatch.Stray], unreadable: [String]
-    ) {
+    package func run(_ file: String, folder: ResultFolder, command: [String], writesReport: Bool = true)
+        throws -> (
+            report: EvaluationReport, strays: [VideoMatch.Stray], unreadable: [String]
+        )
+    {
         let table = try ScoreTable(file: file, samples: suite.samples)
         let metrics = table.entries.map(\.metric).uniqued()
         for (id, names) in Dictionary(grouping: metrics, by: ExternalJudge.id)
@@ -49,13 +51,14 @@ package struct ScoreImport {
         let unreadable = isKnown ? [] : try keep(table, of: resolved.plan, as: run, in: store)
         _ = try CarriedRows(storingFor: resolved, run: run, in: store)
         let report = try StoredRun(store: store, run: run)
-        let files = ResultFiles(of: store, in: home)
+        let files = ResultFiles(of: store, in: home, writesReports: writesReport)
         try files.retire(pending: [nil])
         let written = try files.write(report, to: home)
         var outcome = RunOutcome(run: run, planHash: try resolved.plan.hash)
         outcome.finishedScores = table.entries.count
         return (
-            EvaluationReport(report: written, outcome: outcome, folder: home), table.strays,
+            EvaluationReport(report: written, outcome: outcome, folder: home, isWritten: writesReport),
+            table.strays,
             unreadable
         )
     }

@@ -119,6 +119,7 @@ struct ImportScoresCommand: ExampleCommand {
     var out: String?
 
     @OptionGroup var own: SuiteOptions
+    @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
@@ -128,9 +129,10 @@ struct ImportScoresCommand: ExampleCommand {
         let name = ((file as NSString).lastPathComponent as NSString).deletingPathExtension
         let (found, strays, unreadable) = try scores.run(
             file, folder: out.map { ResultFolder($0) } ?? ResultFolder(name: name, for: file),
-            command: SuiteOptions.completing(["i2vbench"] + CommandLine.arguments.dropFirst()))
-        try messages.show(
-            found.report.summary(folder: found.folder), messages.text(of: found.report, in: found.folder))
+            command: SuiteOptions.completing(
+                WorkOptions.repeatable(["i2vbench"] + CommandLine.arguments.dropFirst())),
+            writesReport: !reports.noReport)
+        try messages.show(found.summary, messages.text(of: found))
         for reason in unreadable {
             printToStandardError("scores imported, but their video cannot be read: \(reason)")
         }

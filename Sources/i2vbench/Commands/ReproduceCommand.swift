@@ -45,6 +45,8 @@ struct ReproduceCommand: ExampleCommand {
     @Flag(help: "Print the comparison as JSON.")
     var json = false
 
+    @OptionGroup var reports: ReportOption
+
     func run() throws {
         let cell = CellReference(argument: target)
         guard let reference = cell?.run ?? RunReference(argument: target) else {
@@ -57,7 +59,9 @@ struct ReproduceCommand: ExampleCommand {
                 try cell.map { try Self.parts(of: $0, run).map { [$0] } } ?? [
                     Reproduction.all(store: run.store, run: run.id)
                 ]
-            return try groups.map { try Job($0, of: run, out: out, isAlone: groups.count == 1) }
+            return try groups.map {
+                try Job($0, of: run, out: out, isAlone: groups.count == 1, writesReports: !reports.noReport)
+            }
         }
         for notice in jobs.flatMap(\.parts).flatMap(\.notices).uniqued() {
             printToStandardError("note: \(notice)")
@@ -123,8 +127,12 @@ private struct Job {
     private let last: Reproduction
     private let home: String
     private let folder: String
+    private let writesReports: Bool
 
-    init(_ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool) throws {
+    init(
+        _ parts: [Reproduction], of run: ExperimentResults.Run, out: String?, isAlone: Bool,
+        writesReports: Bool
+    ) throws {
         let last = parts[parts.count - 1]
         let results = URL(fileURLWithPath: run.store.path).standardizedFileURL.deletingLastPathComponent()
         let isWritable = FileManager.default.isWritableFile(atPath: results.path)
@@ -134,6 +142,7 @@ private struct Job {
 
         self.parts = parts
         self.last = last
+        self.writesReports = writesReports
         home = results.path
         let wanted = URL(fileURLWithPath: out.map { isAlone ? $0 : "\($0)/\(last.run)" } ?? usual)
         try require(
@@ -156,9 +165,15 @@ private struct Job {
         }
     }
 
+    private func arguments(of part: Reproduction) throws -> [String] {
+        var arguments = try part.arguments(out: folder, home: home)
+        if !writesReports { arguments.insert("--no-report", at: 1) }
+        return arguments
+    }
+
     func command(of part: Reproduction) throws -> String {
         let change = part.directory.map { "cd \(ShellText.quoted($0)) && " } ?? ""
-        return change + ShellWords(["i2vbench"] + (try part.arguments(out: folder, home: home))).text
+        return change + ShellWords(["i2vbench"] + (try arguments(of: part))).text
     }
 
     func checkInputs() throws {
@@ -175,7 +190,7 @@ private struct Job {
         var metrics = last.metrics
         for part in parts {
             printToStandardError(try command(of: part))
-            var arguments = try part.arguments(out: folder, home: home)
+            var arguments = try arguments(of: part)
             if arguments[0] != "import-scores" {
                 arguments.insert(contentsOf: ["--original-store", part.storePath], at: 1)
             }

@@ -115,7 +115,10 @@ struct SweepCommand: ShortHelpCommand {
         if messages.verbose { for outcome in results.outcomes { messages.note(outcome.work.text) } }
         let interrupted = results.outcomes.first(where: \.isInterrupted)
         if let interrupted {
-            for run in results.runs { messages.note("finished: \(run.folder.path)/report.md") }
+            for run in results.runs {
+                let page = run.isWritten ? "/report.md" : ""
+                messages.note("finished: \(run.folder.path)\(page)")
+            }
             messages.note(interrupted, in: sweep.folder.path)
         }
         if let shard = sweep.part.shard {
@@ -171,12 +174,14 @@ struct MergeCommand: ShortHelpCommand {
     var shards: [String] = []
 
     @OptionGroup var published: PublishedOption
+    @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var values: PerVideoOption
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
         var sweep = try options.evaluation()
         sweep.withPublished = published.withPublished
+        sweep.context.writesReports = !reports.noReport
         let interruption = Interruption()
         let console = ConsoleObserver(messages)
         let watch = console.watch(interruption)

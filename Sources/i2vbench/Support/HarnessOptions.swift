@@ -21,6 +21,14 @@ struct KeepOption: ParsableArguments {
     var keepVideos = false
 }
 
+struct ReportOption: ParsableArguments {
+    @Flag(
+        help:
+            "Store and print the results, but write no pages or pictures. `i2vbench report` writes them later."
+    )
+    var noReport = false
+}
+
 /// Suites of the user's own.
 struct SuiteOptions: ParsableArguments {
     @Option(
@@ -125,6 +133,7 @@ struct WorkOptions: ParsableArguments {
     @Flag(help: "Print the planned work, downloads, estimated cost and warnings, then exit.")
     var dryRun = false
 
+    @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Computing") var parallel: JobsOption
     @OptionGroup(title: "Computing") var crashes: CrashOption
     @OptionGroup(title: "Computing") var edits: KeepOption
@@ -146,7 +155,10 @@ struct WorkOptions: ParsableArguments {
         var options = ShellWords(Array(command.prefix { $0 != "--" }))
         let operands = command.dropFirst(options.words.count)
         options.remove("--original-store")
-        return options.words.filter { $0 != "--keep-videos" } + operands
+        for flag in ["--keep-videos", "--no-report"] {
+            options.remove(flag: flag, keepingValuesOf: "--reference")
+        }
+        return options.words + operands
     }
 
     func apply(to context: inout EvaluationContext) {
@@ -154,6 +166,7 @@ struct WorkOptions: ParsableArguments {
         context.jobs = parallel.jobs.number
         context.retriesCrashed = crashes.retryCrashed
         context.keepsVideos = edits.keepVideos
+        context.writesReports = !reports.noReport
         context.otherStores = [originalStore].compactMap(\.self)
     }
 
@@ -329,12 +342,11 @@ extension HarnessOptions {
 
         let found = done.reports[0]
         if messages.verbose { messages.note(found.outcome.work.text) }
-        let (report, folder) = (found.report, found.folder)
         try messages.show(
-            JSONResult(report, folder: folder, perVideo: work.values.perVideo),
-            messages.text(of: report, in: folder, perVideo: work.values.perVideo))
+            JSONResult(found, perVideo: work.values.perVideo),
+            messages.text(of: found, perVideo: work.values.perVideo))
         if case .score(let videos, _, _) = configuration.task,
-            let hint = FolderHints.hint(for: report, words: videos)
+            let hint = FolderHints.hint(for: found.report, words: videos)
         {
             messages.note(hint)
         }

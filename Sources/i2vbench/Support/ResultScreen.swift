@@ -69,17 +69,22 @@ extension ResultScreen {
 
 extension OutputOptions {
     /// The results of a run, and where its report is.
-    func text(of report: Report, in folder: URL, perVideo: Bool = false) -> String {
-        var screen = ResultScreen(report, isWhole: verbose)
+    func text(of run: EvaluationReport, perVideo: Bool = false) -> String {
+        var screen = ResultScreen(run.report, isWhole: verbose)
         screen.listsFailures = verbose
         screen.perVideo = perVideo
-        return screen.text + "\nreport: \(folder.appendingPathComponent("report.md").relativePath)"
+        return screen.text + "\n" + Self.lastLine(for: run.folder, hasReport: run.isWritten)
+    }
+
+    private static func lastLine(for folder: URL, hasReport: Bool) -> String {
+        guard hasReport else { return "results: \(folder.relativePath)" }
+        return "report: \(folder.appendingPathComponent("report.md").relativePath)"
     }
 
     /// Prints the first page of a sweep, and where its report and the paper's tables are.
     func show(_ sweep: SweepReport, perVideo: Bool) throws {
         let records = zip(sweep.names, sweep.runs).map { name, run in
-            var record = JSONResult(run.report, folder: run.folder, perVideo: perVideo)
+            var record = JSONResult(run, perVideo: perVideo)
             record.summary["suite_name"] = name
             record.summary["suite_statuses"] = sweep.experiment?.statusRecords
             return record
@@ -98,11 +103,12 @@ extension OutputOptions {
         guard sweep.runs.count > 1, !verbose, let page = sweep.page else {
             return zip(sweep.names, sweep.runs).map { name, run in
                 (sweep.runs.count > 1 ? name + "\n\n" : "")
-                    + text(of: run.report, in: run.folder, perVideo: perVideo)
+                    + text(of: run, perVideo: perVideo)
             }.joined(separator: "\n\n")
         }
         let runs = zip(sweep.names, sweep.runs).map { ResultScreen.Run(name: $0, report: $1.report) }
         return ResultScreen(runs: runs, page: page, perVideo: perVideo).text
-            + "\nreport: \(sweep.folder.appendingPathComponent("report.md").path)"
+            + "\n"
+            + Self.lastLine(for: URL(fileURLWithPath: sweep.folder.path), hasReport: sweep.runs[0].isWritten)
     }
 }

@@ -18,9 +18,24 @@ struct JSONResult: Encodable {
         }
     }
 
+    init(_ evaluation: EvaluationReport, perVideo: Bool) {
+        self.init(evaluation.report, folder: nil, perVideo: perVideo)
+        summary = evaluation.summary
+    }
+
     func encode(to encoder: any Encoder) throws {
         try record.encode(to: encoder)
         try summary.encode(to: encoder)
+    }
+}
+
+extension EvaluationReport {
+    /// Names the folder instead of a `report.json` that was not written.
+    var summary: JSONObject {
+        if isWritten { return report.summary(folder: folder) }
+        var summary = report.summary(folder: nil)
+        summary["folder"] = folder.path
+        return summary
     }
 }
 

@@ -37,7 +37,9 @@ struct StoreLocation {
             return
         }
 
-        guard let provenance = WrittenReport.read(in: url)?.provenance,
+        guard
+            let provenance = WrittenReport.read(in: url)?.provenance
+                ?? PostponedReport.read(in: url)?.provenance,
             let reference = provenance.reference.flatMap(RunReference.init(argument:)),
             let named = reference.path
         else { return }

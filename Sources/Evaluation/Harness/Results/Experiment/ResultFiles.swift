@@ -10,6 +10,8 @@ package final class ResultFiles {
     private let store: Store
     private let home: URL
     private let withPublished: Bool
+    /// If false, superseded reports are only removed, and `i2vbench report` writes the new ones.
+    private let writesReports: Bool
     private let observer: any RunObserver
     /// The pages that this command has built, by their subjects.
     private var pages: [String: ReportPages] = [:]
@@ -17,13 +19,19 @@ package final class ResultFiles {
     private static let tableMark =
         "Outdated: the experiment of this folder has changed since this table was written."
 
+    /// What goes with a superseded report. Its pictures stay, for the next report to reuse.
+    private static let groupsWithNumbers = Set(Group.allCases).subtracting(Group.pictures).subtracting([
+        .paperTables
+    ])
+
     package init(
-        of store: Store, in home: URL, withPublished: Bool = false,
+        of store: Store, in home: URL, withPublished: Bool = false, writesReports: Bool = true,
         observer: any RunObserver = SilentObserver()
     ) {
         self.store = store
         self.home = home
         self.withPublished = withPublished
+        self.writesReports = writesReports
         self.observer = observer
     }
 
@@ -91,7 +99,7 @@ package final class ResultFiles {
         try ReportFolder.update(url, replacing: groups, note: observer.note) { _ in }
     }
 
-    /// Replaces a report with a page that says why there is none. Its pictures stay, for the next report to reuse.
+    /// Replaces a report with a page that says why there is none.
     private func retire(_ url: URL, unless subject: String?, _ status: String) throws {
         let existing = ReportFolder(url)
         guard existing.hasReport, subject == nil || existing.subject != subject else { return }
@@ -104,9 +112,8 @@ package final class ResultFiles {
                 " writes the results so far, and ", .code("i2vbench runs"), " lists earlier ones.",
             ]),
         ])
-        let groups = Set(Group.allCases).subtracting(Group.pictures).subtracting([.paperTables])
-        try ReportFolder.update(url, replacing: groups, note: observer.note) { folder in
-            try folder.write(page, formats: [.markdown, .html])
+        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, note: observer.note) { folder in
+            try replacePages(in: folder, with: page)
             for path in folder.paths(in: .paperTables) {
                 let text = try String(contentsOf: folder.file(path), encoding: .utf8)
                 guard !text.contains(Self.tableMark) else { continue }
@@ -116,10 +123,17 @@ package final class ResultFiles {
         }
     }
 
+    /// Links to an earlier report still lead to a page. A folder that has had none, and gets none, needs no explanation.
+    private func replacePages(in folder: ReportFolder, with page: Document) throws {
+        guard writesReports || !folder.paths(in: .markdown).isEmpty else { return }
+        try folder.write(page, formats: [.markdown, .html])
+    }
+
     /// Writes the report of a suite that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
         let folder = ReportFolder(run.home)
-        guard try folder.subject != subject(of: run) || folder.paths(in: .markdown).isEmpty else { return }
+        let isMissing = Self.isPostponed(run) ? writesReports : folder.paths(in: .markdown).isEmpty
+        guard try folder.subject != subject(of: run) || isMissing else { return }
         _ = try write(run.report(), to: run.home)
     }
 
@@ -149,6 +163,7 @@ package final class ResultFiles {
 
     /// Writes the standard formats, and the exports that were asked for in this folder before.
     func write(_ run: StoredRun, to folder: URL, inputs: ReportWriter.Inputs? = nil) throws -> Report {
+        guard writesReports else { return try postpone(run, in: folder, inputs: inputs) }
         observer.begin(.report, total: 1, done: 0)
         defer { observer.end(.report) }
 
@@ -178,6 +193,13 @@ package final class ResultFiles {
             reports[run.name] = built.report
             return built
         }
+        guard writesReports else {
+            let subject = try subject(of: results)
+            if ReportFolder(home).subject != subject || results.runs.contains(where: Self.isPostponed) {
+                try withdrawReport(in: home, subject: subject, leaving: nil)
+            }
+            return reports
+        }
         try ReportFolder.update(
             home, replacing: [.markdown, .html, .charts], subject: subject(of: results), note: observer.note
         ) {
@@ -190,5 +212,49 @@ package final class ResultFiles {
         let pages = ReportPages(report)
         pages.animationPath = ReportFolder(folder).paths(in: .animation).first
         return pages
+    }
+}
+
+// Reports that are left out.
+extension ResultFiles {
+    private static func isPostponed(_ run: ExperimentResults.Run) -> Bool {
+        PostponedReport.read(in: run.home) != nil
+    }
+
+    /// Keeps what `i2vbench report` cannot take from the database.
+    private func postpone(_ run: StoredRun, in url: URL, inputs: ReportWriter.Inputs?) throws -> Report {
+        let built = ReportPages(try run.report(withPublished: withPublished))
+        if let inputs { try ReportWriter.keep(inputs, of: run, for: built, in: url) }
+
+        let postponed = PostponedReport(
+            provenance: built.report.content.provenance,
+            hasContactSheets: inputs != nil || Self.hadContactSheets(run, in: url))
+        let subject = try Self.subject(of: run)
+        try withdrawReport(in: url, subject: subject, leaving: postponed)
+        pages[subject] = built
+        return built.report
+    }
+
+    private static func hadContactSheets(_ run: StoredRun, in url: URL) -> Bool {
+        guard let written = WrittenReport.read(in: url) else {
+            return PostponedReport.owesContactSheets(of: run, in: url)
+        }
+        return written.provenance.run == String(run.record.id) && !written.pictures.isEmpty
+    }
+
+    /// `retire` is not enough: a run keeps its subject when it gains scores, as when failed videos are tried again.
+    private func withdrawReport(in url: URL, subject: String, leaving postponed: PostponedReport?) throws {
+        let page = Document([
+            .heading(1, "No report yet"),
+            .paragraph([
+                "The last command was run with ", .code("--no-report"), ". ", .code("i2vbench report"),
+                " writes the report of its results.",
+            ]),
+        ])
+        try ReportFolder.update(url, replacing: Self.groupsWithNumbers, subject: subject, note: observer.note)
+        { folder in
+            try replacePages(in: folder, with: page)
+            try postponed?.write(to: folder)
+        }
     }
 }

@@ -67,6 +67,20 @@ package struct ShellWords: Sendable, Equatable {
         words = kept
     }
 
+    /// Removes a flag. If it alone ends the values of the option `list`, that option moves to the end.
+    package mutating func remove(flag: String, keepingValuesOf list: String) {
+        while let index = words.firstIndex(of: flag) {
+            let option = words[..<index].last { $0.hasPrefix("-") }
+            let followsList = option?.prefix { $0 != "=" } == list[...]
+            let precedesOperand = words.dropFirst(index + 1).first?.hasPrefix("-") == false
+            if followsList, precedesOperand {
+                moveToEnd(list: list)
+            } else {
+                words.remove(at: index)
+            }
+        }
+    }
+
     /// Moves an option that takes all words up to the next option: without that one, it would take further words.
     mutating func moveToEnd(list option: String) {
         var isInList = false

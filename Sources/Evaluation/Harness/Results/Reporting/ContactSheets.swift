@@ -10,8 +10,10 @@ import Synchronization
 /// Draws what a reader looks at before trusting a number: input and four frames of a few videos.
 struct ContactSheets {
     let report: StoredRun
-    let resolved: ResolvedPlan
-    let decoded: ShownFrames?
+    /// The folder of the run's own report, which has the copies of the input images.
+    let home: URL
+    /// nil if the sheets are drawn by a later command than the one that evaluated the run.
+    let inputs: ReportWriter.Inputs?
     let decoder: GuardedDecoder
 
     /// Rows of one sheet at most, and of one category in it.
@@ -24,7 +26,7 @@ struct ContactSheets {
     /// already is not drawn again.
     func write(to folder: URL) throws -> [ReportContent.Picture] {
         var pictures: [ReportContent.Picture] = []
-        let samples = bySample()
+        let samples = bySample().filter(canBeShown)
         if !samples.isEmpty {
             let label = report.plan.systems[0].id
             let title = report.plan.systems.count > 1 ? "Samples (\(label))" : "Samples"
@@ -34,7 +36,7 @@ struct ContactSheets {
         }
         let grids = try gridSheets(in: folder)
         pictures += grids
-        let systems = bySystem()
+        let systems = bySystem().filter(canBeShown)
         let titles = report.plan.systems.withShortTitles.map(\.title)
         if !systems.isEmpty, grids.isEmpty {
             pictures.append(
@@ -44,6 +46,15 @@ struct ContactSheets {
                     in: folder))
         }
         return pictures
+    }
+
+    /// The samples whose input images the sheets need.
+    var shownSamples: [String] { (bySample() + bySystem()).map(\.sample) + samplesOfGrid }
+
+    /// A video may be gone by the time of a later command. The sheet then needs another name than the complete one.
+    private func canBeShown(_ unit: RunUnit) -> Bool {
+        guard inputs == nil, let file = unit.file else { return unit.file != nil }
+        return (try? FileHash.of(report.store.absolute(file.path))) == file.sha256
     }
 
     /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
@@ -123,22 +134,18 @@ struct ContactSheets {
 }
 
 extension ContactSheets {
-    func member(_ unit: RunUnit) -> SampleRecord? {
-        resolved.members.first { $0.sample.id == unit.sample }
-    }
-
     private func input(_ unit: RunUnit) -> RGBImage? {
-        guard let member = member(unit), member.imageHash != nil else { return nil }
-        return try? decoder.firstFrame(of: member.sample, in: resolved.suite)
+        guard let copy = report.samplesByID[unit.sample].flatMap(GalleryFiles.name) else { return nil }
+        return try? MediaDecoder().image(at: home.appendingPathComponent(copy).path)
     }
 
     /// Input and frames of one video; nil when its file cannot be read any more.
     private func row(_ unit: RunUnit, label: String, withInput: Bool) throws -> ContactSheet.Row? {
-        guard member(unit) != nil, let file = unit.file else { return nil }
-        let path = try resolved.path(of: unit, in: report.store)
+        guard let file = unit.file else { return nil }
+        let path = try inputs?.plan.path(of: unit, in: report.store) ?? report.store.absolute(file.path)
         // A file that was changed since has no value here, and no picture.
         guard (try? FileHash.of(path)) == file.sha256,
-            var images = try? decoded?.frames(ShownFrames.places(file.frames), of: file.sha256)
+            var images = try? inputs?.decoded?.frames(ShownFrames.places(file.frames), of: file.sha256)
                 ?? frames(path, of: file, at: ShownFrames.places(file.frames))
         else { return nil }
         if withInput, let first = images.first {
@@ -169,18 +176,22 @@ extension ContactSheets {
     /// Samples that are shown for all settings.
     private static let gridSamples = 2
 
+    private var samplesOfGrid: [String] {
+        guard report.plan.systems.count(where: \.isGridPoint) > 1 else { return [] }
+        return report.samples.uniqued(by: \.category).prefix(Self.gridSamples).map(\.id)
+    }
+
     /// One sheet for each of the first samples of a grid: a row for every number of noise steps, a column for every
     /// stop frequency, the middle and the last frame in each cell.
     func gridSheets(in folder: URL) throws -> [ReportContent.Picture] {
-        guard report.plan.systems.count(where: \.isGridPoint) > 1 else { return [] }
-        let samples = report.samples.uniqued(by: \.category).prefix(Self.gridSamples)
-        return try samples.enumerated().compactMap { place, sample in
-            try gridSheet(sample.id, number: place + 1, in: folder)
+        try samplesOfGrid.enumerated().compactMap { place, sample in
+            try gridSheet(sample, number: place + 1, in: folder)
         }
     }
 
     private func gridSheet(_ sample: String, number: Int, in folder: URL) throws -> ReportContent.Picture? {
         let units = finished.filter { $0.sample == sample && report.plan.systems[$0.system].isGridPoint }
+            .filter(canBeShown)
         guard let first = units.first, let length = first.file?.frames else { return nil }
         func level(of name: String, _ unit: RunUnit) -> String? {
             report.plan.systems[unit.system].factorSettings.first { $0.name == name }?.level
@@ -189,9 +200,7 @@ extension ContactSheets {
         let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
         let path = try draw("grid\(number)", units, { "\($0.system)" }, in: folder) {
             var rows: [ContactSheet.Row] = []
-            if let input = member(first).flatMap({
-                try? decoder.firstFrame(of: $0.sample, in: resolved.suite)
-            }) {
+            if let input = input(first) {
                 rows.append(.init(label: "\(sample): input image", images: [input]))
             }
             rows += steps.map { step -> ContactSheet.Row in

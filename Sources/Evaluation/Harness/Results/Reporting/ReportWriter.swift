@@ -102,11 +102,32 @@ package struct ReportWriter {
     private func contactSheets(_ files: GalleryFiles, home: URL, _ inputs: Inputs?) throws -> [ReportContent
         .Picture]
     {
-        guard let inputs else { return try files.earlierPictures(home: home) }
-        try files.writeInputs(inputs.plan)
-        let sheets = ContactSheets(
-            report: files.report, resolved: inputs.plan, decoded: inputs.decoded, decoder: files.decoder)
+        if let inputs {
+            try Self.copyInputImages(inputs, to: files)
+        } else if !PostponedReport.owesContactSheets(of: files.report, in: home) {
+            return try files.earlierPictures(home: home)
+        }
+        let sheets = ContactSheets(report: files.report, home: home, inputs: inputs, decoder: files.decoder)
         return try sheets.write(to: files.folder)
+    }
+
+    /// Copies the input images of the gallery and the contact sheets.
+    private static func copyInputImages(_ inputs: Inputs, to files: GalleryFiles) throws {
+        let sheets = ContactSheets(
+            report: files.report, home: files.folder, inputs: inputs, decoder: files.decoder)
+        try files.writeInputs(inputs.plan)
+        try files.writeInputs(inputs.plan, of: sheets.shownSamples)
+    }
+
+    /// Copies the input images for a report that is written later. The database has only their hashes, and some are not
+    /// files at all, but drawn or cut out of clips.
+    static func keep(_ inputs: Inputs, of run: StoredRun, for pages: ReportPages, in url: URL) throws {
+        let files = GalleryFiles(report: run, decoder: try GuardedDecoder(run.store), folder: url)
+        try copyInputImages(inputs, to: files)
+        // Choosing the animated samples takes the tests of the first page, and the gallery of a small run has all anyway.
+        if run.samples.count > GalleryFiles.sampleLimit, let animated = pages.firstPage.sideBySide {
+            try files.writeInputs(inputs.plan, of: animated.samples)
+        }
     }
 
     private func gallery(_ galleries: [GalleryFiles], homes: [URL], for pages: ReportPages) throws -> Gallery?

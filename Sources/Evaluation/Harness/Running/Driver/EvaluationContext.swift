@@ -32,6 +32,8 @@ package struct EvaluationContext: Sendable {
     var networks: FeatureExtractors?
     /// Whether the user declares the last edits of custom models and metrics harmless.
     package var keepsVideos = false
+    /// Whether pages and pictures are written. Without them, the database gets the same contents.
+    package var writesReports = true
     /// Further databases whose names for the code of custom models and metrics apply: those of a merge or a reproduction.
     package var otherStores: [String] = []
     var programs = ExternalPrograms()

@@ -152,7 +152,8 @@ extension EvaluationDriver {
         in store: Store, than report: StoredRun, _ carried: CarriedRows, _ observer: any RunObserver
     ) throws {
         let folder = context.folder
-        guard FileManager.default.fileExists(atPath: folder.path + "/report.md") else { return }
+        let replacesReport = FileManager.default.fileExists(atPath: folder.path + "/report.md")
+        guard replacesReport || !context.writesReports else { return }
         let reference = store.path.hasSuffix("/store.sqlite") ? String(store.path.dropLast(13)) : store.path
         func note(_ what: String, _ run: Int64) {
             observer.note(

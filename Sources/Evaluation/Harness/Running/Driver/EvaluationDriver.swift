@@ -181,7 +181,9 @@ package struct EvaluationDriver: Sendable {
     ) throws -> Results {
         var results = Results()
         var division = ShardDivision()
-        let files = ResultFiles(of: store, in: home, withPublished: withPublished, observer: observer)
+        let files = ResultFiles(
+            of: store, in: home, withPublished: withPublished, writesReports: context.writesReports,
+            observer: observer)
         try keepPlanFile()
 
         for (index, request) in requests.enumerated() {
@@ -268,7 +270,8 @@ package struct EvaluationDriver: Sendable {
             report = try run.report(of: selected, withPublished: withPublished)
         }
         return EvaluationReport(
-            report: report, outcome: outcome, folder: folder, inputs: FileDigests.current.seen)
+            report: report, outcome: outcome, folder: folder, inputs: FileDigests.current.seen,
+            isWritten: context.writesReports)
     }
 
     /// The coordinator has downloaded the weights, opened the store and reported the plan's problems.
