@@ -116,7 +116,7 @@ CASES = [
 
 def problems(case, program, inputs):
     shutil.rmtree(inputs / "runs", ignore_errors=True)
-    command = [program, *shlex.split(case.command), "--json"]
+    command = [program, *shlex.split(case.command), "--json", "--no-report"]
     result = subprocess.run(command, cwd=inputs, capture_output=True, text=True, check=False)
     if result.returncode != case.status:
         return [f"exit code {result.returncode}: {result.stderr.strip()[-400:]}"]

@@ -60,12 +60,14 @@ struct BrokenModelTests {
             "compare \(run) runs/old --fail-if-worse --margin auto --markdown\(options)", status: status)
     }
 
-    @Test(arguments: [
-        Model(name: "black", remark: "blank frames in 12 of 12 videos", contrast: 0),
-        Model(name: "still", remark: "frozen for most of 12 of 12 videos", speed: 0),
-        Model(name: "slow", remark: "% as much between frames as the baseline", speed: 0.5),
-        Model(name: "short", remark: "video length (5 against 12 frames", frames: 5),
-    ])
+    @Test(
+        .withReports,
+        arguments: [
+            Model(name: "black", remark: "blank frames in 12 of 12 videos", contrast: 0),
+            Model(name: "still", remark: "frozen for most of 12 of 12 videos", speed: 0),
+            Model(name: "slow", remark: "% as much between frames as the baseline", speed: 0.5),
+            Model(name: "short", remark: "video length (5 against 12 frames", frames: 5),
+        ])
     func aBrokenModelPassesOnlyIfThatIsAllowed(_ model: Model) throws {
         try write(model)
         try run("score \(model.name) --metrics flicker --out runs/new")
@@ -132,7 +134,7 @@ struct BrokenModelTests {
             .sorted()
     }
 
-    @Test func aPairHasOneTestEverywhere() throws {
+    @Test(.withReports) func aPairHasOneTestEverywhere() throws {
         try write(Model(name: "fast", speed: 1.1))
         try write(Model(name: "third"))
         try FileManager.default.removeItem(atPath: project.path("third/s0.npy"))
@@ -147,7 +149,7 @@ struct BrokenModelTests {
         }
     }
 
-    @Test func aCarriedColumnKeepsItsSequentialTest() throws {
+    @Test(.withReports) func aCarriedColumnKeepsItsSequentialTest() throws {
         for sample in 0..<40 {
             try project.put("noisy/v\(sample).npy", sample)
             let pixels = [UInt8](repeating: UInt8(40 + sample), count: 4 * 16 * 16 * 3)

@@ -49,7 +49,7 @@ struct DatabaseTests {
         }
     }
 
-    @Test func aRenamedFolderFindsItsDatabaseUnderAnyName() throws {
+    @Test(.withReports) func aRenamedFolderFindsItsDatabaseUnderAnyName() throws {
         let project = try Project()
         try project.put("videos/a.npy", 1)
         try project.run(line: "score videos --metrics flicker --out first --store first/mine.sqlite")
@@ -58,7 +58,7 @@ struct DatabaseTests {
         #expect(try project.run(line: "report second --table main --formats json").output == table)
     }
 
-    @Test func theManualsQueriesAndColumnsAreThoseOfTheDatabase() throws {
+    @Test(.withReports) func theManualsQueriesAndColumnsAreThoseOfTheDatabase() throws {
         let command = try #require(manual.firstMatch(of: #/\ni2vbench (ablate .*) --out runs/ablation/#))
         try project.run(command.1.components(separatedBy: " ") + ["--out", "out"])
         let queries = manual.matches(of: #/store\.sqlite "([^"]+)"/#).map { String($0.1) }
@@ -84,7 +84,7 @@ struct DatabaseTests {
         #expect(try rows("SELECT 1 FROM scores_long WHERE metric LIKE 'fid%' AND value NOTNULL").isEmpty)
     }
 
-    @Test func theCurrentRunIsTheLastRequestedOneWithItsCarriedMetrics() throws {
+    @Test(.withReports) func theCurrentRunIsTheLastRequestedOneWithItsCarriedMetrics() throws {
         try project.evaluate(["score", "A", "B", "--reference", "real"], "psnr,fid")
         try project.evaluate(["score", "A", "B"], Self.flicker)
         try expectSummary()
@@ -102,7 +102,7 @@ struct DatabaseTests {
         try expectSummary()
     }
 
-    @Test func eachSuiteOfASweepHasOneCurrentRun() throws {
+    @Test(.withReports) func eachSuiteOfASweepHasOneCurrentRun() throws {
         for limit in [1, 2] {
             try project.write(
                 """

@@ -63,7 +63,7 @@ struct DatasetProcessTests {
         try String(contentsOfFile: workspace.path("out/details.md"), encoding: .utf8)
     }
 
-    @Test("Distribution and paired metrics see the same clip, also after a run of version 1.0")
+    @Test("Distribution and paired metrics see the same clip, also after a run of version 1.0", .withReports)
     func oneClip() throws {
         let old = try score("old", "--suite-version", "msr-vtt@1.0")
         #expect(old.errors.contains("keeps the protocol of MSR-VTT version 1.0"))

@@ -62,7 +62,7 @@ import Testing
             status: status)
     }
 
-    @Test func aFailedVideoIsLeftOutOfEverySet() throws {
+    @Test(.withReports) func aFailedVideoIsLeftOutOfEverySet() throws {
         try project.write("", to: "new/s7.npy")
         let found = try score(status: 2)
         #expect(found.differences == [.init(kind: "better", variants: ["old"], samples: Self.samples - 1)])

@@ -63,7 +63,8 @@ struct DriverProcessTests {
     }
 
     @Test(
-        "A sweep takes --reference, --offline and --jobs, and says early which reference videos are unusable")
+        "A sweep takes --reference, --offline and --jobs, and says early which reference videos are unusable",
+        .withReports)
     func reference() throws {
         try writePlan(systems: "{ system: still, options: { frames: [16, 17] } }", "metrics: [fvd@i3d-tats]")
         _ = try workspace.clip("real/short.mp4", frames: 4)
@@ -131,7 +132,9 @@ struct DriverProcessTests {
         #expect(try contents("two") == contents("one"))
     }
 
-    @Test("Ctrl-C reaches the processes of all devices, and the run resumes on another number of them")
+    @Test(
+        "Ctrl-C reaches the processes of all devices, and the run resumes on another number of them",
+        .withReports)
     func interruptedDevices() throws {
         let out = workspace.path("out")
         let arguments = [

@@ -219,7 +219,7 @@ struct EarlierRowTests {
         #expect(try score(video, "overall_consistency")["clipsim"] == nil)
     }
 
-    @Test func aRunByItsNumberShowsWhatItShowed() throws {
+    @Test(.withReports) func aRunByItsNumberShowsWhatItShowed() throws {
         try enlargeClipsForSmoothness()
         func table(_ folder: String) throws -> String {
             try String(contentsOfFile: workspace.path("\(folder)/aggregates.csv"), encoding: .utf8)
@@ -240,7 +240,7 @@ struct EarlierRowTests {
         #expect(try table("now") == table("out") && table("now") != shown)
     }
 
-    @Test func aReportIsWrittenAgainOnlyIfItWasChanged() throws {
+    @Test(.withReports) func aReportIsWrittenAgainOnlyIfItWasChanged() throws {
         let page = workspace.path("out/report.html")
         _ = try score(mine, "temporal_flickering")
         let (text, stamp) = (try String(contentsOfFile: page, encoding: .utf8), FileStamp(path: page))

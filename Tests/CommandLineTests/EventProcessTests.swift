@@ -4,7 +4,7 @@ import Media
 import TestSupport
 import Testing
 
-@Suite("Events and per-frame values through the commands", .slow)
+@Suite("Events and per-frame values through the commands", .slow, .withReports)
 struct EventProcessTests {
     private let project: Project
     private static let score = [

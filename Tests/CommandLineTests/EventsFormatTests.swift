@@ -12,7 +12,7 @@ import Testing
 /// - `stopped`: `score calm noisy --until-decided flicker`, stopped after 8 of 40 samples.
 /// - `shards`: the two shards of `plan.yaml`, not merged. Each has another video under the name `2-seed0.mp4`.
 /// - `damaged`: the same shards as that commit merged them, with the video of `A` in place of that of `B`.
-@Suite("Stores in the format 13-events", .slow)
+@Suite("Stores in the format 13-events", .slow, .withReports)
 struct EventsFormatTests {
     private let workspace: Workspace
     private var project: String { workspace.path("b520f533") }

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// After any history, each suite equals a fresh run or is labelled, and SQL, `runs`, `show` and the report's files agree.
-@Suite("Random histories of experiments", .slow)
+@Suite("Random histories of experiments", .slow, .withReports)
 struct ExperimentHistoryTests {
     @Test func oneHistory() throws { try History(seed: 1).play() }
 
@@ -127,7 +127,7 @@ private final class History {
     private func check() throws {
         if fresh.isEmpty {
             let folder = "fresh/\(steps.count)/out"
-            try sweep.run("sweep plan.yaml --out \(folder)")
+            try sweep.run("sweep plan.yaml --no-report --out \(folder)")
             for suite in suites { fresh[suite] = try scores(of: suite, in: folder) }
         }
         let statuses = try sweep.statuses(in: results)

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite("A results folder records its experiments", .slow)
+@Suite("A results folder records its experiments", .slow, .withReports)
 struct ExperimentTests {
     private let sweep: TwoSuites
     private var project: Project { sweep.project }

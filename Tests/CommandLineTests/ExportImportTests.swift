@@ -3,7 +3,7 @@ import Testing
 
 @Suite("A baseline that is run elsewhere", .slow)
 struct ExportImportTests {
-    @Test func twoTestSetsKeepTheirImportsAndAWarningReachesTheReport() throws {
+    @Test(.withReports) func twoTestSetsKeepTheirImportsAndAWarningReachesTheReport() throws {
         let project = try Project()
         // An image is the first frame of the video with its seed.
         for (file, seed) in [

@@ -85,7 +85,7 @@ struct FactorTests {
         #expect(try generatedVideos(single + " --out runs/plan") == 0)
     }
 
-    @Test func shardsOfAFactorGiveTheSameResult() throws {
+    @Test(.withReports) func shardsOfAFactorGiveTheSameResult() throws {
         try plan("steps: [1, 2]", systems: "consisti2v, still")
         try run("sweep plan.yaml --out whole")
         for shard in 1...3 { try run("sweep plan.yaml --shard \(shard)/3") }
@@ -96,7 +96,7 @@ struct FactorTests {
         #expect(try project.text("runs/plan/report.md") == project.text("whole/report.md"))
     }
 
-    @Test func everySettingHasItsOrigin() throws {
+    @Test(.withReports) func everySettingHasItsOrigin() throws {
         try project.write(
             """
             suites: [{suite: A, options: {eta: 0.5}}]
@@ -171,7 +171,7 @@ struct FactorTests {
                 == [500, 1000, 20_000].map { "Model (ckpt checkpoint-\($0).pt)" })
     }
 
-    @Test func theControlRepeatsTheImageAndNeverWins() throws {
+    @Test(.withReports) func theControlRepeatsTheImageAndNeverWins() throws {
         try plan(
             "steps: 1", systems: "consisti2v, still", more: "ablations: [full, FrameInit]\nlossless: true")
         try run("sweep plan.yaml")
@@ -187,7 +187,7 @@ struct FactorTests {
         #expect(!report.contains("**100.00**"))
     }
 
-    @Test func aResultsFolderIsTheWholeSweep() throws {
+    @Test(.withReports) func aResultsFolderIsTheWholeSweep() throws {
         try plan("steps: [1, 2]")
         try run("sweep plan.yaml")
         let overall = try project.text("runs/plan/report.md")

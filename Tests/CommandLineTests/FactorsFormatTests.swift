@@ -10,7 +10,7 @@ import Testing
 /// - `shared`, `beside`: two levels, each run into its own folder, with the database of `shared`.
 /// - `named`, `ablated`: the folders `ours` and `my_baseline`; and `full`, `wo_cfg` and `wo_baseline_loss`.
 /// - `sharded`: the first of two shards of `plan.yaml`.
-@Suite("Stores in the format 16-factors", .slow) struct FactorsFormatTests {
+@Suite("Stores in the format 16-factors", .slow, .withReports) struct FactorsFormatTests {
     private let script: ScriptProject
     private var project: Project { script.project }
 

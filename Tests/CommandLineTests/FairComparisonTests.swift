@@ -65,7 +65,7 @@ struct FairComparisonTests {
         #expect(rejected.errors.contains("fewer than the 5 samples"))
     }
 
-    @Test func aSweepRecordsSkipAndShowsTheInputsOfItsVideos() throws {
+    @Test(.withReports) func aSweepRecordsSkipAndShowsTheInputsOfItsVideos() throws {
         let suites = try TwoSuites()
         try suites.plan(suites: ["A"], withControl: true)
         try suites.run("sweep plan.yaml --skip 1")

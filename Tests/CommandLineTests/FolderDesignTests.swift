@@ -31,7 +31,7 @@ struct FolderDesignTests {
         return try run("score \(advice.1) --metrics flicker --out out")
     }
 
-    @Test func theSuggestedPatternGivesTheSweep() throws {
+    @Test(.withReports) func theSuggestedPatternGivesTheSweep() throws {
         let folders = [("12", 10), ("12", 25), ("12", 50), ("7.5", 10), ("7.5", 25), ("7.5", 50)].map {
             "p/cfg\($0)_steps\($1)"
         }
@@ -66,7 +66,7 @@ struct FolderDesignTests {
     }
 
     /// Five of eight prompts favour A, which is no evidence. Forty independent samples would make it significant.
-    @Test func possibleSeedsAreTestedTogetherAndTheDryRunShowsIt() throws {
+    @Test(.withReports) func possibleSeedsAreTestedTogetherAndTheDryRunShowsIt() throws {
         for (word, gap) in zip(
             ["bee", "cat", "dog", "eel", "elk", "fox", "hen", "owl"], [7, 6, 5, 4, 3, -2, -3, -4])
         {
@@ -93,7 +93,7 @@ struct FolderDesignTests {
         #expect(try !run("score A B C --metrics flicker").errors.contains("i2vbench score"))
     }
 
-    @Test func anAblationHasItsContrasts() throws {
+    @Test(.withReports) func anAblationHasItsContrasts() throws {
         for (name, flicker) in [("full", 10), ("no_attention", 61), ("no_cfg", 27)] {
             for sample in 0..<10 { try put("\(name)/s\(sample).npy", flicker: flicker + sample) }
         }

@@ -44,7 +44,7 @@ struct FrameOptionTests {
         #expect(folders.sorted() == ["step_1", "step_1-step_2", "step_1-step_2-step_3"])
     }
 
-    @Test func aPlanSelectsFilesAndFrames() throws {
+    @Test(.withReports) func aPlanSelectsFilesAndFrames() throws {
         try project.write(Project.generator, to: "model.py")
         for name in ["first", "second"] { try project.write(name, to: "\(name).ckpt") }
         try project.write(

@@ -82,7 +82,7 @@ struct FrameValueTests {
         return try decoder.decode(Printed.self, from: Data(project.text("out/report.json").utf8))
     }
 
-    @Test func overlappingClipsGiveEachFrameOnce() throws {
+    @Test(.withReports) func overlappingClipsGiveEachFrameOnce() throws {
         try project.evaluate(["score", "set.csv"], "appearance_style@long")
         let curves = try report().content.curves
         #expect(curves.map(\.title) == ["Appearance style (long) along the video"])
@@ -101,7 +101,7 @@ struct FrameValueTests {
         #expect(!assets.contains { $0.hasPrefix("curve-") })
     }
 
-    @Test func longMetricsHaveFramesAndDrift() throws {
+    @Test(.withReports) func longMetricsHaveFramesAndDrift() throws {
         let flicker = "temporal_flickering@long"
         let subject = "subject_consistency@long"
         try project.evaluate(["score", "clips"], "temporal_flickering,\(flicker),\(subject)")
@@ -128,7 +128,7 @@ struct FrameValueTests {
         #expect(listed == pairs)
     }
 
-    @Test func theNamesOfACustomMetricsPartsMeanNothingElse() throws {
+    @Test(.withReports) func theNamesOfACustomMetricsPartsMeanNothingElse() throws {
         try project.write(
             """
             from i2vbench_worker import serve
@@ -146,7 +146,7 @@ struct FrameValueTests {
         #expect(report.content.curves.isEmpty)
     }
 
-    @Test func theCamerasMovementsComeFromAPartThatHasNoFrames() throws {
+    @Test(.withReports) func theCamerasMovementsComeFromAPartThatHasNoFrames() throws {
         try project.put("pans/camera pans left.npy", 1, frames: 8)
         try project.run([
             "score", "pans", "--metrics", "camera_motion", "--weights", "demo", "--out", "out",

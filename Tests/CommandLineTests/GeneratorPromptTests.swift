@@ -101,7 +101,7 @@ struct GeneratorPromptTests {
         #expect(try project.takeRequests().map(\.prompt).sorted() == ["down", "up"])
     }
 
-    @Test func theDryRunShowsWhatTheGeneratorGets() throws {
+    @Test(.withReports) func theDryRunShowsWhatTheGeneratorGets() throws {
         try project.write("a dark box slides", to: "set/dark.txt")
         let command = echo + " set --limit 1 --negative-prompt blurry --seeds 12000000000000000001"
         let shown = try project.run(line: command + " --dry-run").output
@@ -143,7 +143,7 @@ struct GeneratorPromptTests {
         try expectWarning(plan, "only the middle 31 %")
     }
 
-    @Test func anUnreadableImageFailsWithItsCause() throws {
+    @Test(.withReports) func anUnreadableImageFailsWithItsCause() throws {
         try project.put("videos/dark.npy", 1)
         try project.write("", to: "set/dark.png")
         let result = try project.run(
@@ -151,7 +151,7 @@ struct GeneratorPromptTests {
         #expect(result.output.contains("an empty file"))
     }
 
-    @Test func aFailedVideoIsExplainedOnce() throws {
+    @Test(.withReports) func aFailedVideoIsExplainedOnce() throws {
         try project.put("videos/good.npy", 1)
         try project.write("no video", to: "videos/bad.mp4")
         let scored = try project.run(line: "score videos --metrics flicker", status: 2)

@@ -5,7 +5,7 @@ import Testing
 
 /// The rule: after any commands and edits, a number equals that of a fresh store, and nothing with unchanged inputs is computed twice.
 /// These are single cases; `RandomHistoryTests` combines edits.
-@Suite("Results do not depend on earlier commands", .slow)
+@Suite("Results do not depend on earlier commands", .slow, .withReports)
 struct HistoryTests {
     private static let flicker = "temporal_flickering"
     private static let judge = "judge@external"

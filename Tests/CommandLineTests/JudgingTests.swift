@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// What was measured is apart from how it is judged: no later command changes the report of an earlier experiment.
-@Suite("Earlier experiments keep their numbers and verdicts", .slow)
+@Suite("Earlier experiments keep their numbers and verdicts", .slow, .withReports)
 struct JudgingTests {
     private let lab: Lab
     private var script: ScriptProject { lab.script }

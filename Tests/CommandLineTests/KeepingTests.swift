@@ -6,7 +6,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("Results stay where and as they were", .slow)
+@Suite("Results stay where and as they were", .slow, .withReports)
 struct KeepingTests {
     let workspace: Workspace
 

@@ -39,7 +39,7 @@ struct KernelStoppingTests {
         }
     }
 
-    @Test func theKernelDistanceDecidesAlsoWithAFailedVideo() throws {
+    @Test(.withReports) func theKernelDistanceDecidesAlsoWithAFailedVideo() throws {
         try project.write("damaged", to: "dark/v3.npy")
         let result = try project.run(
             line: "score good dark --reference real --out out --json" + Self.options, status: 2)

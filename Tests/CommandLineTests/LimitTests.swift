@@ -41,9 +41,12 @@ struct LimitTests {
         #expect(errors.contains("the prompt of “a”: expected at most 50000 bytes"))
     }
 
-    @Test(arguments: [
-        ("500001, 2, 2, 3", "a video of 500001 frames"), ("200001, 3, 2, 2, 3", "an array of 200001 videos"),
-    ])
+    @Test(
+        .withReports,
+        arguments: [
+            ("500001, 2, 2, 3", "a video of 500001 frames"),
+            ("200001, 3, 2, 2, 3", "an array of 200001 videos"),
+        ])
     func hugeArraysFailAndOtherVideosAreScored(shape: String, reason: String) throws {
         try project.put("v/a.npy", 1)
         let bytes = shape.split(separator: ", ").compactMap { Int($0) }.reduce(1, *)
@@ -52,7 +55,7 @@ struct LimitTests {
         #expect(result.output.contains(reason))
     }
 
-    @Test func namesStayText() throws {
+    @Test(.withReports) func namesStayText() throws {
         try project.put("v/-2+3.npy", 1)
         try project.put("v/\u{1B}[31mred.npy", 2)
         let result = try project.run([

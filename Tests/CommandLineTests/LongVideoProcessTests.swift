@@ -56,7 +56,7 @@ import Testing
                 == Data(contentsOf: URL(fileURLWithPath: whole)))
     }
 
-    @Test func aRunGoesOnAtTheFinishedChunk() throws {
+    @Test(.withReports) func aRunGoesOnAtTheFinishedChunk() throws {
         func arguments(_ out: String) -> [String] {
             [
                 "run", "demo", "--limit", "1", "--steps", "4", "--chunks", "4", "--metrics",

@@ -103,7 +103,7 @@ struct MetricProcessTests {
         #expect(values[0].count == 2 && values[0] == values[1] && values[0] == values[2])
     }
 
-    @Test("An array of images is a set of images, for the videos as for the reference")
+    @Test("An array of images is a set of images, for the videos as for the reference", .withReports)
     func arraysOfImages() throws {
         for (name, scale) in [("made", 1.0), ("real", 0.5)] {
             let count = 24 * 32 * 32 * 3

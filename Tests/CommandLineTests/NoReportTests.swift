@@ -4,7 +4,7 @@ import Store
 import TestSupport
 import Testing
 
-@Suite("--no-report", .slow) struct NoReportTests {
+@Suite("--no-report", .slow, .withReports) struct NoReportTests {
     private static let score = "score mine theirs --metrics flicker --out out"
     private static let sweepLine = "sweep plan.yaml --out out"
 

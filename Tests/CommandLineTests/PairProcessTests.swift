@@ -46,7 +46,7 @@ struct PairProcessTests {
             try score(against: "short.mp4", "--match-length").1 == ["psnr | finished | 17", Self.flicker])
     }
 
-    @Test("A real clip that cannot be read costs its own metrics alone")
+    @Test("A real clip that cannot be read costs its own metrics alone", .withReports)
     func unreadable() throws {
         try workspace.write("this is a text", to: "text.mp4")
         let (result, rows) = try score(against: "text.mp4")
@@ -54,7 +54,7 @@ struct PairProcessTests {
         #expect(result.status == 2 && result.output.contains("text.mp4"))
     }
 
-    @Test("After a crash beside its real clip, a video is scored without the clip")
+    @Test("After a crash beside its real clip, a video is scored without the clip", .withReports)
     func crash() throws {
         let (made, real) = (workspace.path("made.mp4"), try workspace.clip("real.mp4", frames: 20, start: 3))
         try workspace.write("video,reference\nmade.mp4,real.mp4\n", to: "list.csv")

@@ -46,7 +46,7 @@ struct PaperFolderTests {
 
     private func exists(_ file: String) -> Bool { FileManager.default.fileExists(atPath: project.path(file)) }
 
-    @Test func onlyAFinishedSweepReplacesThem() throws {
+    @Test(.withReports) func onlyAFinishedSweepReplacesThem() throws {
         try writePlan(
             "tables: [main], figures: [{ figure: frames, suites: [two], samples: [worst], frames: [1] }]")
         try sweep("--suite", "one")

@@ -112,7 +112,7 @@ struct PaperSweepTests {
         #expect(printed.map { $0["warnings"] as? [String] } == bundled.map { $0["warnings"] as? [String] })
     }
 
-    @Test("All tables are filled, and a video that two of them share is generated once")
+    @Test("All tables are filled, and a video that two of them share is generated once", .withReports)
     func tables() throws {
         try makeDatasets()
         let options = [

@@ -7,7 +7,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite("Previews for browsers", .slow)
+@Suite("Previews for browsers", .slow, .withReports)
 struct PreviewTests {
     private let project: Project
 

@@ -82,6 +82,6 @@ extension Project {
     func afresh(_ words: [String], _ metrics: String) throws -> Printed {
         let calls = try? text("calls.txt")
         defer { try? write(calls ?? "", to: "calls.txt") }
-        return try evaluate(words, metrics, out: "fresh/\(UUID().uuidString)/out")
+        return try evaluate(words + ["--no-report"], metrics, out: "fresh/\(UUID().uuidString)/out")
     }
 }

@@ -16,7 +16,7 @@ struct PruneTests {
         #expect(sweep.project.takeCalls() == videos)
     }
 
-    @Test func onlyUnusedGeneratedVideosAreDeleted() throws {
+    @Test(.withReports) func onlyUnusedGeneratedVideosAreDeleted() throws {
         try sweep.run("sweep plan.yaml")
         let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores ORDER BY suite")
         try sweep.retrain()

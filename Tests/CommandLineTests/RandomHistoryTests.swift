@@ -6,7 +6,7 @@ import Testing
 
 /// The rule: after any commands and edits, a number equals that of a fresh store, and nothing with unchanged inputs is
 /// computed twice. A history makes every kind of edit once, in an order that its seed decides.
-@Suite("Random histories give the numbers of a fresh store", .slow)
+@Suite("Random histories give the numbers of a fresh store", .slow, .withReports)
 struct RandomHistoryTests {
     @Test func ofScoring() throws { try ScoringHistory(seed: 1).play() }
 
@@ -310,7 +310,7 @@ private final class SweepHistory {
         merged.formUnion(videos)
 
         let freshFolder = "fresh/\(history.count)/out"
-        try run("sweep", out: freshFolder)
+        try run("sweep", ["--no-report"], out: freshFolder)
         #expect(project.takeCalls() == videos.count, context)
         let found = try project.printed(["show", "out"])
         let fresh = try project.printed(["show", freshFolder])

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Real processes on real stores: what remains after whatever ends them.
-@Suite("A run as a process", .serialized, .slow)
+@Suite("A run as a process", .serialized, .slow, .withReports)
 struct RunProcessTests {
     @Test("kill -9 at any moment loses only the unit in hand")
     func killed() throws {

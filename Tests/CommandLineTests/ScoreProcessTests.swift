@@ -17,7 +17,7 @@ struct ScoreProcessTests {
             environment: ["I2VBENCH_CACHE": workspace.path("no weights")])
     }
 
-    @Test("Programs get progress and errors as records")
+    @Test("Programs get progress and errors as records", .withReports)
     func records() throws {
         struct Record: Decodable {
             var kind: String
@@ -68,7 +68,7 @@ struct ScoreProcessTests {
         #expect(try score([clip, "--metrics", "clipsim"]).status == 69)
     }
 
-    @Test("Videos that cannot be read are named, the others are scored")
+    @Test("Videos that cannot be read are named, the others are scored", .withReports)
     func badVideos() throws {
         _ = try workspace.clip("good.mp4")
         try workspace.write("this is a text", to: "text.mp4")
@@ -88,7 +88,7 @@ struct ScoreProcessTests {
         #expect(try store.rows("SELECT sample FROM scores_long WHERE value IS NOT NULL") == [#""good""#])
     }
 
-    @Test("A file that the system does not let read costs only itself")
+    @Test("A file that the system does not let read costs only itself", .withReports)
     func unreadableVideo() throws {
         let clip = try workspace.clip("good.mp4")
         // Reading it fails even for root.
@@ -124,7 +124,7 @@ struct ScoreProcessTests {
         #expect(strict.status == 2 && strict.output.contains("found 80×60; --match-size"))
     }
 
-    @Test("A video behind a broken link is missing, and the status says so")
+    @Test("A video behind a broken link is missing, and the status says so", .withReports)
     func brokenLink() throws {
         try FileManager.default.createDirectory(
             atPath: workspace.path("clips"), withIntermediateDirectories: true)
@@ -136,14 +136,16 @@ struct ScoreProcessTests {
         #expect(result.output.contains("1 skipped: 1 broken link to a video or folder (gone.mp4)"))
     }
 
-    @Test("A single frame has no flicker to measure: the score fails with the reason, no false row appears")
+    @Test(
+        "A single frame has no flicker to measure: the score fails with the reason, no false row appears",
+        .withReports)
     func oneFrame() throws {
         let clip = try workspace.clip("one.mp4", frames: 1)
         let result = try score([clip, "--metrics", "temporal_flickering"])
         #expect(result.status == 2 && result.output.contains("needs at least 2 frames"))
     }
 
-    @Test("Images of odd sizes are scored", .needs(.ffmpeg), arguments: [(1, 1), (2000, 3)])
+    @Test("Images of odd sizes are scored", .needs(.ffmpeg), .withReports, arguments: [(1, 1), (2000, 3)])
     func oddSizes(width: Int, height: Int) throws {
         let path = workspace.path("odd.mkv")
         let script = [
@@ -272,7 +274,9 @@ struct ScoreProcessTests {
         #expect(try store.rows("SELECT metric FROM score") == ["\"temporal_flickering\""])
     }
 
-    @Test("Runs over the same samples are one table, whatever the files are called and whichever is missing")
+    @Test(
+        "Runs over the same samples are one table, whatever the files are called and whichever is missing",
+        .withReports)
     func joinedRuns() throws {
         try workspace.write("01: a ball\n02: a boat\n03: a fish\n", to: "given.txt")
         for (system, names) in [("mine", ["01", "02", "03"]), ("theirs", ["1", "3"])] {

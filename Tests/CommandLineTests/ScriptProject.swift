@@ -137,7 +137,7 @@ struct ScriptProject {
     /// The same of the present plan in an empty folder.
     func freshVideos(status: Int32 = 0) throws -> [String] {
         let folder = "fresh/\(UUID().uuidString)/out"
-        try sweep(out: folder, status: status)
+        try sweep("--no-report", out: folder, status: status)
         return try videos(in: folder)
     }
 

@@ -13,7 +13,7 @@ import Testing
 /// - `shards`: two shards, not merged.
 /// - `stopped`: `score calm noisy --until-decided flicker`, which stopped early.
 /// - `scored`: `score calm noisy --limit 2`, then with `--limit 3`.
-@Suite("Stores in the format 14-settings", .slow)
+@Suite("Stores in the format 14-settings", .slow, .withReports)
 struct SettingsFormatTests {
     private let project: Project
 

@@ -34,7 +34,7 @@ import Testing
             """, to: "plan.yaml")
     }
 
-    @Test func shardsGenerateOnlyWhatTheFolderLacks() throws {
+    @Test(.withReports) func shardsGenerateOnlyWhatTheFolderLacks() throws {
         try project.run(["sweep", "plan.yaml", "--shard", "1/2"])
         #expect(project.takeCalls() == 4)
         #expect(try project.run(["sweep", "plan.yaml", "--dry-run"]).output.contains("4 still to do"))

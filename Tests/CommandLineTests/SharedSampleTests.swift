@@ -19,7 +19,7 @@ import Testing
         return try #require((report as? [String: Any])?["comparisons"] as? [[String: Any]])
     }
 
-    @Test func aFailedVideoLeavesTheVerdictOfADistributionMetric() throws {
+    @Test(.withReports) func aFailedVideoLeavesTheVerdictOfADistributionMetric() throws {
         for sample in 0..<52 {
             try project.put("real/v\(sample).npy", sample, frames: 2)
             try project.put("good/v\(sample).npy", 100 + sample, frames: 2)
@@ -35,7 +35,7 @@ import Testing
     }
 
     /// Each backbone has its own prompts, so no model lacks those of the other.
-    @Test func blocksWithTheirOwnSamplesAreComplete() throws {
+    @Test(.withReports) func blocksWithTheirOwnSamplesAreComplete() throws {
         for backbone in ["ltx", "wan"] {
             for sample in 0..<2 {
                 try put("two/\(backbone)\(sample)_base_\(backbone).npy", grey: 50 + sample, step: 9)

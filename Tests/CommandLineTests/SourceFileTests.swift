@@ -97,7 +97,7 @@ import Testing
         #expect(try script.videos() == fresh)
     }
 
-    @Test func versionsOfPackagesAreRecordedOutsideTheKey() throws {
+    @Test(.withReports) func versionsOfPackagesAreRecordedOutsideTheKey() throws {
         try script.writeModel("sys.path.append('site-packages')\nimport engine")
         try project.write("__version__ = '1.0'", to: "site-packages/engine.py")
         try script.sweep("--limit 2")
@@ -109,7 +109,7 @@ import Testing
         #expect(try script.notes().contains { $0.contains("engine 1.0 and 2.0.1") })
     }
 
-    @Test func aHarmlessEditKeepsTheVideos() throws {
+    @Test(.withReports) func aHarmlessEditKeepsTheVideos() throws {
         try script.sweep()
         let before = try script.videos()
         try script.append("# a comment", to: "decoder.py")

@@ -93,7 +93,7 @@ struct SuiteProcessTests {
         #expect(none.status == 64 && none.errors.contains("--data"))
     }
 
-    @Test("Imported systems are rows of one table, with the videos they lack as failures")
+    @Test("Imported systems are rows of one table, with the videos they lack as failures", .withReports)
     func systems() throws {
         let list = try prepare()
         let data = try Data(contentsOf: URL(fileURLWithPath: list))

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Published rows beside a sweep's numbers, and numbers of it made again.
-@Suite("A sweep's reports and numbers as processes", .serialized, .slow)
+@Suite("A sweep's reports and numbers as processes", .serialized, .slow, .withReports)
 struct SweepPartTests {
     private static let text = """
         name: two

@@ -7,7 +7,7 @@ import Testing
 /// Plans as processes: in one piece, by several processes at once, and in shards.
 @Suite("A sweep as a process", .slow)
 struct SweepProcessTests {
-    @Test("A report is written again where it would differ, or where a part of it is gone")
+    @Test("A report is written again where it would differ, or where a part of it is gone", .withReports)
     func rewriting() throws {
         let fixture = try SweepFixture(
             "{ suites: [\(TinyInputs.suite(limit: 1, name: "a b"))], systems: still, metrics: flicker, weights: demo }"
@@ -25,11 +25,11 @@ struct SweepProcessTests {
         #expect(try isRewritten() && !isRewritten())
     }
 
-    @Test func threeShards() throws {
+    @Test(.withReports) func threeShards() throws {
         try SweepFixture.expectTheResult(of: SweepFixture.undisturbed.get(), fromShards: 3)
     }
 
-    @Test("A process that is killed leaves its claims to the others, which finish the run")
+    @Test("A process that is killed leaves its claims to the others, which finish the run", .withReports)
     func killed() throws {
         let undisturbed = try SweepFixture.undisturbed.get()
         let fixture = try SweepFixture()
@@ -50,7 +50,7 @@ struct SweepProcessTests {
         #expect(left.keys.sorted() == undisturbed.report.keys.sorted())
     }
 
-    @Test("A shard whose disk is lost goes on from its copy")
+    @Test("A shard whose disk is lost goes on from its copy", .withReports)
     func saved() throws {
         // The copy must also hold the features that networks have computed.
         let undisturbed = try SweepFixture.undisturbedWithNetworks.get()

@@ -46,7 +46,7 @@ struct SystemLibraryTests {
         }
     }
 
-    @Test func aMissingEncoderIsNamedBeforeTheFirstVideo() throws {
+    @Test(.withReports) func aMissingEncoderIsNamedBeforeTheFirstVideo() throws {
         // FFmpeg finds its encoders by comparing names.
         let free = try preloading(
             """

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite struct TableProcessTests {
+@Suite(.withReports) struct TableProcessTests {
     @Test("`report --table` prints a file of the tables folder, and says what exists when a name is wrong")
     func printsOneTable() throws {
         let workspace = try Workspace()

@@ -33,7 +33,7 @@ struct TerminalTableTests {
         result.output.split(separator: "\n").filter { !$0.hasPrefix("report: ") }.map(\.count).max() ?? 0
     }
 
-    @Test func anAblationShowsItsComponentsAndConclusion() throws {
+    @Test(.withReports) func anAblationShowsItsComponentsAndConclusion() throws {
         let result = try run(
             ["ablate", "demo", "--limit", "1", "--steps", "1", "--frames", "4", "--out", "out"] + flicker)
         #expect(rows(result, startingWith: "FrameInit,").map { $0.dropFirst(2).joined() } == ["✓✓✓✗✓✓✗✗✓✗✗✗"])

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Generated first frames in `run` and in plans.
-@Suite(.slow) struct TextToVideoProcessTests {
+@Suite(.slow, .withReports) struct TextToVideoProcessTests {
     private let workspace: Workspace
 
     init() throws { workspace = try Workspace() }

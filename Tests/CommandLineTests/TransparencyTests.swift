@@ -23,7 +23,7 @@ import Testing
         try bytes.write(to: URL(fileURLWithPath: workspace.path("images/clip.png")))
     }
 
-    @Test("Scores with such an image come with a note, others do not")
+    @Test("Scores with such an image come with a note, others do not", .withReports)
     func score() throws {
         let clip = try workspace.clip("clip.mp4")
         func notes(_ metric: String) throws -> String {
@@ -38,7 +38,7 @@ import Testing
         #expect(try !notes("temporal_flickering").contains("transparen"))
     }
 
-    @Test("Videos that are generated from such an image come with the note")
+    @Test("Videos that are generated from such an image come with the note", .withReports)
     func run() throws {
         let result = try Tool.run([
             "run", "folder", workspace.path("images"), "--weights", "demo", "--steps", "1", "--frames", "2",

@@ -52,7 +52,7 @@ struct UntilDecidedTests {
         return try decoder.decode(Printed.self, from: Data(output.utf8)).earlyStopping
     }
 
-    @Test func eachModelStopsWhenItsComparisonsAreDecided() throws {
+    @Test(.withReports) func eachModelStopsWhenItsComparisonsAreDecided() throws {
         let found = try #require(try stopping(Self.score + Self.flag + ["--out", "out"]))
         #expect(found.variants.map(\.samples) == [64, 64, 16])
         #expect(found.decisions.map(\.samples) == [64, 16, 16])
@@ -69,7 +69,7 @@ struct UntilDecidedTests {
         #expect(try store.rows("SELECT 1 FROM current_scores").count == 144)
     }
 
-    @Test func theFullRunReusesEverythingAndChangesNoStoppingPoint() throws {
+    @Test(.withReports) func theFullRunReusesEverythingAndChangesNoStoppingPoint() throws {
         let first = try stopping(Self.score + Self.flag + ["--out", "a/out", "--threads", "1"])
         let full = try project.run(Self.score + ["--out", "a/out", "--verbose"])
         #expect(full.errors.contains("156 decoded"))
@@ -143,7 +143,7 @@ struct UntilDecidedTests {
         try project.run(gate + ["--system", "heavy", "--baseline", "still", "--margin", "200%"])
     }
 
-    @Test func aSweepLeavesOutDistributionMetricsAndPublishedResults() throws {
+    @Test(.withReports) func aSweepLeavesOutDistributionMetricsAndPublishedResults() throws {
         try project.write(
             """
             { suites: [{ suite: demo, limit: 2, table: 3 }], systems: consisti2v, ablations: [full, S.Cond],
@@ -179,7 +179,7 @@ struct UntilDecidedTests {
         #expect(result.errors.contains(words[words.count - 1]))
     }
 
-    @Test func marginsReachScoreAndReport() throws {
+    @Test(.withReports) func marginsReachScoreAndReport() throws {
         try project.run([
             "score", "still", "slight", "--metrics", "flicker", "--margin", "20%", "--out", "out",
         ])

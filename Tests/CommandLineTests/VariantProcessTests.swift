@@ -43,7 +43,7 @@ struct VariantProcessTests {
             ])
     }
 
-    @Test("A grid ends with a contact sheet, a table and charts")
+    @Test("A grid ends with a contact sheet, a table and charts", .withReports)
     func grid() throws {
         let workspace = try Workspace()
         let out = workspace.path("out")

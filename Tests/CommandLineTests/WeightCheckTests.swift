@@ -77,7 +77,7 @@ import Testing
         #expect(try run(["weights", "check", "vbench_prompts"]).status == 64)
     }
 
-    @Test(.enabled(if: PublishedWeights.trainedI3D != nil, PublishedWeights.trainedI3DReason))
+    @Test(.enabled(if: PublishedWeights.trainedI3D != nil, PublishedWeights.trainedI3DReason), .withReports)
     func aRunStartsWithTrainedWeightsButNotWithAlteredOnes() throws {
         var bytes = try Data(contentsOf: URL(fileURLWithPath: try #require(PublishedWeights.trainedI3D)))
         let file = URL(fileURLWithPath: workspace.path("cache/i3d_pretrained_400.pt"))
@@ -98,7 +98,7 @@ import Testing
         #expect(try score(metric: "fvd", ["I2VBENCH_CHECKS": "never"]).status == good.status)
     }
 
-    @Test(.enabled(if: PublishedWeights.isAvailable, PublishedWeights.reason))
+    @Test(.enabled(if: PublishedWeights.isAvailable, PublishedWeights.reason), .withReports)
     func offlineARunSaysWhatItCouldNotCheck() throws {
         try PublishedWeights.link(into: workspace.path("cache"))
         let result = try score(metric: "background_consistency")

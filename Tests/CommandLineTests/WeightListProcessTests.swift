@@ -4,7 +4,7 @@ import Tensor
 import TestSupport
 import Testing
 
-@Suite("Scoring with weights of several sources", .slow)
+@Suite("Scoring with weights of several sources", .slow, .withReports)
 struct WeightListProcessTests {
     /// Scores a clip against another one.
     private func score(_ metrics: String, weights: String, in workspace: Workspace) throws -> Scored {

@@ -22,7 +22,7 @@ import Testing
         return try script.freshVideos()
     }
 
-    @Test(arguments: [("v / 255", "(0, 1)"), ("v / 127.5 - 1", "(-1, 1)"), ("v", "(0, 255)")])
+    @Test(.withReports, arguments: [("v / 255", "(0, 1)"), ("v / 127.5 - 1", "(-1, 1)"), ("v", "(0, 255)")])
     func aDeclaredRangeHoldsForEveryVideo(value: String, range: String) throws {
         let expected = try videosInBytes()
         try writeModel(floats: value, fields: "value_range=\(range)")
@@ -61,7 +61,7 @@ import Testing
         #expect(try script.sweep("--time-limit 20").calls == 3)
     }
 
-    @Test func anAssumedFrameRateIsNamed() throws {
+    @Test(.withReports) func anAssumedFrameRateIsNamed() throws {
         try script.writeModel(fields: "fps=None")
         #expect(try script.sweep().messages.contains("8 fps"))
         #expect(try script.notes().contains { $0.contains("8 fps") })

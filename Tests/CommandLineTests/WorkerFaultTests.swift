@@ -44,7 +44,7 @@ import Testing
         #expect(outcome.loads == 3)
     }
 
-    @Test func aCrashInABatchCostsOneVideo() throws {
+    @Test(.withReports) func aCrashInABatchCostsOneVideo() throws {
         let script = try ScriptProject(samples: 4)
         try script.writeModel("if number(request) == 1: os._exit(1)", fields: "batch=4")
         try script.sweep(status: 2)
@@ -131,7 +131,7 @@ import Testing
         #expect(try script.videos().count == videos)
     }
 
-    @Test func identicalVideosOfDifferentSamplesAreNamed() throws {
+    @Test(.withReports) func identicalVideosOfDifferentSamplesAreNamed() throws {
         let script = try ScriptProject()
         try script.writeModel(result: "save(output, noise(min(number(request), 1)))")
         try script.sweep()

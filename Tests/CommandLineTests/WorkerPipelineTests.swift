@@ -154,7 +154,7 @@ import Testing
         #expect(count("ended") == 6)
     }
 
-    @Test func aSampleThatCrashesEveryVariantCostsOnlyItsOwnVideos() throws {
+    @Test(.withReports) func aSampleThatCrashesEveryVariantCostsOnlyItsOwnVideos() throws {
         try writeModel("if 'scene 1' in request['prompt']: os._exit(1)\nreturn write(request, level)")
         try project.write(
             "{suites: [A], systems: [model.py], metrics: [flicker], options: {level: [a, b, c, d, e, f]}}",
@@ -186,7 +186,9 @@ import Testing
         return (names ?? []).filter { $0.hasPrefix(".delivered-") }
     }
 
-    @Test(arguments: [SIGINT, SIGTERM]) func answersOfAnUnfinishedBatchAreStored(signal: Int32) throws {
+    @Test(.withReports, arguments: [SIGINT, SIGTERM]) func answersOfAnUnfinishedBatchAreStored(signal: Int32)
+        throws
+    {
         try writeModel(
             """
             if count('video') == 2 and not os.path.exists('resumed'):
@@ -204,7 +206,7 @@ import Testing
     }
 
     /// The model locks the database, so its first video cannot be stored before the kill.
-    @Test func theNextCommandPicksUpADeliveredVideo() throws {
+    @Test(.withReports) func theNextCommandPicksUpADeliveredVideo() throws {
         try writeModel(
             """
             if not os.path.exists('resumed'):
@@ -227,7 +229,7 @@ import Testing
         try column("SELECT seconds FROM timing WHERE stage = '\(stage)' ORDER BY video")
     }
 
-    @Test func announcedLoadingIsRecordedApart() throws {
+    @Test(.withReports) func announcedLoadingIsRecordedApart() throws {
         try writeModel(fields: "load=lambda options: time.sleep(0.5), restart=[]")
         try sweep(Self.levels)
         let loading = try seconds(of: "generate.load").sorted()
@@ -248,7 +250,7 @@ import Testing
         #expect(try generating[0] + seconds(of: "generate.load")[0] >= 0.5)
     }
 
-    @Test func aRunThatIsKilledAfterItsLastVideoEndsLikeAnUndisturbedOne() throws {
+    @Test(.withReports) func aRunThatIsKilledAfterItsLastVideoEndsLikeAnUndisturbedOne() throws {
         try writeModel()
         // The metric holds the run until it is killed.
         try writeJudge("wait_for(lambda: os.path.exists('resumed'))")
@@ -270,7 +272,7 @@ import Testing
         #expect(deliveries.isEmpty)
     }
 
-    @Test func aVideoThatCannotBeToldFromLoadingHasNoCost() throws {
+    @Test(.withReports) func aVideoThatCannotBeToldFromLoadingHasNoCost() throws {
         try writeModel()
         try project.run(line: "run A --limit 1 --generator model.py --metrics flicker --out out")
         #expect(try seconds(of: "generate").isEmpty)

@@ -99,7 +99,7 @@ import Testing
     }
 
     /// Rows of one program with different options are its ablation; machines share the samples.
-    @Test func shardsOfAPlanWithTwoFormsOfAProgram() throws {
+    @Test(.withReports) func shardsOfAPlanWithTwoFormsOfAProgram() throws {
         let fixture = try SweepFixture(
             """
             suites: [\(TinyInputs.suite(limit: 4))]
@@ -142,7 +142,7 @@ import Testing
         #expect(try run(how, options).status == 2)
     }
 
-    @Test func whoeverNeverWorksIsGivenUp() throws {
+    @Test(.withReports) func whoeverNeverWorksIsGivenUp() throws {
         try write("echo '{\"protocol\":1,\"name\":\"Never\"}'\nread -r line\nexit 1", to: "never")
         let result = try Tool.run([
             "run", TinyInputs.samples, "--limit", "6", "--generator", workspace.path("never"), "--metrics",
@@ -283,7 +283,7 @@ import Testing
     }
 
     /// One report has both, and a video that cannot be read keeps its score.
-    @Test func scoresOfOnesOwnVideosJoinThoseOfMetrics() throws {
+    @Test(.withReports) func scoresOfOnesOwnVideosJoinThoseOfMetrics() throws {
         try FileManager.default.createDirectory(
             atPath: workspace.path("videos"), withIntermediateDirectories: true)
         for name in ["a", "b", "c"] { _ = try workspace.clip("videos/\(name).mp4") }
@@ -311,7 +311,7 @@ import Testing
         #expect(report.contains("Beauty (external)") && report.contains("Temporal flickering"))
     }
 
-    @Test func scoresFromElsewhereHaveIntervals() throws {
+    @Test(.withReports) func scoresFromElsewhereHaveIntervals() throws {
         let samples = ["balls", "boats", "fish", "houses", "sky", "vehicles", "windmills", "landscapes"]
         let rows = samples.flatMap { sample in
             ["Ann", "Bob"].flatMap { judge in

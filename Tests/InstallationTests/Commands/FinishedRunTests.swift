@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// What can be done with a finished run: its report again, a comparison, its numbers explained and made again.
-@Suite(.serialized, .slow) struct FinishedRunTests {
+@Suite(.serialized, .slow, .withReports) struct FinishedRunTests {
     /// Two samples of two seeds with one step, and their real clips, for a metric of pixels alone.
     private static let finished = Swift.Result { () throws -> Workspace in
         let workspace = try Workspace()

@@ -3,7 +3,7 @@ import SharedCases
 import TestSupport
 import Testing
 
-@Suite("compare --fail-if-worse", .slow)
+@Suite("compare --fail-if-worse", .slow, .withReports)
 struct RegressionGateCommandTests {
     private let project: Project
 

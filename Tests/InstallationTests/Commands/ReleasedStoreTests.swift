@@ -12,7 +12,7 @@ import Testing
 /// - `judge`: `score A` with `judge.py`, which appends a line to `judge-calls.txt` for each video, then with flickering.
 /// - `dataset`: `run ucf-101 ucf.json` on four drawn clips in the layout of UCF-101.
 /// - `s1`, `s2`: the two shards of `plan.yaml`. The second was interrupted after two of its six videos.
-@Suite("Stores in the format 10-faults", .slow)
+@Suite("Stores in the format 10-faults", .slow, .withReports)
 struct ReleasedStoreTests {
     private let workspace: Workspace
     private var project: String { workspace.path("5eafb50e") }

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// `run`, its resumption after a signal, `runs` and `show`.
-@Suite(.serialized, .slow) struct RunTests {
+@Suite(.serialized, .slow, .withReports) struct RunTests {
     @Test("It ends with a report, and the same command again changes nothing")
     func twice() throws {
         let (workspace, before, files) = try DemoRun.undisturbed.get()

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// `score` on a video file.
-@Suite(.slow) struct ScoreTests {
+@Suite(.slow, .withReports) struct ScoreTests {
     @Test("A second run decodes nothing, and JSON holds the same numbers as the table")
     func json() throws {
         let workspace = try Workspace()

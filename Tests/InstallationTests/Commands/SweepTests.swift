@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// `sweep`, `merge` and `ablate`.
-@Suite(.slow) struct SweepTests {
+@Suite(.slow, .withReports) struct SweepTests {
     @Test("It ends with a report for every suite, and the same command again changes nothing")
     func twice() throws {
         let undisturbed = try SweepFixture.undisturbedWithNetworks.get()

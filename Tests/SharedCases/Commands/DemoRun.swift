@@ -64,7 +64,7 @@ package enum DemoRun {
     ) {
         let workspace = try Workspace()
         let out = workspace.path("out")
-        let result = try Tool.run(arguments(out))
+        let result = try ReportsTrait.apply { try Tool.run(arguments(out)) }
         guard result.status == 0 else { throw UnexpectedStatus(result: result) }
         return (workspace, try contents(out), try files(out))
     }

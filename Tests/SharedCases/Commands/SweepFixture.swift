@@ -95,8 +95,9 @@ package struct SweepFixture: Sendable {
         fileprivate init(_ text: String, suite: String) throws {
             self.text = text
             self.suite = suite
-            fixture = try SweepFixture(text)
-            let result = try fixture.sweep("out")
+            let fixture = try SweepFixture(text)
+            self.fixture = fixture
+            let result = try ReportsTrait.apply { try fixture.sweep("out") }
             guard result.status == 0 else { throw DemoRun.UnexpectedStatus(result: result) }
             contents = try DemoRun.contents(fixture.path("out"))
             report = try SweepFixture.report(fixture.path("out/\(suite)"))

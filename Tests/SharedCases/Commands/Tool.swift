@@ -9,19 +9,33 @@ package enum Tool {
         return bundle.deletingLastPathComponent().appendingPathComponent("i2vbench").path
     }()
 
+    /// Adds `--no-report` to a command that evaluates, unless the test has the trait `.withReports`.
+    private static func sparingReports(_ arguments: [String]) -> [String] {
+        guard !ReportsTrait.isActive, let command = arguments.first else { return arguments }
+        let evaluates = ["score", "run", "ablate", "grid", "sweep", "merge", "import-scores"].contains(
+            command)
+        let reproduces = command == "reproduce" && arguments.contains("--execute")
+        let writesNoReport = arguments.contains(
+            where: ["--no-report", "--dry-run", "-h", "--help", "--help-hidden", "--version"].contains)
+        guard evaluates || reproduces, !writesNoReport else { return arguments }
+        return [command, "--no-report"] + arguments.dropFirst()
+    }
+
     /// Runs to the end, without a network unless the test brings a server.
     package static func run(_ arguments: [String], environment: [String: String] = [:]) throws -> ChildProcess
     {
         let hasServer = environment["HF_ENDPOINT"] != nil || environment["I2VBENCH_MIRROR"] != nil
         let offline = hasServer || arguments.first == "weights" ? [:] : ["HF_HUB_OFFLINE": "1"]
         return try ChildProcess.run(
-            [path] + arguments, environment: offline.merging(environment) { _, given in given })
+            [path] + sparingReports(arguments),
+            environment: offline.merging(environment) { _, given in given })
     }
 
     /// Runs to the end in a working directory, without internet access.
     package static func run(_ arguments: [String], in folder: String) throws -> ChildProcess {
         try ChildProcess.run(
-            ["/usr/bin/env", "-C", folder, path] + arguments, environment: ["HF_HUB_OFFLINE": "1"])
+            ["/usr/bin/env", "-C", folder, path] + sparingReports(arguments),
+            environment: ["HF_HUB_OFFLINE": "1"])
     }
 
     /// Starts and leaves running.
