@@ -21,15 +21,22 @@ is_requested() {
 
 has_failed() { grep --quiet --line-regexp "$1" "$state/failed"; }
 
+# Prints the CPU time of the processes that a shell has waited for.
+# Usage: cpu_seconds_of_children PID
+cpu_seconds_of_children() {
+    local fields
+    read -r -a fields <"/proc/$1/stat"
+    local user_ticks="${fields[15]}" system_ticks="${fields[16]}"
+    printf '%d\n' "$(((user_ticks + system_ticks) / $(getconf CLK_TCK)))"
+}
+
 # Adds a row to the table, with the CPU time of the processes that this shell has waited for.
 # Usage: record TITLE START STATUS
 record() {
-    local fields result=passed
-    read -r -a fields <"/proc/$BASHPID/stat"
-    local user_ticks="${fields[15]}" system_ticks="${fields[16]}"
+    local shell=$BASHPID result=passed
     (($3 == 0)) || result=FAILED
     printf '| %-40s | %8d | %7d | %6d | %s |\n' "$1" "$2" "$((SECONDS - $2))" \
-        "$(((user_ticks + system_ticks) / $(getconf CLK_TCK)))" "$result" >>"$state/times"
+        "$(cpu_seconds_of_children "$shell")" "$result" >>"$state/times"
 }
 
 # Prints the CPU time of a step that has ended.

@@ -2,6 +2,7 @@
 # Runs tests and says at the end what took long, what failed and what was skipped, which is far up in the output of a
 # thousand tests.
 # With I2VBENCH_TEST_STRICT=1, a skip whose reason is not in Tests/allowed-skips.txt fails the run.
+# I2VBENCH_TEST_LISTED sets how many tests are listed with the CPU time of their child processes.
 # Usage: scripts/test.sh CONFIGURATION [more arguments of swift test]
 #
 # If the filter begins with a test target, as in `--filter ReportsTests` or `--filter ReportsTests.TableTests`, only that
@@ -19,7 +20,7 @@ source scripts/direct-python.sh
 export SWIFT_BACKTRACE="${SWIFT_BACKTRACE:-enable=yes,interactive=no,color=no,threads=crashed,registers=none,images=none,limit=40,top=0}"
 
 log="$(mktemp)"
-# Tests with the trait `.slow` write their durations here.
+# Tests write their times here; see Tests/TestSupport/TestTimes.swift.
 I2VBENCH_TEST_TIMES="$(mktemp)"
 export I2VBENCH_TEST_TIMES
 trap 'rm -f "$log" "$I2VBENCH_TEST_TIMES"' EXIT
@@ -50,11 +51,19 @@ build_and_test() {
 status=0
 build_and_test "$@" 2>&1 | tee "$log" || status=$?
 
-if [[ -s $I2VBENCH_TEST_TIMES ]]; then
-    printf '\nSlowest tests, in seconds for all their cases, while other tests ran:\n'
-    LC_ALL=C awk -F '\t' '{ sum[$2] += $1 } END { for (name in sum) printf "%7.1f %s\n", sum[name], name }' \
-        "$I2VBENCH_TEST_TIMES" | LC_ALL=C sort --numeric-sort --reverse | sed --quiet 1,15p
-fi
+# Prints the tests with the largest sums of one kind of time.
+# Usage: print_times KIND COUNT TITLE
+print_times() {
+    grep --quiet "^$1" "$I2VBENCH_TEST_TIMES" || return 0
+    printf '\n%s:\n' "$3"
+    LC_ALL=C awk -F '\t' -v kind="$1" '
+        $1 == kind { sum[$3] += $2; sum["all together"] += $2 }
+        END { for (name in sum) printf "%7.1f %s\n", sum[name], name }' "$I2VBENCH_TEST_TIMES" |
+        LC_ALL=C sort --numeric-sort --reverse | sed --quiet "1,$(($2 + 1))p"
+}
+
+print_times wall 15 'Slowest tests, in seconds for all their cases, while other tests ran'
+print_times child "${I2VBENCH_TEST_LISTED:-15}" 'CPU seconds of the processes that tests started'
 build_seconds="$(sed --quiet -E 's/^Build .*complete! \(([0-9]+)[.0-9]*s\)$/\1/p' "$log" |
     awk '{ sum += $1 } END { print sum }')"
 [[ -z $build_seconds ]] || printf '\nThe build took %d s and the tests %d s.\n' "$build_seconds" "$((SECONDS - build_seconds))"

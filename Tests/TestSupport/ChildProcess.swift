@@ -3,7 +3,7 @@ import Glibc
 
 /// Runs a program to its end and keeps what it printed.
 ///
-/// Straight on `posix_spawn` and `waitpid`: Foundation's `Process` can miss the end of a child when several threads
+/// Straight on `posix_spawn` and `wait4`: Foundation's `Process` can miss the end of a child when several threads
 /// start children at once, as parallel tests do.
 public struct ChildProcess: Sendable {
     /// The exit code, or minus the signal that ended the program.

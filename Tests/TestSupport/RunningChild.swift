@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Testing
 
 /// A program that was started and is left running until somebody waits for it. For one thread.
 public final class RunningChild {
@@ -50,13 +51,15 @@ public final class RunningChild {
     private func collect(_ options: Int32) throws -> Int32? {
         if let status { return status }
         var state: Int32 = 0
-        let answer = waitpid(pid, &state, options)
+        var usage = rusage()
+        let answer = wait4(pid, &state, options, &usage)
         guard answer >= 0 || errno == EINTR else {
             throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .ECHILD)
         }
         guard answer == pid else { return nil }
         let signal = state & 0x7f
         status = signal == 0 ? (state >> 8) & 0xff : -signal
+        try TestTimes.record(.child, Duration(usage.ru_utime) + Duration(usage.ru_stime), of: Test.current)
         return status
     }
 }

@@ -11,9 +11,6 @@ public struct SlowTrait: TestTrait, SuiteTrait, TestScoping {
     private static let places = Places(ProcessInfo.processInfo.activeProcessorCount + 2)
     /// A test may have the trait twice: its own and that of its suite.
     @TaskLocal private static var hasPlace = false
-    private static let log = Mutex(
-        ProcessInfo.processInfo.environment["I2VBENCH_TEST_TIMES"].flatMap(FileHandle.init(forWritingAtPath:))
-    )
 
     public var isRecursive: Bool { true }
 
@@ -28,8 +25,7 @@ public struct SlowTrait: TestTrait, SuiteTrait, TestScoping {
                 try await ContinuousClock().measure { try await function() }
             }
         }
-        let name = ([test.id.moduleName] + test.id.nameComponents).joined(separator: ".")
-        try Self.log.withLock { try $0?.write(contentsOf: Data("\(duration / .seconds(1))\t\(name)\n".utf8)) }
+        try TestTimes.record(.wall, duration, of: test)
     }
 }
 
