@@ -31,7 +31,8 @@ export PATH="$work:$PATH" HF_HUB_OFFLINE=1
 cd "$work"
 
 # The same clips three times. The panel knows which are which, and the pages must not tell.
-for system in amber cobalt jade; do i2vbench demo render --count 2 --out "$system" >/dev/null; done
+i2vbench demo render --count 2 --out amber >/dev/null
+for system in cobalt jade; do cp -R amber "$system"; done
 # Files that differ in nothing would be counted once.
 for system in cobalt jade; do
     find "$system" -name '*.mp4' -exec sh -c 'printf "\0\0\0\14free%s" "$1" >> "$2"' _ "${system:0:4}" {} \;

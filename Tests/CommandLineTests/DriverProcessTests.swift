@@ -138,7 +138,8 @@ struct DriverProcessTests {
     func interruptedDevices() throws {
         let out = workspace.path("out")
         let arguments = [
-            "run", "demo", "--limit", "4", "--seeds", "0..1", "--steps", "1", "--batch", "2", "--metrics",
+            "run", try TinyInputs.samples, "--weights", "demo", "--limit", "4", "--seeds", "0..1", "--steps",
+            "1", "--batch", "2", "--metrics",
             "flicker", "--out", out,
         ]
         let status = try Tool.stop(

@@ -45,8 +45,8 @@ import Testing
     @Test(arguments: commands) func examplesWorkInAnEmptyFolder(command: [String]) throws {
         let workspace = try Workspace()
         var lines = try examples(command)
-        if lines.starts(with: Self.rendering) {
-            lines[0] = "cp -R '\(try Self.rendered.get().folder)'/. ."
+        if let index = lines.firstIndex(of: Self.rendering) {
+            lines[index] = "cp -R '\(try Self.rendered.get().folder)'/. ."
         } else if lines.starts(with: Self.studyPreparation) {
             lines[Self.studyPreparation.indices] = ["cp -R '\(try Self.preparedStudy.get().folder)'/. ."]
         }
@@ -57,14 +57,14 @@ import Testing
         #expect(run.status == 0, "\(run.output.suffix(500)) \(run.errors.suffix(1000))")
     }
 
-    /// Many examples begin with the same lines, so these are run once and their files are copied.
-    private static let rendering = ["i2vbench demo render --count 1 --out my-videos"]
+    /// Many examples have the same lines, so these are run once and their files are copied.
+    private static let rendering = "i2vbench demo render --count 1 --out my-videos"
     private static let studyPreparation = [
         "i2vbench demo render --count 1 --out ours",
         "i2vbench demo render --count 1 --frames 8 --out theirs",
         "i2vbench score ours theirs --weights demo --metrics temporal_flickering --out runs/two",
     ]
-    private static let rendered = Result { try workspace(after: rendering) }
+    private static let rendered = Result { try workspace(after: [rendering]) }
     private static let preparedStudy = Result { try workspace(after: studyPreparation) }
 
     private static func workspace(after lines: [String]) throws -> Workspace {

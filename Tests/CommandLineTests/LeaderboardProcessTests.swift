@@ -7,10 +7,17 @@ import Testing
     private let workspace: Workspace
 
     /// One clip of a pink ball that lasts just over five seconds.
-    init() throws {
-        workspace = try Workspace()
+    private static let rendered = Result {
+        let workspace = try Workspace()
         let render = ["demo", "render", "--count", "1", "--category", "balls", "--frames", "41"]
         try #require(try Tool.run(render + ["--out", workspace.path("clips")]).status == 0)
+        return workspace
+    }
+
+    init() throws {
+        workspace = try Workspace()
+        try FileManager.default.copyItem(
+            atPath: Self.rendered.get().path("clips"), toPath: workspace.path("clips"))
     }
 
     private var clip: String { workspace.path("clips/balls/balls-0000.mp4") }

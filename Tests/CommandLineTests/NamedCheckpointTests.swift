@@ -65,7 +65,10 @@ struct NamedCheckpointTests {
     @Test func aRunOfOverflowingVideosStopsAndNamesTheRemedy() throws {
         try tune("conv_in.weight") { $0 * 3e38 }
         let result = try project.run(
-            line: "run demo --limit 12 --steps 1 --frames 4 --metrics flicker --generator-weights tuned",
+            [
+                "run", TinyInputs.samples, "--limit", "12", "--steps", "1", "--frames", "4", "--metrics",
+                "flicker", "--generator-weights", "tuned",
+            ],
             status: 2)
         let shown = result.output + result.errors
         #expect(shown.contains("use --precision fp32"), "\(shown)")

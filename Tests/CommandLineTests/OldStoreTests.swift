@@ -37,6 +37,14 @@ struct OldStoreTests {
         return lines.dropFirst().map { Dictionary(zip(lines[0], $0)) { first, _ in first } }
     }
 
+    /// The clips of the unfinished stores.
+    private static let rendered = Result {
+        let workspace = try Workspace()
+        let result = try Tool.run(["demo", "render", "--count", "2", "--out", "clips"], in: workspace.folder)
+        try #require(result.status == 0, "\(result.errors)")
+        return workspace
+    }
+
     private static let finished = [
         "6d212d4/ref", "6d212d4/run", "39c53d8/one", "39c53d8/several", "39c53d8/run", "39c53d8/import",
         "39c53d8/judges", "9309c01/systems", "ea57b39/pairs",
@@ -145,7 +153,8 @@ struct OldStoreTests {
             ("6d212d4/halfscore", "0.1.0", 3), ("39c53d8/half", "0.2.0 (39c53d866e)", 1),
         ])
     func resuming(folder: String, version: String, scored: Int) throws {
-        _ = try tool(["demo", "render", "--count", "2", "--out", "clips", "--quiet"])
+        try FileManager.default.copyItem(
+            atPath: Self.rendered.get().path("clips"), toPath: workspace.path("clips"))
         // Scores belong to a file's bytes, and another FFmpeg writes other bytes for the same frames.
         try unpack("scored-clips.tar.gz")
         let path = workspace.path(folder + "/store.sqlite")

@@ -87,7 +87,10 @@ struct TerminalTableTests {
 
     @Test func tau1000IsTheLastTimestep() throws {
         let words =
-            ["run", "demo", "--limit", "1", "--steps", "1", "--frames", "4", "--out", "out"] + flicker
+            try [
+                "run", TinyInputs.samples, "--weights", "demo", "--limit", "1", "--steps", "1", "--frames",
+                "4", "--out", "out",
+            ] + flicker
         _ = try run(words + ["--tau", "1000"])
         #expect(
             try run(["explain", "out:summary:1/temporal_flickering"]).output.contains("frameinit_tau=999"))

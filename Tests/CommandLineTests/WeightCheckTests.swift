@@ -35,10 +35,13 @@ import Testing
         return Dictionary(uniqueKeysWithValues: checks.map { ($0.id, $0.verdict) })
     }
 
-    /// Scores demo clips with official weights, after the checks of a long run.
+    /// Scores two clips with official weights, after the checks of a long run.
     private func score(metric: String, _ more: [String: String] = [:]) throws -> ChildProcess {
         let videos = workspace.path("videos")
-        _ = try run(["demo", "render", "--count", "2", "--category", "balls", "--out", videos])
+        try FileManager.default.createDirectory(atPath: videos, withIntermediateDirectories: true)
+        for (index, name) in ["a", "b"].enumerated() {
+            _ = try workspace.clip("videos/\(name).mp4", frames: 16, start: 50 * index)
+        }
         return try run(
             ["score", videos, "--reference", videos, "--metrics", metric, "--out", workspace.path("out")],
             ["I2VBENCH_CHECKS": "always"].merging(more) { $1 })

@@ -20,9 +20,9 @@ struct RunCommand: ShortHelpCommand {
     ]
 
     static let examples = """
-        i2vbench run demo --limit 2 --metrics clipsim
+        i2vbench run demo --limit 2 --steps 2 --metrics clipsim
         i2vbench demo render --count 1 --out my-videos
-        i2vbench run folder my-videos --limit 2 --weights demo --metrics isim
+        i2vbench run folder my-videos --limit 2 --steps 2 --weights demo --metrics isim
         """
 
     @OptionGroup var generation: GenerationOptions

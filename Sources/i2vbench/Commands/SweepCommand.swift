@@ -45,7 +45,7 @@ struct SweepCommand: ShortHelpCommand {
     static let firstDetail: String? = "Further keys"
 
     static let examples = """
-        echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], metrics: [clipsim] }' > plan.yaml
+        echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], options: { steps: 2 }, metrics: [clipsim] }' > plan.yaml
         i2vbench sweep plan.yaml --dry-run
         i2vbench sweep plan.yaml
         i2vbench sweep paper --table 3 --dry-run
@@ -160,7 +160,7 @@ struct MergeCommand: ShortHelpCommand {
     static let commonOptions = ["--out", "--with-published", "--per-video", "--json"]
 
     static let examples = """
-        echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], metrics: [clipsim] }' > plan.yaml
+        echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], options: { steps: 2 }, metrics: [clipsim] }' > plan.yaml
         i2vbench sweep plan.yaml --shard 1/2 && i2vbench sweep plan.yaml --shard 2/2
         i2vbench merge plan.yaml
         i2vbench merge plan.yaml --with-published
