@@ -118,13 +118,13 @@ def scored(videos: Any, metrics: Sequence[str], **arguments: Any) -> Tuple[Resul
         I2VBenchError: also where a file could not be used, which is no error of ``score``.
     """
     with tempfile.TemporaryDirectory(prefix="i2vbench-") as folder:
-        result = score(videos, metrics=metrics, out=os.path.join(folder, "run"), **arguments)
+        out = os.path.join(folder, "run")
+        result = score(videos, metrics=metrics, out=out, no_report=True, per_video=True, **arguments)
         if not result.is_complete or result.left_out:
             raise I2VBenchError("\n".join(_problems(result)), 1)
         for text in result.notes:
             note(text)
-        report = json.loads((result.folder / "report.json").read_text(encoding="utf-8"))
-        return result, report["content"]["scores"]
+        return result, result.to_dict()["content"]["scores"]
 
 
 def images_scored(
