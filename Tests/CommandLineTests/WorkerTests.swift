@@ -117,7 +117,10 @@ import Testing
         let asked = try String(contentsOfFile: workspace.path("asked"), encoding: .utf8)
         #expect(asked.split(separator: "\n").count == 8)
         let report = try String(contentsOfFile: fixture.path("out/tiny/details.md"), encoding: .utf8)
-        #expect(report.contains("| with |") || report.contains("with") && report.contains("without"))
+        let summary = try String(contentsOfFile: fixture.path("out/tiny/tables/summary.md"), encoding: .utf8)
+        for name in ["with", "without"] {
+            #expect(summary.withoutPadding.contains("| \(name) |"), "\(summary)")
+        }
         #expect(report.contains("N = 4 videos per model"), "\(report.prefix(2000))")
     }
 

@@ -92,20 +92,33 @@ import Testing
         let test = try #require(claim.test)
         let metric = try #require(report.content.metrics.first { [$0.id] == claim.metrics })
         if claim.assertsDifference { #expect(test.pValue < 0.05) }
-        guard claim.variants.count == 1 else { return }
-        let pairs = claim.baselines.compactMap {
-            report.comparisons.assessment(of: claim.variants[0], against: $0, in: metric.id)
+        guard claim.variants.count == 1, [.better, .best, .equivalent].contains(claim.kind) else { return }
+        try #require(!claim.baselines.isEmpty)
+        let pairs = try claim.baselines.map { baseline in
+            try assessment(of: claim.variants[0], against: baseline, in: metric.id, report)
         }
         for pair in pairs where claim.kind == .better || claim.kind == .best {
             #expect((pair.difference > 0) == (metric.direction == .higher))
             #expect(try #require(pair.pValue) <= test.pValue)
         }
-        guard let pair = pairs.first, claim.baselines.count == 1,
-            claim.kind == .better || claim.kind == .equivalent
-        else { return }
+        guard pairs.count == 1, claim.kind != .best else { return }
+        let pair = pairs[0]
         #expect(abs(pair.mean - test.mean) + abs(pair.baselineMean - test.baselineMean) < 1e-9)
         #expect(pair.samples == claim.samples)
         if claim.kind == .equivalent { #expect(try #require(test.margin) >= abs(pair.difference)) }
+    }
+
+    /// A report of many variants does not test every pair, so the others are tested on their own.
+    private func assessment(of variant: String, against baseline: String, in metric: String, _ report: Report)
+        throws -> Assessment
+    {
+        if let tested = report.comparisons.assessment(of: variant, against: baseline, in: metric) {
+            return tested
+        }
+        var content = report.content
+        content.systems.removeAll { ![variant, baseline].contains($0.id) }
+        content.scores.removeAll { ![variant, baseline].contains($0.video.system) }
+        return try #require(Comparisons(content).assessment(of: variant, against: baseline, in: metric))
     }
 
     /// Some category always has the largest loss, here often because of one outlier.

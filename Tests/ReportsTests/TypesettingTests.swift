@@ -82,8 +82,11 @@ import Testing
             uniqueKeysWithValues: zip(report.content.systems.map(\.id), names))
 
         var pages: [String] = []
+        var tooWide: [String] = []
         func add(_ files: ExcerptFiles, width: PageWidth) {
-            guard !files.warnings.contains(where: { $0.contains("does not fit") }) else { return }
+            guard !files.warnings.contains(where: { $0.contains("does not fit") }) else {
+                return tooWide.append("\(files.path) in \(Int(width.points)) pt")
+            }
             let text = files.text.replacing(
                 "\\centering\n", with: "\\hsize=\(width.points)pt\\linewidth=\\hsize\\centering\n")
             pages.append(text + "\\clearpage")
@@ -99,10 +102,17 @@ import Testing
                 }
             }
         }
-        #expect(pages.count > 6)
-        for chart in SelectedResults(report, selection).charts {
+        let charts = SelectedResults(report, selection).charts
+        #expect(!charts.isEmpty)
+        for chart in charts {
             add(try chart.figure.files(in: .latex, ExcerptOptions(name: chart.name)), width: .column)
         }
+        // These come with a warning instead. The odd names make the main table too wide for a column.
+        let inBothStyles = [
+            "categories.tex in 237 pt", "categories-subject-consistency.tex in 237 pt",
+            "categories.tex in 397 pt", "categories.tex in 300 pt",
+        ]
+        #expect(tooWide == inBothStyles + ["main.tex in 237 pt"] + inBothStyles)
 
         let paper = """
             \\documentclass{article}
