@@ -25,8 +25,7 @@ jobs:
       image: swift:6.3-bookworm
       # The archive is tested in an empty root, which needs unshare and mount.
       options: --init --privileged
-    # Optimising every module takes several times as long as the build of the tests.
-    timeout-minutes: 180
+    timeout-minutes: 60
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
