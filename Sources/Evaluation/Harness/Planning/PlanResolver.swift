@@ -65,7 +65,8 @@ public struct PlanResolver: Sendable {
         let frames = try FramePlanner(
             configuration, answers.systems, members, in: suite, settings: answers.settings,
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
-        var cutPlanner = CutPlanner(configuration, suite, frames)
+        let hasStore = store.map { PathKind(at: $0) != nil } ?? false
+        var cutPlanner = CutPlanner(configuration, suite, frames, hasStore: hasStore)
         let ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips)
         if let ownVideos { reference.take(ownVideos.files, of: samples) }
         try reference.require(for: metrics)

@@ -21,11 +21,16 @@ struct CutPlanner {
     /// So many videos of each model show whether it continues the reference videos.
     private static let inspectedVideos = 16
 
-    init(_ configuration: RunConfiguration, _ suite: any Suite, _ planner: FramePlanner) {
+    init(_ configuration: RunConfiguration, _ suite: any Suite, _ planner: FramePlanner, hasStore: Bool) {
         self.configuration = configuration
         self.suite = suite
         frames = planner.frames
-        reader = VideoHeader.Reader(planner.makeDecoder)
+        // The guard creates the database, and a plan that cannot generate must leave no results folder.
+        if hasStore || suite.finished != nil {
+            reader = VideoHeader.Reader(planner.makeDecoder)
+        } else {
+            reader = VideoHeader.Reader { nil }
+        }
     }
 
     /// nil if the references are a separate set, or follow a public protocol.
@@ -47,7 +52,8 @@ struct CutPlanner {
         for sample in samples {
             if let path = all[sample.id] { sources[sample.id] = try source(of: sample, at: path) }
         }
-        guard !sources.isEmpty else { return nil }
+        // A broken image in a test set of images is listed as a video.
+        guard sources.values.contains(where: { $0.header != nil }) else { return nil }
 
         // All samples and systems count, so that selecting some of them changes no clip.
         let length = try commonLength(of: all.values.sorted())
