@@ -108,7 +108,8 @@ def main(program, inputs):
     for metric in ("fid@inception-2015", "fvd@i3d-tats"):
         value = compared.sets.get(metric, {}).get("value")
         report.expect("generated, real", metric, "above 0", value, value is not None and value > 0)
-    report.says("generated, real", ["448×256", "446×250"], compared.text)
+    planned = score("generated", "--reference", str(inputs / "real"), "--weights", "demo", "--dry-run", metrics="fid")
+    report.says("generated, real", ["8 real videos of the samples", "to 448×256"], planned.text)
 
     compared = score("generated", "--reference", str(inputs / "hlg.mp4"), str(inputs / "cut.mp4"), "--weights", "demo",
                      metrics="fid")

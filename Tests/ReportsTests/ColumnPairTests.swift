@@ -48,6 +48,10 @@ struct ColumnPairTests {
         let old = changed(run("old"), in: kind, to: 3)
         let found = try gate(new, old)
         #expect(found.outcome == .undecided)
+        if kind == .cut {
+            #expect(try gate(new, old, allowed: ["all"]).outcome == .undecided)
+            return
+        }
         #expect(found.remarks.contains { $0.contains("--allow \(kind.rawValue)") })
         #expect(try gate(new, old, allowed: [kind.rawValue]).outcome == .passed)
         #expect(try gate(new, changed(run("old"), in: kind, to: 2)).outcome == .passed)

@@ -16,6 +16,7 @@ struct SchemaTests {
         let fields = Mirror(reflecting: SampleContent.small).children.compactMap(\.label)
             .filter { !["timelines", "sequences", "mainMetrics", "videoForms"].contains($0) }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
+            .filter { !["referenceCuts", "referenceAssumptions", "referenceMetrics"].contains($0) }
             .map { $0 == "systems" ? "variants" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }
