@@ -14,6 +14,7 @@ final class ReportAnalysis: Sendable {
     let frameMeasures: [FrameMeasure]
     let seedScatter: [SeedScatter]
     let pooled: [String]
+    let grid: Deferred<ResultGrid>
     // These go over all videos, and the terminal shows none of them.
     let drifts: Deferred<[Drift]>
     let worstCases: Deferred<WorstCases>
@@ -32,6 +33,7 @@ final class ReportAnalysis: Sendable {
         vbenchScores = VBenchScores.all(in: content, aggregates, bootstrap)
         seedScatter = SeedScatter.all(in: content, aggregates)
         pooled = ranking?.systems.pooled ?? content.systems.map(\.id)
+        grid = Deferred { [aggregates, ranking] in ResultGrid(content, aggregates, ranking) }
         drifts = Deferred { [aggregates, frameMeasures] in
             DriftAnalysis(content, aggregates, bootstrap).drifts(of: frameMeasures)
         }

@@ -23,6 +23,7 @@ public struct Aggregates: Sendable {
     private let bootstrap: ClusterBootstrap
     /// As in ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
+    let defects: [ModelDefect]
 
     private struct Place: Hashable {
         var system: String
@@ -38,6 +39,7 @@ public struct Aggregates: Sendable {
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
         (self.common, self.bootstrap) = (common, bootstrap)
         sampleGroups = content.sampleGroups
+        defects = ModelDefect.all(in: content)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
             Place(system: $0.video.system, metric: $0.metric)
         }.mapValues { $0.sorted { $0.video < $1.video } }
@@ -115,6 +117,11 @@ public struct Aggregates: Sendable {
     public func standardError(system: String, metric: String) -> Double? {
         let clusters = units(of: compared(system, metric))
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
+    }
+
+    /// Whether a metric rewards a defect of a system, which then has no rank and no verdict in it.
+    func isDisqualified(_ system: String, in metric: MetricInfo) -> Bool {
+        defects.contains { $0.disqualifies && $0.variant == system && $0.isRewarded(by: metric) }
     }
 
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.

@@ -42,6 +42,8 @@ extension MetricInfo {
     /// `fvd` of `fvd@i3d-tats`.
     var name: String { String(id.prefix { $0 != "@" }) }
 
+    var isFrechetDistance: Bool { name == "fvd" || name == "fid" }
+
     /// Dynamic degree and flow magnitude. Both come from optical flow, which noise and blur hardly change.
     var measuresMotion: Bool { name == Weakness.still.measure }
 

@@ -1,0 +1,218 @@
+import Statistics
+
+/// A fact that changes the meaning of some results. Every table and figure that shows one of them has to state it.
+package struct Caveat: Sendable, Hashable {
+    package enum Kind: Sendable, Hashable {
+        case status(SuiteStatus)
+        case defect(ModelDefect)
+        /// The metric has failed for all videos of the variants.
+        case failed
+        case unlike(BasisDifference)
+        /// A distribution metric was computed on sets of these two sizes.
+        case unequalSets([Int])
+        /// A distribution metric uses only so many of the videos.
+        case partialSet(videos: Int)
+        case cropped(videos: Int)
+        /// About the reference clips, as the run has recorded it.
+        case assumption(String)
+        case notRanked(reason: String, lacksSamples: Bool)
+        /// Some variants have no sample in common with others.
+        case separateSamples
+        /// The means leave out samples that other variants lack.
+        case sharedSamples
+        case stoppedEarly
+        case noise
+        /// The bias of a Fréchet distance can put the variants in the wrong order.
+        case smallSet
+        /// The Inception Score of so few videos cannot exceed this.
+        case ceiling(Int)
+        /// Components were switched off in weights that were trained with them.
+        case inferenceOnly
+    }
+
+    package var kind: Kind
+    /// Ids of the variants; empty for all.
+    package var variants: [String] = []
+    /// For a difference, the variants on its other side.
+    package var others: [String] = []
+    /// Its id; nil for all metrics.
+    package var metric: String?
+
+    /// Whether a reader has to know it before any result.
+    package var invalidates: Bool {
+        switch kind {
+        case .status, .failed, .unlike, .unequalSets: true
+        case .defect(let defect): defect.disqualifies
+        default: false
+        }
+    }
+
+    /// Such a caveat says nothing about a variant that is shown alone.
+    var isAboutRanks: Bool {
+        switch kind {
+        case .notRanked, .separateSamples: true
+        default: false
+        }
+    }
+}
+
+/// Finds all caveats of a report, the most serious first.
+struct CaveatSearch {
+    let content: ReportContent
+    let aggregates: Aggregates
+    let ranking: Ranking?
+    let videoCounts: [String: Int]
+
+    /// With more kinds of variants, each is compared with the first only.
+    private static let mostPairedGroups = 45
+
+    var all: [Caveat] {
+        var found: [Caveat] = []
+        if let status = content.provenance.suiteStatus, status.caution != nil {
+            found.append(Caveat(kind: .status(status)))
+        }
+        found += forEachMetric(defects) + failures + forEachMetric(differences)
+        found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
+        return found
+    }
+
+    /// - Parameter search: gets a metric, and the competing variants that have a value in it.
+    private func forEachMetric(_ search: (MetricInfo, [String]) -> [Caveat]) -> [Caveat] {
+        let variants = content.systems.filter(\.competes).map(\.id)
+        return content.metrics.flatMap { metric -> [Caveat] in
+            let scored = variants.filter { aggregates.group(system: $0, metric: metric.id) != nil }
+            guard !scored.isEmpty else { return [] }
+            return search(metric, scored).map {
+                Caveat(kind: $0.kind, variants: $0.variants, others: $0.others, metric: metric.id)
+            }
+        }
+    }
+
+    private func defects(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        let defects = aggregates.defects.filter { variants.contains($0.variant) && $0.affects(metric) }
+        return defects.map { Caveat(kind: .defect($0), variants: [$0.variant]) }
+    }
+
+    private var failures: [Caveat] {
+        var failed: [String: Set<String>] = [:]
+        for score in content.scores where score.status == .failed {
+            failed[score.metric, default: []].insert(score.video.system)
+        }
+        for gap in content.setGaps where gap.isFailure { failed[gap.metric, default: []].insert(gap.system) }
+
+        return content.metrics.compactMap { metric in
+            let variants = content.systems.map(\.id).filter { id in
+                failed[metric.id]?.contains(id) == true
+                    && aggregates.group(system: id, metric: metric.id) == nil
+            }
+            return variants.isEmpty ? nil : Caveat(kind: .failed, variants: variants, metric: metric.id)
+        }
+    }
+
+    /// Variants that were scored alike form a group. Most reports have one, and then no videos have to be paired.
+    private func differences(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        struct Entry: Hashable {
+            var sample: String?
+            var basis: ScoreBasis
+            var setSize: Int?
+        }
+        func column(_ id: String) -> ScoreColumn {
+            ScoreColumn(
+                id, metric, in: content, scores: aggregates.all(id, metric.id),
+                set: aggregates.set(id, metric.id))
+        }
+        guard ranking != nil, variants.count > 1 else { return [] }
+        let groups = variants.grouped { id -> Set<Entry> in
+            if let set = aggregates.set(id, metric.id) {
+                return [Entry(basis: set.basis, setSize: set.videos)]
+            }
+            return Set(aggregates.all(id, metric.id).map { Entry(sample: $0.video.sample, basis: $0.basis) })
+        }
+        let pairs =
+            groups.count > Self.mostPairedGroups
+            ? groups.dropFirst().map { [groups[0], $0] } : groups.allPairs
+
+        return pairs.flatMap { sides -> [Caveat] in
+            let pair = ColumnPair(column(sides[1][0]), column(sides[0][0]))
+            var kinds = pair.differences.filter { $0.canAffect(metric) }.map(Caveat.Kind.unlike)
+            let sizes = [pair.baseline, pair.model].compactMap { $0.set?.result.videos }
+            if Set(sizes).count > 1, !content.isSequential(metric.id) { kinds.append(.unequalSets(sizes)) }
+            return kinds.map { Caveat(kind: $0, variants: sides[1], others: sides[0]) }
+        }
+    }
+
+    private var ofVariants: [Caveat] {
+        var found = (content.crops ?? []).grouped(by: \.video.system).map { crops in
+            Caveat(kind: .cropped(videos: crops.count), variants: [crops[0].video.system])
+        }
+        let ablated = content.systems.filter(\.lacksConditioning).map(\.id)
+        if !ablated.isEmpty { found.append(Caveat(kind: .inferenceOnly, variants: ablated)) }
+
+        let blocks = ranking?.systems.blocks ?? []
+        if !blocks.isEmpty { found.append(Caveat(kind: .separateSamples)) }
+        let others = Set(content.systems.filter(\.competes).map(\.id)).subtracting(blocks.joined())
+        for entry in ranking?.systems.apart ?? [] where others.contains(entry.system) {
+            found.append(
+                Caveat(
+                    kind: .notRanked(reason: entry.reason, lacksSamples: entry.isShort),
+                    variants: [entry.system]))
+        }
+        return found
+    }
+
+    private func ofSamples(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        var found: [Caveat] = []
+        if content.referenceMetrics.contains(metric.id) {
+            found += content.referenceAssumptions.map { Caveat(kind: .assumption($0)) }
+        }
+        if content.isSequential(metric.id) { found.append(Caveat(kind: .stoppedEarly)) }
+
+        guard let common = aggregates.common[metric.id] else { return found }
+        if common.isPartial { found.append(Caveat(kind: .sharedSamples, variants: common.systems)) }
+        for variant in variants {
+            guard let shortage = common.short[variant] else { continue }
+            found.append(
+                Caveat(kind: .notRanked(reason: shortage.text, lacksSamples: true), variants: [variant]))
+        }
+        return found
+    }
+
+    private func ofSets(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
+        guard let largest = content.largestSet(in: metric)?.result else { return [] }
+        var found: [Caveat] = []
+        let reduced = variants.filter { videoCounts[$0, default: 0] > largest.videos }
+        if !reduced.isEmpty {
+            found.append(Caveat(kind: .partialSet(videos: largest.videos), variants: reduced))
+        }
+
+        if content.isNoise(metric, ranking) {
+            found.append(Caveat(kind: .noise))
+        } else if metric.isFrechetDistance, content.hasFewSamples(for: metric) {
+            found.append(Caveat(kind: .smallSet))
+        }
+
+        guard metric.name == "inception_score", content.hasFewSamples(for: metric) else { return found }
+        // The score of a split cannot exceed its size. Only a set that was too small to be split has this part.
+        let splits = largest.parts?["ten_splits"] == nil ? 10 : 1
+        let ceiling = (largest.vectors + splits - 1) / splits
+        if Double(ceiling) < metric.range?.upper ?? .infinity {
+            found.append(Caveat(kind: .ceiling(ceiling)))
+        }
+        return found
+    }
+}
+
+extension ReportContent {
+    /// Below this, the bias of FVD and FID can put models in the wrong order.
+    static let samplesForStableDistances = 400
+
+    /// False for a metric of single videos.
+    func hasFewSamples(for metric: MetricInfo) -> Bool {
+        guard let videos = largestSet(in: metric)?.videos else { return false }
+        return min(videos, suite.samples) < Self.samplesForStableDistances
+    }
+
+    func isNoise(_ metric: MetricInfo, _ ranking: Ranking?) -> Bool {
+        hasSmallSets(in: metric) || ranking?.leaders[metric.id]?.isNoise == true
+    }
+}

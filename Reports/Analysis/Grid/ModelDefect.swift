@@ -1,0 +1,104 @@
+import Foundation
+import Statistics
+
+/// A fault of a model that some metrics reward. Unlike a ``VideoDefect``, it is found without a baseline.
+package struct ModelDefect: Sendable, Hashable {
+    package enum Kind: Sendable, CaseIterable { case blank, frozen, copy }
+
+    package var kind: Kind
+    var variant: String
+    /// Numbers of videos.
+    var affected: Int
+    var inspected: Int
+    /// Whether the variant has no rank in the metrics that reward the defect.
+    var disqualifies = false
+
+    private static let metricsWithReferences: Set = [
+        "fvd", "kvd", "fid", "kid", "cmmd", "precision", "recall", "psnr", "ssim", "lpips",
+    ]
+
+    func isRewarded(by metric: MetricInfo) -> Bool {
+        guard kind != .copy else { return Self.metricsWithReferences.contains(metric.name) }
+        return Weakness.still.improves(metric) || metric.name == "isim_decay"
+    }
+
+    func affects(_ metric: MetricInfo) -> Bool {
+        switch kind {
+        case .blank: true
+        case .frozen: !metric.readsOnlyFirstFrame
+        case .copy: isRewarded(by: metric)
+        }
+    }
+
+    /// The defects that more than a tenth of a variant's videos have. From half of them on, a defect disqualifies.
+    static func all(in content: ReportContent) -> [ModelDefect] {
+        let variants = content.systems.filter(\.competes).map(\.id)
+        let timelines = Dictionary(grouping: content.timelines, by: \.video.system)
+        var found = copies(in: content).filter { variants.contains($0.variant) }
+        for variant in variants {
+            let inspected = timelines[variant, default: []].filter { $0.events != nil }
+            for kind in [Kind.blank, .frozen] {
+                let affected = inspected.count { defect(of: $0) == kind }
+                found.append(
+                    ModelDefect(kind: kind, variant: variant, affected: affected, inspected: inspected.count))
+            }
+        }
+        found.removeAll { Shortage.tolerates($0.affected, of: $0.inspected) }
+
+        for kind in Kind.allCases {
+            let severe = found.indices.filter {
+                found[$0].kind == kind && 2 * found[$0].affected >= found[$0].inspected
+            }
+            // A defect that all variants share favours none of them.
+            for index in severe where severe.count < variants.count { found[index].disqualifies = true }
+        }
+        return found
+    }
+
+    private static func defect(of video: ReportContent.Timeline) -> Kind? {
+        func isMostly(_ kind: VideoEvent.Kind) -> Bool {
+            let events = (video.events ?? []).filter { $0.kind == kind }
+            return 2 * events.map(\.frames.count).reduce(0, +) > video.frames
+        }
+        if isMostly(.blank) { return .blank }
+        return isMostly(.freeze) ? .frozen : nil
+    }
+
+    /// Only metrics with references can show a copy: by a Fréchet distance of zero, or by nearly equal pixels.
+    private static func copies(in content: ReportContent) -> [ModelDefect] {
+        var found: [ModelDefect] = []
+        // Random networks give distances of any size.
+        for metric in content.metrics where metric.isFrechetDistance && metric.weights != .synthetic {
+            for set in content.setValues where set.metric == metric.id && abs(set.result.value) < 0.005 {
+                found.append(
+                    ModelDefect(kind: .copy, variant: set.system, affected: set.videos, inspected: set.videos)
+                )
+            }
+        }
+        let paired = ["psnr", "ssim", "lpips"].compactMap { name in content.metrics.first { $0.name == name }
+        }
+        guard let metric = paired.first else { return found.uniqued(by: \.variant) }
+
+        let timelines = Dictionary(grouping: content.timelines, by: \.video)
+        for scores in content.scores.filter({ $0.metric == metric.id }).grouped(by: \.video.system) {
+            let affected = scores.count { isCopy($0, in: metric, motion: timelines[$0.video]?.first?.motion) }
+            found.append(
+                ModelDefect(
+                    kind: .copy, variant: scores[0].video.system, affected: affected, inspected: scores.count)
+            )
+        }
+        return found.uniqued(by: \.variant)
+    }
+
+    private static func isCopy(_ score: ReportContent.Score, in metric: MetricInfo, motion: FrameSeries?)
+        -> Bool
+    {
+        guard let value = score.value else { return false }
+        if metric.name == "ssim" { return value > 0.9999 }
+        if metric.name == "lpips" { return value == 0 }
+        // An encoded copy has about 40 dB. So has any model in a scene at rest, but its error is no smaller than the motion.
+        let error = 255 * pow(10, -value / 20)
+        let change = motion.flatMap { Summary($0.values)?.mean } ?? 0
+        return value >= 50 || value >= 35 && error < change
+    }
+}

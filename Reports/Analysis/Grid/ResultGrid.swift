@@ -1,0 +1,115 @@
+import Statistics
+
+/// One value of a ``ResultGrid``.
+struct ResultCell {
+    /// Unscaled.
+    var mean: Double
+    var videos: Int
+    /// Whether these are fewer than the N of captions.
+    var lacksVideos: Bool
+}
+
+/// The results of one test set by variant, metric and category, with all that a reader has to know about them.
+package struct ResultGrid: Sendable {
+    /// The part that a table or a figure shows.
+    package struct Scope: Sendable, Equatable {
+        /// Ids; nil for all.
+        var variants: [String]?
+        var metrics: [String]?
+
+        package init(variants: [String]? = nil, metrics: [String]? = nil) {
+            self.variants = variants
+            self.metrics = metrics
+        }
+    }
+
+    /// By system: the N of captions.
+    private(set) var videoCounts: [String: Int] = [:]
+    /// What “all” stands for under a selection.
+    var selected = Scope()
+    @Boxed private var aggregates: Aggregates
+    private var allCaveats: [Caveat] = []
+    private let competing: Set<String>
+    /// By the id of a distribution metric: the size of its largest set.
+    private let setSizes: [String: Int]
+    private let hasSeparateSamples: Bool
+
+    init(_ content: ReportContent, _ aggregates: Aggregates, _ ranking: Ranking?) {
+        self.aggregates = aggregates
+        competing = Set(content.systems.filter(\.competes).map(\.id))
+        setSizes = Dictionary(content.setValues.map { ($0.metric, $0.result.videos) }, uniquingKeysWith: max)
+        hasSeparateSamples = ranking?.systems.blocks != nil
+
+        let scored = Dictionary(
+            grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
+        for system in content.systems {
+            videoCounts[system.id] = videoCount(of: system, scored: scored[system.id] ?? [], content)
+        }
+        allCaveats =
+            CaveatSearch(content: content, aggregates: aggregates, ranking: ranking, videoCounts: videoCounts)
+            .all
+    }
+
+    /// Imported videos: the number scored; generated ones: the number planned.
+    private func videoCount(of system: System, scored: [ReportContent.VideoKey], _ content: ReportContent)
+        -> Int
+    {
+        if usesSharedSamples(system.id) {
+            return content.metrics.compactMap {
+                aggregates.group(system: system.id, metric: $0.id)?.summary.count
+            }.max() ?? 0
+        }
+        let isImported = system.generator == nil && system.weights == nil
+        guard isImported || content.stopping != nil, !scored.isEmpty else {
+            return content.suite.videos(of: system)
+        }
+        // A rating without a seed is of its sample's videos, and no further one.
+        let seeded = Set(scored.filter { $0.seed != nil }.map(\.sample))
+        return scored.count { $0.seed != nil || !seeded.contains($0.sample) }
+    }
+
+    /// Whether the means of a variant leave out samples that others lack.
+    ///
+    /// - Parameter metric: nil for any.
+    func usesSharedSamples(_ variant: String, in metric: MetricInfo? = nil) -> Bool {
+        aggregates.common.contains { id, common in
+            (metric == nil || metric?.id == id) && common.limits(variant)
+        }
+    }
+
+    /// - Parameter category: nil for all videos.
+    subscript(variant: String, metric: MetricInfo, category: String? = nil) -> ResultCell? {
+        guard let group = aggregates.group(system: variant, metric: metric.id, category: category) else {
+            return nil
+        }
+        var expected = group.expectedVideos
+        if let size = setSizes[metric.id] {
+            expected = size
+        } else if category == nil, hasSeparateSamples || usesSharedSamples(variant) {
+            expected = videoCounts[variant, default: 0]
+        }
+        return ResultCell(
+            mean: group.summary.mean, videos: group.summary.count, lacksVideos: group.summary.count < expected
+        )
+    }
+
+    /// The caveats that touch a scope, with only its variants. A difference needs both of its sides there.
+    package func caveats(in scope: Scope = Scope()) -> [Caveat] {
+        let variants = Set(scope.variants ?? selected.variants ?? Array(videoCounts.keys))
+        let metrics = scope.metrics ?? selected.metrics
+        let comparesVariants = variants.count(where: competing.contains) > 1
+        guard !variants.isEmpty else { return [] }
+
+        return allCaveats.compactMap { caveat in
+            if let metric = caveat.metric, metrics?.contains(metric) == false { return nil }
+            if caveat.isAboutRanks, !comparesVariants { return nil }
+            var part = caveat
+            part.variants = caveat.variants.filter(variants.contains)
+            part.others = caveat.others.filter(variants.contains)
+            let keepsSides =
+                part.variants.isEmpty == caveat.variants.isEmpty
+                && part.others.isEmpty == caveat.others.isEmpty
+            return keepsSides ? part : nil
+        }
+    }
+}
