@@ -115,7 +115,8 @@ extension Aggregates {
     func bestFirst(in metric: MetricInfo, category: String? = nil) -> [Aggregate] {
         guard metric.direction != .neither, !hasSeveralCuts(in: metric) else { return [] }
         let sign = metric.sign
-        let groups = (common[metric.id]?.systems ?? []).compactMap {
+        let groups = (common[metric.id]?.systems ?? []).filter { !isDisqualified($0, in: metric) }.compactMap
+        {
             group(system: $0, metric: metric.id, category: category)
         }
         return groups.sorted { sign * $0.summary.mean > sign * $1.summary.mean }
@@ -134,8 +135,10 @@ extension Aggregates {
 }
 
 extension ReportContent {
-    /// The id of the variant that the user has named as the baseline.
-    var statedBaseline: String? { systems.first { $0.isBaseline == true }?.id }
+    /// The id of the baseline that the user has named, or that was guessed and announced to the user.
+    var statedBaseline: String? {
+        (systems.first { $0.isBaseline == true } ?? systems.first { $0.isGuessedBaseline == true })?.id
+    }
 
     /// The id of the variant that the others are measured against: the stated one, the one that was guessed, the one that a stopping
     /// rule names, the full model, or the first.
@@ -143,9 +146,8 @@ extension ReportContent {
     /// - Parameter preferred: takes the place of all but the first two of these.
     func baseline(preferring preferred: String? = nil) -> String? {
         let systems = systems.filter(\.competes)
-        let guessed = systems.first { $0.isGuessedBaseline == true }
         let full = systems.first?.hasComponents == true ? systems.first(where: \.isFullModel) : nil
         let usual = stopping?.pairs.first?.baseline ?? (full ?? systems.first)?.id
-        return statedBaseline ?? guessed?.id ?? preferred ?? usual
+        return statedBaseline ?? preferred ?? usual
     }
 }

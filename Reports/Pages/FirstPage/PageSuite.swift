@@ -112,7 +112,8 @@ struct PageSuite {
     /// Ids of the variants that can be ranked, whether or not their order is significant.
     func bestFirst(in metric: MetricInfo) -> [String] {
         guard isBlock, metric.direction != .neither else { return context.bestFirst(in: metric) }
-        let groups = design.variants.compactMap { context.aggregates.group(system: $0.id, metric: metric.id) }
+        let ranked = design.variants.filter { !context.aggregates.isDisqualified($0.id, in: metric) }
+        let groups = ranked.compactMap { context.aggregates.group(system: $0.id, metric: metric.id) }
         return groups.sorted { metric.sign * $0.summary.mean > metric.sign * $1.summary.mean }.map(\.system)
     }
 
@@ -142,7 +143,11 @@ struct PageSuite {
     func test(_ change: Change, _ metric: MetricInfo) -> Assessment? { test(change.contrast, metric) }
 
     func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        context.report.test(contrast, metric)
+        // A lead that comes from black, frozen or copied videos is no result.
+        let isFlattered = (contrast.variants + contrast.baselines).contains {
+            context.aggregates.isDisqualified($0, in: metric)
+        }
+        return isFlattered ? nil : context.report.test(contrast, metric)
     }
 
     /// Whether any comparison of the page could be tested.
