@@ -28,6 +28,8 @@ package struct Design: Sendable {
         package var model: String
         /// By the name of the factor. A factor is missing if the model does not have it, or if it has no effect in this variant.
         package var levels: [String: String]
+        /// Its values of the settings that only other models vary.
+        var fixed: [String: String] = [:]
 
         func lacks(_ component: String) -> Bool { ComponentLevel.isOff(levels[component]) }
     }
@@ -44,6 +46,8 @@ package struct Design: Sendable {
     private(set) var factorials: [Factorial] = []
     /// The names that a selection gives to factors.
     private(set) var titles: [String: String] = [:]
+    /// The names of the factors that a selection gives no column.
+    private(set) var hiddenFactors: Set<String> = []
     private var places: [String: Int]
     /// Ids of the variants that take part in a planned comparison.
     private var compared: Set<String> = []
@@ -98,6 +102,11 @@ package struct Design: Sendable {
     /// The level of a system in a factor; nil if it has none.
     package func level(of id: String, in factor: Factor) -> String? {
         variant(id).flatMap { factor.kind == .model ? $0.model : $0.levels[factor.name] }
+    }
+
+    /// The level, or the value at which the system's model holds the factor fixed.
+    func printedLevel(of id: String, in factor: Factor) -> String? {
+        level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
     /// The settings and training steps that have several levels.
@@ -186,12 +195,32 @@ private struct LevelReading {
             let key = variants[index].levels.merging([Factor.modelName: variants[index].model]) { $1 }
             if !seen.insert(key).inserted { variants[index].model = systems[index].title }
         }
+        addFixedValues(of: systems)
+    }
+
+    private mutating func addFixedValues(of systems: [System]) {
+        for members in variants.indices.grouped(by: { variants[$0].model }) {
+            // Where a model varies a setting, a variant without a level is one in which it has no effect.
+            let varied = Set(members.flatMap { variants[$0].levels.keys })
+            for index in members {
+                for setting in systems[index].settings ?? [] {
+                    let name = Self.factorName(of: setting)
+                    guard kinds[name] == .setting, !varied.contains(name) else { continue }
+                    // As in levels, a path goes by its last part.
+                    variants[index].fixed[name] = setting.value.split(separator: "/").last.map(String.init)
+                }
+            }
+        }
+    }
+
+    /// A custom model may have an option that is called like the factor of models.
+    private static func factorName(of setting: VariantSetting) -> String {
+        setting.name == Factor.modelName ? "model option" : setting.name
     }
 
     private mutating func add(_ entry: Entry) {
         let setting = entry.setting
-        // A custom model may have an option that is called like the factor of models.
-        let name = setting.name == Factor.modelName ? "model option" : setting.name
+        let name = Self.factorName(of: setting)
         let kind = setting.kind.flatMap { Factor.Kind(rawValue: $0.rawValue) } ?? .setting
         if kinds.updateValue(kind, forKey: name) == nil { names.append(name) }
         variants[entry.variant].levels[name] = setting.level ?? setting.value

@@ -52,7 +52,7 @@ struct FactorCurve: Drawing {
         var points: [Point]
     }
 
-    /// A variant to which the factor does not apply.
+    /// A variant in which the factor is fixed, or does not apply.
     private struct Constant {
         var variant: String
         var title: String
@@ -89,9 +89,11 @@ struct FactorCurve: Drawing {
         }.filter { !$0.points.isEmpty }
         guard all.contains(where: { $0.points.count > 1 }) else { return nil }
         let others = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap { variant in
-            report.aggregates.group(system: variant.id, metric: metric.id).map {
+            let name = report.design.titles[factor.name] ?? factor.name
+            let fixed = variant.fixed[factor.name].map { " (\(name) \($0))" } ?? ""
+            return report.aggregates.group(system: variant.id, metric: metric.id).map {
                 Constant(
-                    variant: variant.id, title: report.content.title(of: variant.id),
+                    variant: variant.id, title: report.content.title(of: variant.id) + fixed,
                     value: $0.summary.mean * metric.scale)
             }
         }
@@ -104,7 +106,7 @@ struct FactorCurve: Drawing {
         let shown = lines.count + constants.count
         let total = all.count + others.count
         let omitted = total > shown ? "; \(shown) of \(total) lines" : ""
-        let dashed = constants.isEmpty ? "" : "; dashed: without this setting"
+        let dashed = constants.isEmpty ? "" : "; dashed: not varied"
         subtitle = "with \(report.confidence) confidence intervals" + dashed + omitted + label
     }
 

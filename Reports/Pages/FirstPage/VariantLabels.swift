@@ -21,11 +21,11 @@ package struct VariantLabels {
         names = FactorNames(systems, design)
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
         let others = varied.filter { $0.kind != .component }
-        let components = varied.filter { $0.kind == .component }
+        let components = varied.filter { $0.kind == .component && !design.hiddenFactors.contains($0.name) }
         isAblation = others.isEmpty && !components.isEmpty
-        for factor in others {
+        for factor in others where !design.hiddenFactors.contains(factor.name) {
             let texts = design.variants.reduce(into: [String: String]()) {
-                $0[$1.id] = design.level(of: $1.id, in: factor).map { Phrase.abridged($0) }
+                $0[$1.id] = design.printedLevel(of: $1.id, in: factor).map { Phrase.abridged($0) }
             }
             keys.append(Key(title: name(of: factor), texts: texts))
         }
