@@ -47,6 +47,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var margins: Margins?
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
+    /// The categories to which the test set was limited; empty for all.
+    package var chosenCategories: [String] = []
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.

@@ -14,7 +14,9 @@ struct SchemaTests {
             .map { String($0.filter(\.isLetter)) }
         // The file has only what follows from the timelines and the sequences, and nothing about the first page.
         let fields = Mirror(reflecting: SampleContent.small).children.compactMap(\.label)
-            .filter { !["timelines", "sequences", "mainMetrics", "videoForms"].contains($0) }
+            .filter {
+                !["timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories"].contains($0)
+            }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
             .filter { !["referenceCuts", "referenceAssumptions", "referenceMetrics"].contains($0) }
             .map { $0 == "systems" ? "variants" : $0.lowercased() }

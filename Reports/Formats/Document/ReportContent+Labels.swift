@@ -34,6 +34,13 @@ extension ReportContent {
             + metrics.filter { $0.weights == kind }.map(\.title)
     }
 
+    /// Follows N: `, from the categories animals and vehicles only`. It is empty for a whole test set.
+    var subsetPhrase: String {
+        guard !chosenCategories.isEmpty else { return "" }
+        return
+            ", from the \(chosenCategories.count == 1 ? "category" : "categories") \(Phrase.list(chosenCategories)) only"
+    }
+
     /// The data behind the numbers: `Toy worlds (suite demo, version 1.2)`, or the name of a custom test set.
     var dataLabel: String {
         switch suite.id {

@@ -80,6 +80,9 @@ public struct PlanResolver: Sendable {
             configuration, described, samples, answers.systems.map(\.system), columns, weights: weights)
         plan.prescribed = answers.settings == suite.protocolSettings ? nil : suite.protocolSettings
         plan.suite.nameData(of: configuration.task)
+        if !configuration.categories.isEmpty {
+            plan.suite.chosenCategories = configuration.categories.uniqued()
+        }
         plan.files = suite.files
         plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
         for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }

@@ -41,7 +41,7 @@ struct PlannedDesign {
     }
 
     /// By its name, by levels such as `cfg=7.5,steps=25`, by the value of its only factor, or by its folder.
-    private static func variants(called name: String, among all: [System]) -> [System] {
+    static func variants(called name: String, among all: [System]) -> [System] {
         let titles = all.withShortTitles.map(\.title)
         let assignments = name.split(separator: ",").map {
             $0.split(separator: "=", maxSplits: 1).map(String.init)

@@ -26,6 +26,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         var clipStride: Int?
         /// The name of a custom test set's folder or manifest, for the titles of reports.
         package var dataName: String?
+        /// Those of `--categories`, for captions; nil for all. Not part of the plan's hash.
+        var chosenCategories: [String]?
 
         /// Whether the samples come from a manifest or folder of the user.
         var areUserFiles: Bool { ["folder", "videos"].contains(id) }

@@ -251,6 +251,7 @@ package struct StoredRun {
         content.videoForms = videoForms
         content.storedVideos = storedVideos
         content.crops = automaticCrops
+        content.chosenCategories = plan.suite.chosenCategories ?? []
         content.mainMetrics = mainMetrics
         content.margins = plan.reportSettings?.margins
         return content
