@@ -91,12 +91,8 @@ public struct Report: Sendable {
         report.shownDesign = analysis.design.showing(selection)
         report.shownRanking = analysis.ranking?.showing(selection)
 
-        let usual = wholeContent.systems.withShortTitles
-        let titles = report.content.systems.reduce(into: [String: String]()) { titles, system in
-            for earlier in usual where earlier.id == system.id { titles[earlier.title] = system.title }
-        }
         report.shownComparisons = analysis.ranking.map { ranking in
-            Deferred { ranking.comparisons.value.showing(selection, titles: titles) }
+            Deferred { ranking.comparisons.value.showing(selection) }
         }
         return report
     }
@@ -118,19 +114,31 @@ public struct Report: Sendable {
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
     func isNoise(_ metric: MetricInfo) -> Bool {
-        wholeContent.hasSmallSets(in: metric) || analysis.ranking?.leaders[metric.id]?.isNoise == true
+        wholeContent.isNoise(metric, analysis.ranking)
     }
 
-    /// The pairs that were not scored alike. In most reports, all videos of a sample have one basis, and no pair needs a look.
+    package var grid: ResultGrid {
+        var grid = analysis.grid.value
+        grid.selected = ResultGrid.Scope(variants: selection.variants, metrics: selection.metrics)
+        return grid
+    }
+
+    /// The pairs that were not scored alike.
     var unlike: [UnlikeScores] {
-        guard ranking != nil else { return [] }
-        var bases: [String: [String: ScoreBasis]] = [:]
-        let isUniform = content.scores.allSatisfy { score in
-            let earlier = bases[score.metric, default: [:]].updateValue(
-                score.basis, forKey: score.video.sample)
-            return earlier == nil || earlier?.values == score.basis.values
+        let content = shown
+        var pairs: [UnlikeScores] = []
+        for caveat in grid.caveats() {
+            guard case .unlike(let difference) = caveat.kind,
+                let metric = content.metrics.first(where: { $0.id == caveat.metric })
+            else { continue }
+            let baselines = caveat.others.map(content.title(of:))
+            for system in caveat.variants.map(content.title(of:)) {
+                pairs += baselines.map {
+                    UnlikeScores(metric: metric, system: system, baseline: $0, differences: [difference])
+                }
+            }
         }
-        return isUniform && content.setValues.isEmpty ? [] : comparisons.unlike
+        return pairs
     }
 
     /// Ids of the ranked systems.

@@ -30,7 +30,7 @@ struct RankMarks {
 
         guard let leaders = report.ranking?.leaders(of: metric, in: category) else { return }
         // The best value of a small set often belongs to a worse model, so a report asks for a significant lead.
-        let needsClearLead = !report.style.isPlain && report.hasFewSamples(for: metric)
+        let needsClearLead = !report.style.isPlain && report.content.hasFewSamples(for: metric)
         if needsClearLead, leaders.systems.count > 1 { return }
         for system in leaders.systems {
             emphases[system] = leaders.emphasis(system, report.bold, printed: printed)
@@ -56,13 +56,4 @@ extension Report {
     }
 
     var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .places : .best }
-
-    /// Below this, the bias of FVD and FID can put models in the wrong order.
-    static let samplesForStableDistances = 400
-
-    /// False for a metric of single videos.
-    func hasFewSamples(for metric: MetricInfo) -> Bool {
-        guard let videos = content.largestSet(in: metric)?.videos else { return false }
-        return min(videos, content.suite.samples) < Self.samplesForStableDistances
-    }
 }

@@ -8,8 +8,7 @@ final class ReportContext {
     /// Drawn on first use; the terminal needs none.
     private(set) lazy var charts = ChartSet(report, costs: costTradeOff)
     private(set) lazy var costTradeOff = CostTradeOff(report, metrics: pageMetrics)
-    /// Finding them reads every score, and many tables ask.
-    private(set) lazy var unlike = report.unlike
+    let grid: ResultGrid
     /// nil if no variant is hidden or moved.
     private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }
     /// Metrics that have a value somewhere.
@@ -21,16 +20,9 @@ final class ReportContext {
     /// By system: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
     /// By the ids of the metrics.
-    private var columnFacts: [String: ColumnFacts] = [:]
+    private var rangeEnds: [String: RangeEnd] = [:]
     /// By metric and category. They are found on first use, because few tables mark categories.
     private var knownRankMarks: [String: [String?: RankMarks]] = [:]
-
-    /// What each cell of a metric needs to know about the others.
-    private struct ColumnFacts {
-        var rangeEnd: RangeEnd?
-        /// The size of the largest set; nil for a metric of single videos.
-        var mostVideos: Int?
-    }
 
     var withAllVariants: ReportContext { whole ?? self }
     var aggregates: Aggregates { report.aggregates }
@@ -47,20 +39,14 @@ final class ReportContext {
         let report = report.titled
         self.report = report
         content = report.content
+        grid = report.grid
         let systems = report.content.systems
         scoredMetrics = report.content.metrics.filter { metric in
             systems.contains { report.aggregates.group(system: $0.id, metric: metric.id) != nil }
         }
         systemsByID = Dictionary(systems.map { ($0.id, $0) }) { first, _ in first }
-        let scored = Dictionary(
-            grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
-        for system in content.systems {
-            videoCounts[system.id] = videos(of: system, scored: scored[system.id]?.count ?? 0)
-        }
-        for metric in scoredMetrics {
-            columnFacts[metric.id] = ColumnFacts(
-                rangeEnd: rangeEnd(metric), mostVideos: content.largestSet(in: metric)?.videos)
-        }
+        for system in systems { videoCounts[system.id] = grid.videoCounts[system.id] }
+        for metric in scoredMetrics { rangeEnds[metric.id] = rangeEnd(metric) }
     }
 
     /// The report's own title, or the suite's with the names of the systems.
@@ -101,6 +87,11 @@ final class ReportContext {
         scoredMetrics.filter { metric in !content.setValues.contains { $0.metric == metric.id } }
     }
 
+    /// For the scope of a table, which includes the metrics that have no column because they failed.
+    var idsOfVideoMetrics: [String] {
+        content.metrics.filter { $0.describesSets != true && content.largestSet(in: $0) == nil }.map(\.id)
+    }
+
     func group(_ system: System, _ metric: MetricInfo, _ category: String? = nil) -> Aggregate? {
         aggregates.group(system: system.id, metric: metric.id, category: category)
     }
@@ -109,29 +100,6 @@ final class ReportContext {
 // MARK: - Counts
 
 extension ReportContext {
-    /// Whether means of a system leave out samples that others lack; nil for any metric.
-    func comparesCommonSamples(_ system: System, _ metric: MetricInfo? = nil) -> Bool {
-        aggregates.common.contains { (metric == nil || metric?.id == $0) && $1.limits(system.id) }
-    }
-
-    /// Imported videos: the number scored; generated ones: the number planned.
-    private func videos(of system: System, scored: Int) -> Int {
-        if comparesCommonSamples(system) {
-            return scoredMetrics.compactMap { group(system, $0)?.summary.count }.max() ?? 0
-        }
-        let isImported = system.generator == nil && system.weights == nil
-        return (isImported || content.stopping != nil) && scored > 0
-            ? scored : content.suite.videos(of: system)
-    }
-
-    /// Whether a mean is over fewer videos than `countPhrase` says.
-    func lacksVideos(_ system: System, _ metric: MetricInfo, category: String? = nil) -> Bool {
-        guard let group = group(system, metric, category) else { return false }
-        if let most = columnFacts[metric.id]?.mostVideos { return group.summary.count < most }
-        return category == nil && (comparesCommonSamples(system) || !sampleBlocks.isEmpty)
-            ? group.summary.count < videoCounts[system.id] ?? 0 : !group.isComplete
-    }
-
     /// `N = 32 videos per model`.
     var countPhrase: String {
         let counts = Set(videoCounts.values).sorted()
@@ -147,9 +115,11 @@ extension ReportContext {
         let seeds = Set(content.systems.map(\.seeds.count)).subtracting([0]).sorted()
         let facts: [String?] = [
             CountText.text(content.suite.samples, "sample") + (count > 1 ? " in \(count) categories" : ""),
-            seeds.count > 1 ? "numbers of seeds differ" : seeds.first.map { CountText.text($0, "seed") },
+            seeds.count > 1
+                ? "\(seeds[0]) to \(seeds[seeds.count - 1]) seeds"
+                : seeds.first.map { CountText.text($0, "seed") },
         ]
-        return "\(countPhrase) (\(facts.compactMap(\.self).joined(separator: ", ")))"
+        return "\(countPhrase) (\(facts.compactMap(\.self).joined(separator: ", ")))" + content.subsetPhrase
     }
 }
 
@@ -220,32 +190,29 @@ extension ReportContext {
 extension ReportContext {
     /// The mean of a model, with the marks of its rank.
     func cell(_ metric: MetricInfo, _ system: System, category: String? = nil) -> Table.Cell {
-        guard let group = group(system, metric, category) else { return Table.Cell(NumberFormat.missing) }
-        var cell = number(
-            printedMean(system.id, metric, category: category), metric, system, category: category)
-        let facts = category == nil ? columnFacts[metric.id] : nil
+        guard let result = grid[system.id, metric, category] else { return Table.Cell(NumberFormat.missing) }
+        var cell = number(NumberFormat.cell(result.mean, of: metric), metric, system, category: category)
+        if result.lacksVideos { cell.remarks.count = result.videos }
         if category == nil || report.style.isPlain {
             rankMarks(metric, category: category).mark(&cell, of: system.id)
         }
-        if let end = facts?.rangeEnd, !report.style.isPlain {
+        if report.style.isPlain {
+            cell.remarks.margin = margin(metric, system, category: category)
+            // The note of a plain table says so instead.
+            cell.remarks.isUntested = false
+        } else if category == nil, let end = rangeEnds[metric.id] {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
         }
-        if lacksVideos(system, metric, category: category) { cell.remarks.count = group.summary.count }
         return cell
     }
 
     func rankMarks(_ metric: MetricInfo, category: String?) -> RankMarks {
         if let known = knownRankMarks[metric.id]?[category] { return known }
         let marks = RankMarks(report, metric, category: category) {
-            printedMean($0, metric, category: category)
+            NumberFormat.cell(grid[$0, metric, category]?.mean, of: metric)
         }
         knownRankMarks[metric.id, default: [:]][category] = marks
         return marks
-    }
-
-    private func printedMean(_ system: String, _ metric: MetricInfo, category: String? = nil) -> String {
-        NumberFormat.cell(
-            aggregates.group(system: system, metric: metric.id, category: category)?.summary.mean, of: metric)
     }
 
     /// The cell of a mean over all videos, with its confidence interval.
@@ -290,54 +257,12 @@ extension ReportContext {
     /// Names a number to `i2vbench explain`; nil where no single run has it.
     func address(_ table: String, _ system: System, _ metric: MetricInfo, _ place: String = "") -> String? {
         // A run of its own knows nothing of the samples that systems of other runs lack.
-        let isOfSeveral = content.sources != nil && comparesCommonSamples(system, metric)
+        let isOfSeveral = content.sources != nil && grid.usesSharedSamples(system.id, in: metric)
         guard !isOfSeveral || table == "videos", let source = content.source(of: system, metric) else {
             return nil
         }
         return "\(source.run):\(table):\(source.title)/\(metric.id)\(place)"
     }
-
-    /// Why some of the rows are not ranked with the others, and which differ in frame size or bars; nothing if neither applies.
-    ///
-    /// - Parameters:
-    ///   - rows: the systems that the table shows; nil for all.
-    ///   - explainsScope: whether it says which samples the numbers of systems are about that lack some.
-    func rankingNote(_ rows: [System]? = nil, explainsScope: Bool = false) -> [Span] {
-        let sentences =
-            unrankedNote(rows, explainsScope: explainsScope).map(\.plain)
-            + notes(on: [.size, .bars], among: rows)
-        return sentences.isEmpty ? [] : [.text(sentences.joined(separator: " "))]
-    }
-
-    /// A table is copied into a paper without the page around it, so it has to name some differences itself.
-    func notes(on kinds: Set<BasisDifference.Kind>, among rows: [System]?) -> [String] {
-        let shown = Set((rows ?? content.systems).map(\.title))
-        let pairs = unlike.filter { shown.contains($0.system) && shown.contains($0.baseline) }
-        return UnlikeScores.sentences(pairs.map { $0.keeping(kinds) }, among: content.metrics)
-    }
-
-    private func unrankedNote(_ rows: [System]?, explainsScope: Bool) -> [Span] {
-        guard let ranking = report.ranking?.systems else { return [] }
-        guard sampleBlocks.isEmpty else { return [.text(Self.blockRule)] }
-        let shown = Set((rows ?? content.systems).map(\.id))
-        let apart = ranking.apart.filter { shown.contains($0.system) }
-        guard shown.count > 1, !apart.isEmpty else { return [] }
-        let listed = apart.map { "“\(content.title(of: $0.system))” (\($0.reason))" }.joined(separator: "; ")
-        let start = ranking.ranked.isEmpty ? "Not ranked: " : "Not ranked with the others: "
-        let controls = Set(content.systems.filter { $0.isControl == true }.map(\.id))
-        let rule =
-            apart.allSatisfy { $0.isShort || controls.contains($0.system) } ? "" : " " + Self.rankingRule
-        let scope =
-            explainsScope && apart.contains(where: \.isShort)
-            ? " Its mean is over its own samples; differences are over the samples that both \(noun)s have."
-            : ""
-        return [.text(start + listed + "." + rule + scope)]
-    }
-
-    static let blockRule = "Not ranked: only models that share samples are compared."
-
-    static let rankingRule =
-        "Only models with the same test set, protocol and kind of weights are ranked."
 }
 
 // MARK: - Differences

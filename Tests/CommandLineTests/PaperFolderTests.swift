@@ -83,19 +83,22 @@ struct PaperFolderTests {
         #expect(!exists("paper/frames.tex"))
         #expect(!exists("paper/frames"))
 
-        // These models have no components, which only the results show.
+        // Nothing has failed, which only the results show.
         let table = try project.text("paper/main.tex")
-        try writePlan("tables: [{ table: contrasts, name: main }]")
+        try writePlan("tables: [{ table: failures, name: main }]")
         try sweep(status: 2)
         #expect(try project.text("paper/main.tex") == table)
     }
 
     @Test func unknownNamesStopThePlanBeforeAnyWork() throws {
         try writePlan(
-            "tables: [sumary, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"
+            "tables: [sumary, ablations, contrasts, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"
         )
         let errors = try sweep(status: 65).errors
-        for nearest in ["summary", "old", "s0"] { #expect(errors.contains("Did you mean \(nearest)")) }
+        for nearest in ["summary", "ablation", "old", "s0"] {
+            #expect(errors.contains("Did you mean \(nearest)"))
+        }
+        #expect(errors.contains("differ in a component"))
         #expect(!exists("runs/plan/store.sqlite"))
     }
 }

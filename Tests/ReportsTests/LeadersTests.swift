@@ -56,7 +56,7 @@ import Testing
         #expect(report.findingsText.hasPrefix("B is significantly better than A in CLIPSIM (88"))
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("Not ranked with the others: “C” (20 of 100 samples)."))
-        #expect(text.contains("differences are over the samples that both models have"))
+        #expect(text.contains("Differences are over the samples that both models have"))
         let tests = report.comparisons
         #expect(abs((tests.comparison("B", with: "A", in: "clipsim")?.difference ?? 0) - 0.3) < 1e-12)
         #expect(tests.comparison("C", with: "A", in: "clipsim")?.count == 20)

@@ -173,7 +173,7 @@ import Testing
         let table = try #require(PaperDocument([demo]).tables.first)
         #expect(table.rows.allSatisfy { row in row.allSatisfy { $0.emphasis == .none } })
         let text = MarkdownRenderer().render(Document([.table(table)])).withoutPadding
-        #expect(text.contains("Your models are not ranked: “Ours” (made with demo weights"))
+        #expect(text.contains("Not ranked: “Ours” (made with demo weights"))
         // Another metric's weights are another metric.
         let other = try run("2") { $0.metrics[0].identity = "bb" }
         let both = try #require(

@@ -3,7 +3,7 @@ import Reports
 import Testing
 
 /// A table as `--formats json` prints it.
-private struct PrintedTable: Decodable {
+struct PrintedTable: Decodable {
     struct Column: Decodable {
         var title: String
         var group: String?
@@ -37,7 +37,7 @@ extension SelectedResults {
         return try #require(table(named: name), "\(name)").files(in: format, options)
     }
 
-    fileprivate func printed(_ name: String) throws -> PrintedTable {
+    func printed(_ name: String) throws -> PrintedTable {
         let text = try files(ofTable: name, in: .json).text
         return try #require(
             try JSONDecoder().decode([String: [PrintedTable]].self, from: Data(text.utf8))["tables"]?.first)
@@ -120,13 +120,16 @@ struct SelectionTests {
 
     @Test func aPlanCanNameEveryTableAndChart() throws {
         for content in [SampleContent.small, SampleContent.grid] {
-            let results = SelectedResults(try Report(content))
-            for name in results.tableNames {
-                #expect(SelectedResults.tablePrefixes.contains(where: name.hasPrefix), "\(name)")
-            }
-            for name in results.charts.map(\.name) {
-                #expect(SelectedResults.figurePrefixes.contains(where: name.hasPrefix), "\(name)")
-            }
+            let report = try Report(content)
+            let results = SelectedResults(report)
+            let registry = ExcerptRegistry(
+                ResultOutline(
+                    systems: report.content.systems, metrics: content.metrics,
+                    categories: content.suite.categories.count))
+            let tables = registry.tables.filter(registry.isPossible).flatMap(\.names)
+            let figures = registry.figures.filter(registry.isPossible).flatMap(\.names)
+            #expect(Set(results.tableNames).subtracting(tables) == [])
+            #expect(Set(results.charts.map(\.name)).subtracting(figures) == [])
         }
     }
 

@@ -30,9 +30,6 @@ public struct Comparisons: Sendable {
         var reversed: Pair { Pair(system: baseline, baseline: system) }
     }
 
-    /// The tested pairs whose scores were not computed alike.
-    private(set) var unlike: [UnlikeScores] = []
-
     /// None, for a system that is alone.
     init() {}
 
@@ -54,8 +51,6 @@ public struct Comparisons: Sendable {
         let asked = design.steps.map(Pair.init) + awaited + rows.againstStatedBaseline
         let common = design.testsAllPairs ? rows.all : rows.ordered(asked)
         alwaysTested = Set(common)
-        let titles = Dictionary(content.systems.withShortTitles.map { ($0.id, $0.title) }) { first, _ in first
-        }
         // A model with another kind of weights than the ranked ones still has its own planned comparisons.
         let apart = Set(
             category == nil ? RankedSystems(content).apart.filter { !$0.isShort }.map(\.system) : [])
@@ -79,7 +74,7 @@ public struct Comparisons: Sendable {
             // Systems that are not ranked make no difference to those that are: their tests are corrected separately.
             let groups = [pairs.filter(isRanked), category == nil ? pairs.filter { !isRanked($0) } : []]
             for family in groups.flatMap({ families(of: $0, design) }) {
-                assess(family, among: columns, method, titles: titles)
+                assess(family, among: columns, method)
             }
             guard category == nil else { continue }
             for step in design.steps
@@ -99,18 +94,9 @@ public struct Comparisons: Sendable {
     }
 
     /// The comparisons among the selected variants.
-    ///
-    /// - Parameter titles: their new names, by the usual ones.
-    func showing(_ selection: Selection, titles: [String: String]) -> Comparisons {
+    func showing(_ selection: Selection) -> Comparisons {
         var shown = self
         shown.pairs.removeAll { !selection.shows($0.system) || !selection.shows($0.baseline) }
-        shown.unlike = unlike.compactMap { pair in
-            guard let system = titles[pair.system], let baseline = titles[pair.baseline] else { return nil }
-            var renamed = pair
-            renamed.system = system
-            renamed.baseline = baseline
-            return renamed
-        }
         return shown
     }
 
@@ -136,20 +122,16 @@ public struct Comparisons: Sendable {
 
     /// - Parameter columns: those of one metric, by system.
     private mutating func assess(
-        _ family: [Pair], among columns: [String: ScoreColumn], _ method: Assessment.Method,
-        titles: [String: String]
+        _ family: [Pair], among columns: [String: ScoreColumn], _ method: Assessment.Method
     ) {
         var measured: [Assessment] = []
         var pairs: [Pair] = []
         for pair in family {
             guard let model = columns[pair.system], let baseline = columns[pair.baseline] else { continue }
             let both = ColumnPair(model, baseline)
-            let scores = UnlikeScores(
-                metric: model.metric, system: titles[pair.system] ?? pair.system,
-                baseline: titles[pair.baseline] ?? pair.baseline, differences: both.differences)
-            if !scores.differences.isEmpty { unlike.append(scores) }
+            let differences = both.differences.filter { $0.canAffect(model.metric) }
             guard var assessment = both.assessment(method) else { continue }
-            assessment.differences = scores.differences.isEmpty ? nil : scores.differences
+            assessment.differences = differences.isEmpty ? nil : differences
             measured.append(assessment)
             pairs.append(pair)
         }

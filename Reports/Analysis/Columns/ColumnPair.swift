@@ -292,13 +292,6 @@ package struct UnlikeScores: Sendable {
         self.differences = differences.filter { $0.canAffect(metric) }
     }
 
-    /// The same pair with only some kinds of differences.
-    func keeping(_ kinds: Set<BasisDifference.Kind>) -> UnlikeScores {
-        var pair = self
-        pair.differences.removeAll { !kinds.contains($0.kind) }
-        return pair
-    }
-
     /// One sentence for each difference, however many metrics and pairs of models have it.
     static func sentences(_ all: [UnlikeScores], among metrics: [MetricInfo]) -> [String] {
         let entries = all.flatMap { unlike in unlike.differences.map { (unlike: unlike, difference: $0) } }

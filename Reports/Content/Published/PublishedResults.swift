@@ -147,6 +147,9 @@ public struct PublishedTable: Sendable, Codable, Equatable {
     /// Ids of all our suites behind its numbers.
     public var suites: Set<String> { Set(columns.compactMap(\.suite) + [suite].compactMap { $0 }) }
 
+    /// What `--table` calls it.
+    var fileName: String { FileSlug.text("\(source == "consisti2v" ? "paper" : source)-table-\(number)") }
+
     var isAblation: Bool { rows.contains { $0.toggles != nil } }
 
     /// The name of the row over all categories.

@@ -40,7 +40,11 @@ public struct Document: Sendable, Equatable {
     package var tablesByName: [NamedTables] {
         let sourceBlocks: [Block] = source.isEmpty ? [] : [.paragraph(source)]
         return tables.grouped(by: \.names.name).map { tables in
-            var document = Document(tables.map(Block.table) + sourceBlocks)
+            // Tables with the same scope share the caveats of the first.
+            let noted = tables.indices.map { index in
+                index > 0 && tables[index].scope == tables[0].scope ? tables[index] : tables[index].standalone
+            }
+            var document = Document(noted.map(Block.table) + sourceBlocks)
             document.source = source
             return NamedTables(name: tables[0].names.name, document: document)
         }

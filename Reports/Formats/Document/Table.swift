@@ -158,6 +158,10 @@ public struct Table: Sendable, Equatable {
     package var groupStarts: [Int]
     /// Printed under the rows: what a reader must know of them, such as why some are not ranked.
     package var note: [Span]
+    /// The note outside its document, with the caveats that earlier tables have stated there; nil if it is the same.
+    var standaloneNote: [Span]?
+    /// The results that it shows, which decide its caveats.
+    var scope = ResultGrid.Scope()
 
     package init(
         _ names: Names, title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]],
@@ -186,6 +190,24 @@ public struct Table: Sendable, Equatable {
 }
 
 extension Table {
+    var standalone: Table {
+        var table = self
+        table.note = standaloneNote ?? note
+        return table
+    }
+
+    mutating func add(notes sentences: [String]) {
+        guard !sentences.isEmpty else { return }
+        note.append(.text((note.isEmpty ? "" : " ") + sentences.joined(separator: " ")))
+    }
+
+    /// `synthetic weights and demo weights`; nil if no number has either.
+    var weightWarnings: String? {
+        let used = rows.joined().flatMap(\.remarks.weights)
+        let kinds = Provenance.warnings.filter(used.contains)
+        return kinds.isEmpty ? nil : Phrase.list(kinds.map(\.words))
+    }
+
     /// Whether a row only names the group below it.
     func isTitle(_ row: Int) -> Bool {
         groupStarts.contains(row) && rows[row].count > 1 && rows[row].dropFirst().allSatisfy { $0 == "" }
@@ -216,7 +238,7 @@ extension Table {
         guard let first = warnings.first else { return "" }
         guard kinds.contains(where: { $0 != first }) else {
             // A demo generator's videos may be scored by networks with official weights.
-            let isMixed = weights.joined().contains { !Provenance.warnings.contains($0) }
+            let isMixed = weights.joined().contains { $0 != first }
             weightsNote =
                 isMixed ? " Every value depends on some \(first.words)." : " All networks had \(first.words)."
             return ""

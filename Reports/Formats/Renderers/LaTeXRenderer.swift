@@ -27,7 +27,7 @@ package struct LaTeXRenderer: DocumentRenderer {
     /// One file per table, such as `tables/summary.tex`. They need only `booktabs`.
     package func tableFiles(_ document: Document) -> [TablesCSV.File] {
         zip(document.tables, Self.fileNames(of: document.tables)).map { table, name in
-            var table = table
+            var table = table.standalone
             if !document.source.isEmpty { table.note += [" "] + document.source }
             return .init(
                 path: "tables/\(name).tex",

@@ -153,7 +153,7 @@ extension RunComparison {
             return [.text("\(names): \(rows.reason).")]
         }
         return [.heading(2, "Not compared")] + unpairedModels.map { .paragraph([.text($0)]) }
-            + (rows.isEmpty ? [] : [.list(rows), .paragraph([.text(ReportContext.rankingRule)])])
+            + (rows.isEmpty ? [] : [.list(rows), .paragraph([.text(CaveatText.rankingRule)])])
             + (gaps.isEmpty ? [] : [.list(gaps.map { [.code($0.metric), .text(": \($0.reason).")] })])
     }
 

@@ -21,8 +21,6 @@ package struct ExcerptOptions: Sendable {
     package var caption: String?
     /// nil for the least that it needs.
     package var width: PageWidth?
-    /// Whether Markdown tables that are too wide for GitHub are printed in parts.
-    package var splitsTables = true
 
     package init(name: String) { self.name = name }
 

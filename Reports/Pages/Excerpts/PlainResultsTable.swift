@@ -41,10 +41,19 @@ struct PlainResultsTable {
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
         var table = Table(Table.Names(name), title, "", columns, rows, groupStarts: systems.groupStarts)
         table.keyColumns = columns.count - measures.count
-        let legend =
-            style.hasMarks ? main.markLegend(of: measures, unit: "row", previous: "the row above") : []
-        ShortNote(results.parts).explain(&table, metrics: measures.map(\.metric), legend: legend)
-        return table
+        if style.hasMarks {
+            table.add(
+                notes: main.markLegend(of: measures, unit: "row", previous: "the row above").map(
+                    Self.withoutDegrees))
+        }
+        return SelectedResults.completed(table, of: results.parts)
+    }
+
+    /// In a paper, the report's sign for “not tested” would read as degrees.
+    private static func withoutDegrees(_ text: String) -> String {
+        let sign = MainTable.Mark.untested.rawValue
+        guard text.hasPrefix(sign) else { return text }
+        return text == sign ? "\u{A0}n.t." : "(n.t.)" + text.dropFirst()
     }
 
     /// The models, where the levels say the rest, or else the variants.
@@ -53,7 +62,9 @@ struct PlainResultsTable {
     private func rowNames(beside levels: [LevelColumn]) -> [String]? {
         let systems = main.systems
         let titles = systems.map(\.title)
-        func hasLevels(_ system: System) -> Bool { levels.contains { $0.texts[system.id] != nil } }
+        func hasLevels(_ system: System) -> Bool {
+            system.hasComponents || results.wholeDesign.variant(system.id)?.levels.isEmpty == false
+        }
         let isRenamed = systems.contains { hasLevels($0) && results.selection.names.variants[$0.id] != nil }
         guard !levels.isEmpty, !isRenamed else { return titles }
 
@@ -79,9 +90,10 @@ struct PlainResultsTable {
     private func cell(_ measure: MainTable.Measure, _ system: System) -> Table.Cell {
         let context = main.context(of: measure)
         guard let own = context.systemsByID[system.id] else { return Table.Cell(NumberFormat.missing) }
-        var cell = context.cellWithInterval(measure.metric, own)
-        cell.remarks.isUntested = false
-        if style.hasMarks { cell.remarks.other = main.mark(measure, system)?.suffix ?? "" }
+        var cell = context.cell(measure.metric, own)
+        if style.hasMarks {
+            cell.remarks.other = Self.withoutDegrees(main.mark(measure, system)?.suffix ?? "")
+        }
         return cell
     }
 }

@@ -62,23 +62,6 @@ package struct SelectedResults {
 // MARK: - Tables
 
 extension SelectedResults {
-    /// How the names of all tables begin. A plan is checked against these before it has results.
-    package static let tablePrefixes = [
-        "main", "summary", "ablation", "variants", "checkpoints", "frameinit-grid", "categories", "contrasts",
-        "changes",
-        "effects", "costs", "best-", "settings", "differences", "undecided", "events", "worst-cases", "drift",
-        "intervals",
-        "means-over-frames", "distribution-metrics", "stopping", "videos", "variance", "correlations",
-        "vbench-", "human-",
-        "not-computed", "failures", "weights", "weight-checks", "metrics", "runtime",
-        "paper-table-", "lookback-table-", "cinemo-table-", "mugv-table-",
-    ]
-
-    /// The plain style prints all of these with a row for each variant.
-    private static let tablesOfMeans = [
-        "main", "summary", "ablation", "variants", "checkpoints", "frameinit-grid",
-    ]
-
     package var tableNames: [String] {
         let details = parts.flatMap { DetailsPage(context: $0.context).document.tablesByName.map(\.name) }
         return details.uniqued() + [FirstPage.tableName]
@@ -90,14 +73,18 @@ extension SelectedResults {
         let isAlwaysThere =
             ["main", "summary"].contains(name)
             || name == "ablation" && allSystems.count(where: \.competes) > 1
-        if style.isPlain, isAlwaysThere || Self.tablesOfMeans.contains(name) && tableNames.contains(name) {
+        if style.isPlain,
+            isAlwaysThere
+                || ExcerptRegistry.tablesOfMeans.contains(name)
+                    && parts.contains(where: { document(ofTable: name, in: $0) != nil })
+        {
             return PlainResultsTable(self, name: name).table.map {
                 TableExcerpt([.init(Document([.table($0)]))])
             }
         }
         if name == FirstPage.tableName {
             let page = FirstPage(title: "", sources, design: design, names: parts.map(\.name))
-            return TableExcerpt([.init(page.tableDocument)], splitsTables: false)
+            return TableExcerpt([.init(page.tableDocument)])
         }
         let documents = parts.map { document(ofTable: name, in: $0) }
         let found = zip(parts, documents).compactMap { part, document in
@@ -109,11 +96,16 @@ extension SelectedResults {
     }
 
     private func document(ofTable name: String, in part: Part) -> Document? {
-        if style.isPlain, let table = PlainCategoryTable(part).table(named: name) {
-            return Document([.table(table)])
+        let context = part.context
+        if style.isPlain,
+            let table = CategorySection(context: context).plainTable(named: name, suite: part.name)
+        {
+            return Document([.table(Self.completed(table, of: [part]))])
         }
-        let details = DetailsPage(context: part.context).document
-        var document = details.tablesByName.first { $0.name == name }?.document
+        let outline = ResultOutline(systems: allSystems, metrics: context.content.metrics, categories: nil)
+        let entry = ExcerptRegistry(outline).tables.first { $0.names.contains(name) }
+        guard let blocks = entry?.build?(context) else { return nil }
+        var document = context.completed(Document(blocks)).tablesByName.first { $0.name == name }?.document
         document?.changeTables { $0.isPlain = style.isPlain }
         return document
     }
@@ -122,13 +114,6 @@ extension SelectedResults {
 // MARK: - Charts
 
 extension SelectedResults {
-    /// The same as `tablePrefixes`, for figures.
-    package static let figurePrefixes = [
-        FrameFigure.name, "main", "overview", "categories", "by-", "checkpoints", "heat-map", "grid", "cost",
-        "extrapolation",
-        "drift", "curve",
-    ]
-
     /// The charts of the first test set, by the names of their files. That of the first page is `main`.
     package var charts: [(name: String, figure: ChartFigure)] {
         let part = parts[0]
@@ -136,11 +121,13 @@ extension SelectedResults {
             (FileSlug.text(String(chart.path.dropFirst("assets/".count).dropLast(".svg".count))), chart)
         }
         let main = FirstPage(part.context).chart.map { [("main", $0)] } ?? []
-        return (main + named).map { ($0, ChartFigure($1.drawing, facts: facts(about: $1.drawing))) }
+        return (main + named).map {
+            ($0, ChartFigure($1.drawing, facts: facts(about: $1.drawing, named: $0)))
+        }
     }
 
     /// The sentences of a caption about the variants that a chart shows, and about those that it lacks.
-    private func facts(about drawing: any Drawing) -> [String] {
+    private func facts(about drawing: any Drawing, named name: String) -> [String] {
         var part = parts[0]
         let systems = part.context.content.systems
         let omitted = systems.filter { drawing.variants?.contains($0.id) == false }
@@ -151,7 +138,13 @@ extension SelectedResults {
         }
         let missing = omitted.filter(\.competes).map(\.title)
         let omission = "Not shown: \(Phrase.list(missing, atMost: 3, of: part.context.noun))."
-        return ["Data: \(part.name), \(part.context.countPhrase)."] + ShortNote([part]).statusAndDifferences
+        // A chart of one metric has it in its name. Those called `grid` show motion, too.
+        let metrics = part.context.content.metrics
+        var own = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
+        if name.hasPrefix("grid-") { own += metrics.filter(\.measuresMotion) }
+        let scope = ResultGrid.Scope(metrics: own.isEmpty ? nil : own.map(\.id))
+        return ["Data: \(part.name), \(part.context.sizePhrase)."] + part.context.unequalCounts
+            + part.context.caveatSentences(scope)
             + (missing.isEmpty ? [] : [omission.withSingleFullStops])
     }
 }

@@ -15,13 +15,9 @@ package struct TableExcerpt: Excerpt {
     }
 
     private let parts: [Part]
-    private let splitsTables: Bool
     var warnings: [String] = []
 
-    init(_ parts: [Part], splitsTables: Bool = true) {
-        self.parts = parts
-        self.splitsTables = splitsTables
-    }
+    init(_ parts: [Part]) { self.parts = parts }
 
     package init(_ tables: Document.NamedTables) { self.init([Part(tables.document)]) }
 
@@ -46,8 +42,7 @@ package struct TableExcerpt: Excerpt {
             return ExcerptFiles(
                 try HTMLRenderer(title: options.name).render(document(options)), format, options)
         case .markdown, .svg:
-            let renderer = MarkdownRenderer(splitsTables: splitsTables && options.splitsTables)
-            return ExcerptFiles(renderer.render(document(options)), .markdown, options)
+            return ExcerptFiles(MarkdownRenderer().render(document(options)), .markdown, options)
         }
     }
 
@@ -70,7 +65,7 @@ package struct TableExcerpt: Excerpt {
         let isAlone = parts.flatMap(\.document.tables).count == 1
         return parts.flatMap { part in
             part.document.tables.map { original in
-                var table = original
+                var table = original.standalone
                 if table.title.isEmpty { table.title = [.strong("Results.")] }
                 if let suite = part.suite, !table.isPlain { table.title.insert(.strong("\(suite): "), at: 0) }
                 if !part.document.source.isEmpty { table.note += [" "] + part.document.source }

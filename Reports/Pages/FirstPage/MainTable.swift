@@ -176,12 +176,14 @@ extension MainTable {
         var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
     }
 
-    /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
+    /// nil for the reference, for real videos and controls, where a defect explains the value, and where there is nothing
+    /// to compare with.
     package func mark(_ measure: Measure, _ system: System) -> Mark? {
         let suite = markedSuites[measure.source]
         let metric = measure.metric
         guard suite.variants.count > 1, suite.hasVariant(system.id),
-            suite.mean(system.id, metric) != nil
+            suite.mean(system.id, metric) != nil,
+            !suite.context.aggregates.isDisqualified(system.id, in: metric)
         else { return nil }
         guard let change = suite.change(to: system.id, in: metric) else {
             return suite.reference == .best && !suite.hasBest(in: metric) ? .untested : nil
@@ -296,12 +298,17 @@ extension MainTable {
     /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
     func table(details: String?) -> Table {
         var table = grid.explained(nil)
-        // On the page, findings name the other differences.
-        let kinds = details == nil ? Set(BasisDifference.Kind.allCases) : [.bars]
-        let differences = suites.flatMap { $0.context.notes(on: kinds, among: systems) }.uniqued()
+        let caveats = caveats { caveat in
+            switch caveat.kind {
+            // The titles of the test sets and of the metrics say these.
+            case .status, .noise: true
+            // On the page, findings name the other differences.
+            case .unlike(let difference): details != nil && difference.kind != .bars
+            default: false
+            }
+        }
         let sentences =
-            legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions]
-            + smallSetLimits + differences
+            legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions] + caveats
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [
@@ -341,16 +348,25 @@ extension MainTable {
         return Phrase.list(parts) + (max(0, metrics) + variants == 1 ? " is" : " are")
     }
 
-    /// What the marks mean, and why some variants have none.
+    /// What the marks mean.
     package func legend(hasVariantRows: Bool) -> [String] {
-        let marks =
-            hasVariantRows
+        hasVariantRows
             ? markLegend(of: measures, unit: "row", previous: "the row above")
             : markLegend(of: measures, unit: "column", previous: "the column to the left")
-        return marks + unranked
-            + suites.flatMap { $0.content.assumptions(about: measures.map(\.metric)) }.uniqued().map {
-                $0 + "."
-            }
+    }
+
+    /// The caveats of the variants and metrics shown, and of the metrics that have no value to show.
+    ///
+    /// - Parameter isStated: whether the reader is told a caveat in another place.
+    package func caveats(except isStated: (Caveat) -> Bool) -> [String] {
+        let found = suites.map { suite -> SuiteSentences in
+            let metrics =
+                suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
+            let scope = ResultGrid.Scope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
+            return SuiteSentences(
+                name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
+        }
+        return CaveatText.merged(found)
     }
 
     func boldLegend(of table: Table) -> [String] {
@@ -429,39 +445,6 @@ extension MainTable {
             "\(Mark.otherSamples.rawValue)\u{A0}The two values cover different samples. On the shared ones, "
             + "\(Phrase.list(texts, atMost: 2, of: "comparison"))."
     }
-
-    /// What the values of distribution metrics cannot say if there are few samples.
-    private var smallSetLimits: [String] {
-        let small = measures.filter { report(of: $0).hasFewSamples(for: $0.metric) }
-        let distances = small.map(\.metric).filter { ["fvd", "fid"].contains($0.name) }.uniqued(by: \.id)
-        let ceilings = small.compactMap { measure in
-            suites[measure.source].content.ceiling(of: measure.metric).map { ceiling in
-                "With so few samples, \(measure.metric.shortTitle) cannot exceed \(ceiling)"
-                    + (measure.suite.map { " in \($0)." } ?? ".")
-            }
-        }
-        guard !distances.isEmpty else { return ceilings }
-        return [
-            "Below \(Report.samplesForStableDistances) samples, \(Phrase.names(distances)) can favour a model with less diversity."
-        ] + ceilings
-    }
-
-    private var unranked: [String] {
-        let apart = suites.flatMap { suite in
-            let all = suite.variants.count > 1 ? suite.context.report.ranking?.systems.apart ?? [] : []
-            let inBlocks = Set(suite.context.sampleBlocks.joined())
-            return all.filter { suite.hasVariant($0.system) && !inBlocks.contains($0.system) }.map {
-                "\(labels[$0.system]) (\($0.reason))"
-            }
-        }.uniqued()
-        let isPartial = measures.contains {
-            report(of: $0).aggregates.common[$0.metric.id]?.isPartial == true
-        }
-        let hasBlocks = suites.contains { $0.reference == .withinBlock }
-        return (hasBlocks ? [ReportContext.blockRule] : [])
-            + (apart.isEmpty ? [] : ["Not ranked: \(Phrase.list(apart, atMost: 3, of: "model"))."])
-            + (isPartial ? ["Means are over the samples that all ranked models have."] : [])
-    }
 }
 
 extension PageSuite {
@@ -494,31 +477,14 @@ extension PageSuite {
         let shortfalls = variants.compactMap { change(to: $0, in: metric) }.compactMap {
             test($0, metric)?.notTested
         }
+        if shortfalls.isEmpty, variants.contains(where: { context.aggregates.isDisqualified($0, in: metric) })
+        {
+            return "the metric rewards a defect of one \(context.noun)"
+        }
         return shortfalls.max { $0.needed ?? 0 < $1.needed ?? 0 }?.text
             ?? (context.leaders[metric.id]?.undecided == .differentVideos
                 ? "the \(context.noun)s have different videos"
                 : "these \(context.noun)s cannot be compared")
-    }
-}
-
-extension ReportContent {
-    /// Such as `FVD and FID: stride 1 is assumed…`; empty if none of the metrics reads reference clips.
-    func assumptions(about shown: [MetricInfo]) -> [String] {
-        let affected = shown.uniqued(by: \.id).filter { referenceMetrics.contains($0.id) }
-        guard !affected.isEmpty else { return [] }
-        return referenceAssumptions.map { "\(Phrase.names(affected)): \($0)" }
-    }
-
-    /// The Inception Score is a mean over splits, and that of a split cannot exceed its size. nil for other metrics, and where
-    /// the number of classes is the lower limit.
-    fileprivate func ceiling(of metric: MetricInfo) -> Int? {
-        guard metric.name == "inception_score" else { return nil }
-        let splitSizes = setValues.filter { $0.metric == metric.id }.map { set in
-            // Only a set that was too small to be split has this part.
-            let splits = set.result.parts?["ten_splits"] == nil ? 10 : 1
-            return (set.result.vectors + splits - 1) / splits
-        }
-        return splitSizes.max().flatMap { Double($0) < metric.range?.upper ?? .infinity ? $0 : nil }
     }
 }
 

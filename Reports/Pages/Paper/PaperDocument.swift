@@ -18,7 +18,7 @@ package struct PaperDocument: Sendable {
     package var document: Document {
         let tables = tables
         let hasAblation = runs.contains(where: \.content.systems.variesPaperRows)
-        let notes = hasAblation ? runs.compactMap(\.content.suite.ablationNote).uniqued() : []
+        let notes = hasAblation ? runs.compactMap(\.content.suite.ablationRemark).uniqued() : []
         let blocks: [Block] =
             [.heading(1, "Tables in the layout of published papers"), .list(descriptions)]
             + (tables.isEmpty ? [.paragraph(["None of the tables has a metric of these experiments."])] : [])
@@ -33,7 +33,8 @@ package struct PaperDocument: Sendable {
         }
         let isAblation = published.contains(where: \.isAblation)
         let notes =
-            runs.flatMap(\.content.notes) + (isAblation ? runs.compactMap(\.content.suite.ablationNote) : [])
+            runs.flatMap(\.content.notes)
+            + (isAblation ? runs.compactMap(\.content.suite.ablationRemark) : [])
         return Document(
             [.heading(1, "Table \(number)")] + tables.map { .table($0.block) }
                 + [.list(descriptions + notes.uniqued().map { [.text($0)] })])
@@ -80,5 +81,13 @@ package struct PaperDocument: Sendable {
         ]
             + content.provenance.command.split(separator: "\n").map { [Span.code(String($0))] }
             .joined(separator: [", "])
+    }
+}
+
+extension ReportContent.Suite {
+    /// The note on ablations without the sentence that is a caveat of their tables.
+    var ablationRemark: String? {
+        let rest = (ablationNote ?? "").replacing(CaveatText.inference, with: "").drop(while: \.isWhitespace)
+        return rest.isEmpty ? nil : String(rest)
     }
 }

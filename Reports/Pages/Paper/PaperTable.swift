@@ -16,6 +16,8 @@ struct PaperTable {
     private let selection: Selection
     private let naming: Naming
     private let showsPublished: Bool
+    /// Ids of those that it shows.
+    private let metrics: [String]
 
     /// What the table's files are called.
     enum Naming {
@@ -44,20 +46,42 @@ struct PaperTable {
         let metrics = (table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)).filter {
             selection.metrics?.contains($0) ?? true
         }
+        self.metrics = metrics
         let hasCosts = !isGuest && selection.metrics == nil && table.columns.contains { $0.cost != nil }
         rows = PaperRow.rows(isGuest ? runs : home).filter { row in
             row.members.contains { member in
                 metrics.contains { member.run.aggregates.group(system: member.system.id, metric: $0) != nil }
-                    || hasCosts && member.cost != nil
+                    || hasCosts && member.cost != nil || member.hasFailed(in: metrics)
             }
                 // Finished videos have no parts that were switched off.
                 && (!table.isAblation || row.members.contains { $0.system.paperRow != nil })
         }
     }
 
+    /// For a report, which adds the caveats.
+    var layout: Table {
+        var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
+        layout.isPlain = style.isPlain
+        layout.scope = ResultGrid.Scope(variants: rows.flatMap(\.members).map(\.system.id), metrics: metrics)
+        return layout
+    }
+
+    /// With the caveats of all its runs.
     var block: Table {
-        var block = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
-        block.isPlain = style.isPlain
+        let runs = rows.flatMap(\.members).grouped(by: \.place)
+        let hasDistinctSuites = Set(runs.map(\.[0].run.content.suite.title)).count == runs.count
+        let suites = runs.map { members -> SuiteSentences in
+            let run = members[0].run
+            let suite = run.content.suite.id
+            let columns = table.columns.filter { isGuest || ($0.suite ?? suite) == suite }
+            let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
+            let scope = ResultGrid.Scope(variants: members.map(\.system.id), metrics: shown)
+            return SuiteSentences(
+                name: hasDistinctSuites ? run.content.suite.title : run.name,
+                sentences: ReportContext(run).caveatSentences(scope))
+        }
+        var block = layout
+        block.add(notes: CaveatText.merged(suites))
         return block
     }
 
@@ -71,7 +95,7 @@ struct PaperTable {
     private var subject: String { table.isAblation ? "Ablation" : "Video quality and consistency" }
 
     private var fileNames: Table.Names {
-        let name = "\(table.source == "consisti2v" ? "paper" : table.source)-table-\(table.number)"
+        let name = table.fileName
         guard case .section(let section) = naming else { return Table.Names(name) }
         return Table.Names(name, latex: section, csv: isGuest ? subject : table.title)
     }
@@ -190,34 +214,22 @@ extension PaperTable {
         }
     }
 
-    /// Which of our rows are nowhere ranked with others, and why.
+    /// Each report ranks only its own variants.
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
-        let runs = rows.flatMap(\.members).map(\.run).uniqued(by: \.content.provenance.reference)
-        let bars = runs.flatMap { run in
-            UnlikeScores.sentences(run.unlike.map { $0.keeping([.bars]) }, among: run.content.metrics)
-        }
-        let sentences = unrankedNote(columns).map(\.plain) + bars.uniqued()
-        return sentences.isEmpty ? [] : [.text(sentences.joined(separator: " "))]
-    }
-
-    private func unrankedNote(_ columns: [[Measured?]]) -> [Span] {
-        let measured = rows.indices.filter { place in columns.contains { $0[place] != nil } }
-        let apart = measured.filter { place in
-            !columns.contains { found in
-                guard let main = Self.main(found), let member = found[place]?.member else { return false }
-                return member.place == main.place && main.run.ranked.contains(member.system.id)
+        let contested = columns.filter { Set($0.compactMap { $0?.member.place }).count > 1 }
+        let apart = rows.indices.filter { row in
+            contested.contains { column in
+                column[row] != nil && column[row]?.member.place != Self.main(column)?.place
             }
         }
-        guard measured.count > 1, !apart.isEmpty else { return [] }
-        let listed = apart.compactMap { place in
-            rows[place].members.first.map { "“\(rows[place].title)” (\($0.standing))" }
-        }.joined(separator: "; ")
-        let start =
-            apart.count == measured.count
-            ? "Your models are not ranked: " : "Not ranked with your other models: "
-        return [.text(start + listed + ". " + ReportContext.rankingRule)]
+        guard !apart.isEmpty else { return [] }
+        let listed = apart.map { "“\(rows[$0].title)” (\(rows[$0].members[0].conditions))" }
+        return [
+            .text(
+                "Not ranked across experiments: \(listed.joined(separator: "; ")). \(CaveatText.rankingRule)")
+        ]
     }
 
     private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
@@ -310,6 +322,7 @@ extension PaperTable {
             let count = CountText.text(suite.videos(of: member.system), "video")
             let clips = suite.protocolSettings.first { $0.name == ReportContent.Setting.referenceClips }
             return "N = \(count) of \(suite.title) (version \(suite.version))"
+                + member.run.content.subsetPhrase
                 + (clips.map { ", \($0.name) \($0.value)" } ?? "")
         }.uniqued()
         let sentences = [
@@ -344,14 +357,16 @@ struct PaperRow {
 
         var cost: ReportContent.Cost? { run.content.costs.first { $0.system == system.id } }
 
-        /// What is particular about a row that is not ranked with others.
-        var standing: String {
+        func hasFailed(in metrics: [String]) -> Bool {
+            run.grid.caveats(in: ResultGrid.Scope(variants: [system.id], metrics: metrics)).contains {
+                $0.kind == .failed
+            }
+        }
+
+        /// What another experiment may differ in.
+        var conditions: String {
             let settings = run.content.suite.protocolSettings.map { "\($0.name) \($0.value)" }
-            let facts = ([system.weightsText] + settings).joined(separator: ", ")
-            // Of a system that is alone in its run, other runs differ in these.
-            if run.ranked.isEmpty, system.isReal != true, !settings.isEmpty { return facts }
-            guard let ranking = run.ranking else { return RankedSystems.reason(toExclude: system, from: nil) }
-            return ranking.systems.apart.first { $0.system == system.id }?.reason ?? facts
+            return ([system.weightsText] + settings).joined(separator: ", ")
         }
     }
 

@@ -2,8 +2,19 @@
 struct CategorySection: ReportSection {
     let context: ReportContext
 
+    /// A column of means.
+    private struct Series {
+        var column: Table.Column
+        var system: System
+        var metric: MetricInfo
+    }
+
+    /// nil stands for all videos.
+    private var categories: [String?] { content.suite.categories.map(\.name) + [nil] }
+    private var isEmpty: Bool { videoMetrics.isEmpty || content.suite.categories.count < 2 }
+
     var blocks: [Block] {
-        guard !videoMetrics.isEmpty, content.suite.categories.count > 1 else { return [] }
+        guard !isEmpty else { return [] }
         let systems = content.systems.filter { system in
             videoMetrics.contains { context.group(system, $0) != nil }
         }
@@ -20,51 +31,93 @@ struct CategorySection: ReportSection {
     }
 
     private func categoryTable(of system: System) -> Table {
-        var table = Table(
-            Table.Names("categories"), title: [.strong(system.title), " by category."],
-            explanation: [" N: samples. “All” is the mean over all videos."],
-            columns: Table.texts("Category") + Table.numbers("N") + videoMetrics.map(\.tableColumn),
-            rows: categoryRows { category in
-                videoMetrics.map { metric in
-                    var cell = context.cell(metric, system, category: category)
-                    // These marks compare models, and this table has only one.
-                    cell.emphasis = .none
-                    cell.remarks.saturation = nil
-                    return cell
-                }
-            })
-        table.keyColumns = 2
+        let series = videoMetrics.map { Series(column: $0.tableColumn, system: system, metric: $0) }
+        var table = table(Table.Names("categories"), series, countTitle: "N", isRanked: false)
+        table.title = [.strong(system.title), " by category."]
+        table.explanation = [" N: samples. “All” is the mean over all videos."]
         return table.explained(nil)
     }
 
     private func categoryTable(of metric: MetricInfo) -> Table {
-        var table = Table(
-            .init("categories-\(metric.id)", latex: metric.title, csv: metric.fileName),
-            title: [
-                metric.noteLink.map { .link(metric.titleWithUnit, to: $0) } ?? .strong(metric.titleWithUnit),
-                " by category.",
-            ],
-            explanation: [.text(" “All” is the mean over videos. \(context.countPhrase).")],
-            columns: Table.texts("Category") + Table.numbers(["Samples"] + content.systems.map(\.title)),
-            rows: categoryRows { category in
-                content.systems.map { context.cell(metric, $0, category: category) }
-            },
-            note: context.rankingNote())
-        table.keyColumns = 2
+        let names = Table.Names("categories-\(metric.id)", latex: metric.title, csv: metric.fileName)
+        var table = table(names, series(of: metric))
+        table.title = [
+            metric.noteLink.map { .link(metric.titleWithUnit, to: $0) } ?? .strong(metric.titleWithUnit),
+            " by category.",
+        ]
+        table.explanation = [.text(" “All” is the mean over videos. \(context.countPhrase).")]
+        table.scope.metrics = [metric.id]
         return table.explained(report.emphasisRule)
+    }
+
+    /// As a paper prints it: `categories` has a row for each category, and `categories-METRIC` one for each variant.
+    ///
+    /// - Returns: nil for any other name.
+    func plainTable(named name: String, suite: String) -> Table? {
+        let metrics = videoMetrics.filter {
+            name == "categories" || FileSlug.text("categories-\($0.id)") == name
+        }
+        guard !isEmpty, !metrics.isEmpty else { return nil }
+        let systems = content.systems
+        var columns = metrics.flatMap(series)
+        for (index, series) in columns.enumerated() {
+            if metrics.count > 1 { columns[index].column.group = series.metric.plainColumn.title }
+            if systems.count == 1 { columns[index].column = series.metric.plainColumn }
+        }
+        var table = table(Table.Names(name), columns)
+        table.groupStarts = [table.rows.count - 1]
+
+        if name != "categories" {
+            let byCategory = table.rows
+            table.columns =
+                Table.texts(context.comparesVariants ? "Variant" : "Method")
+                + Table.numbers(byCategory.map(\.[0].plain))
+            table.rows = zip(systems, 2...).map { system, column in
+                [Table.Cell(system.title)] + byCategory.map { $0[column] }
+            }
+            table.groupStarts = systems.groupStarts
+            table.keyColumns = 1
+            table.scope.metrics = [metrics[0].id]
+        }
+        let subject = metrics.count == 1 ? metrics[0].plainColumn.title : "Results"
+        let variant = systems.count == 1 && systems[0].id != System.unnamed ? " of \(systems[0].title)" : ""
+        table.title = [.strong("\(subject)\(variant) by category on \(suite).")]
+        return table
+    }
+
+    private func series(of metric: MetricInfo) -> [Series] {
+        content.systems.map { Series(column: Table.Column($0.title, .trailing), system: $0, metric: metric) }
     }
 
     /// A row for each category and one for all, each beginning with the name and the number of samples.
     ///
-    /// - Parameter values: the other cells of a category; nil stands for all videos.
-    private func categoryRows(_ values: (String?) -> [Table.Cell]) -> [[Table.Cell]] {
-        let all =
-            [Table.Cell([.strong("All")]), Table.Cell([.strong("\(content.suite.samples)")])] + values(nil)
-        return content.suite.categories.map {
-            [Table.Cell(report.selection.title(ofCategory: $0.name)), "\($0.samples)"] + values($0.name)
-        } + [
-            all
-        ]
+    /// - Parameter isRanked: false for the table of one model, because ranks compare models.
+    private func table(
+        _ names: Table.Names, _ series: [Series], countTitle: String = "Samples", isRanked: Bool = true
+    ) -> Table {
+        let counts = content.suite.categories.map(\.samples) + [content.suite.samples]
+        let rows = zip(categories, counts).map { category, count -> [Table.Cell] in
+            let isBold = category == nil && !report.style.isPlain
+            let keys = [category.map(report.selection.title) ?? "All", "\(count)"]
+            return keys.map { Table.Cell([isBold ? .strong($0) : .text($0)]) }
+                + series.map { cell($0, category, isRanked: isRanked) }
+        }
+        var table = Table(
+            names, title: [],
+            columns: Table.texts("Category") + Table.numbers(countTitle) + series.map(\.column), rows: rows)
+        table.keyColumns = 2
+        // The tables of single models are read side by side, so each has the caveats of all.
+        table.scope.metrics = context.idsOfVideoMetrics
+        return table
+    }
+
+    private func cell(_ series: Series, _ category: String?, isRanked: Bool) -> Table.Cell {
+        var cell = context.cell(series.metric, series.system, category: category)
+        if !isRanked {
+            cell.emphasis = .none
+            cell.remarks.saturation = nil
+        }
+        return cell
     }
 
     private var distributionMetricsNote: [Span] {

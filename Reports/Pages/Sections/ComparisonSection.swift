@@ -49,8 +49,11 @@ struct ComparisonSection: ReportSection {
             metrics.map { metric in
                 [Table.Cell(metric.titleWithUnit)]
                     + zip(pairs, assessments(metric)).map { cell($1, of: metric, $0) }
-            }, note: context.rankingNote(compared, explainsScope: true)
+            }
         ).explained(nil)
+        if report.ranking?.systems.apart.contains(where: \.isShort) == true {
+            table.add(notes: ["Differences are over the samples that both \(noun)s have."])
+        }
         // Earlier versions had every pair in the CSV file, or all against the first row if there were many.
         let all = comparisons.pairs
         let others = all.filter { pair in

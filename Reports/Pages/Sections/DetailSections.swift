@@ -64,8 +64,7 @@ struct DistributionSection: ReportSection {
         }
         let reasons = found.flatMap { [$1.result.missingError, $1.result.missingCorrection] }
             .compactMap { $0?.explanation }.uniqued()
-        let notes = (context.rankingNote().map(\.plain) + reasons).filter { !$0.isEmpty }
-        let table = Table(
+        var table = Table(
             .init("distribution-metrics", latex: metric.title, csv: metric.fileName),
             title: [.strong(metric.titleWithUnit), .text(" per \(noun).")],
             explanation: [" N: videos, with feature vectors in brackets."],
@@ -79,7 +78,9 @@ struct DistributionSection: ReportSection {
                     Table.Cell(text(value.limit)),
                     count(value.videos, value.vectors), count(value.referenceVideos, value.referenceVectors),
                 ]
-            }, note: notes.isEmpty ? [] : [.text(notes.joined(separator: " "))])
+            })
+        table.add(notes: reasons)
+        table.scope.metrics = [metric.id]
         return [.heading(3, metric.title), .table(table.explained(report.emphasisRule))]
             + warnings(found.map { ($0.title, $1.result.cautions) })
             + figure(charts.extrapolations[metric.id])

@@ -57,12 +57,10 @@ struct DetailsPage {
 
         let main = context.comparesVariants ? factors + overview : overview + factors
         var document = Document(opening + main + results + problems + details)
-        document.source = source
         document.csvOrder =
             Self.csvNames(overview + factors + results) + published.withheldCSVNames
             + Self.csvNames(problems + details)
-        document.removeWeightsNotes()
-        return document.marked(content.provenance.suiteStatus)
+        return context.completed(document)
     }
 
     private func blocks(_ sections: any ReportSection.Type...) -> [Block] {
@@ -94,12 +92,5 @@ struct DetailsPage {
         let section = IntervalSection(context: context)
         let intervals = section.blocks
         return intervals + section.termWeightedMeans(continuing: intervals.isEmpty ? earlier : [])
-    }
-
-    /// What a table needs to say about its data and weights when it is printed on its own.
-    private var source: [Span] {
-        let label = context.content.weightsLabel
-        return [.text("Data: \(context.content.dataLabel). \(context.countPhraseInFull).")]
-            + (label.isEmpty ? [] : [" "] + label)
     }
 }

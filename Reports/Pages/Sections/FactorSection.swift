@@ -53,13 +53,19 @@ package struct LevelColumn {
     /// The varied settings and components. The names of checkpoints say their steps.
     package static func all(_ systems: [System], _ design: Design) -> [LevelColumn] {
         let names = FactorNames(systems, design)
-        let settings = design.variedSettings.filter { $0.kind == .setting }.map { factor in
+        let settings = design.variedSettings.filter {
+            $0.kind == .setting && !design.hiddenFactors.contains($0.name)
+        }.map { factor in
             LevelColumn(
                 title: names.title(of: factor), isComponent: false,
-                texts: design.variants.reduce(into: [:]) { $0[$1.id] = $1.levels[factor.name] })
+                texts: design.variants.reduce(into: [:]) {
+                    $0[$1.id] = design.printedLevel(of: $1.id, in: factor)
+                })
         }
         return settings
-            + systems.variedComponents.map { column(ofComponent: $0, title: design.titles[$0], systems) }
+            + systems.variedComponents.filter { !design.hiddenFactors.contains($0) }.map {
+                column(ofComponent: $0, title: design.titles[$0], systems)
+            }
     }
 
     private static func column(ofComponent name: String, title: String?, _ systems: [System]) -> LevelColumn {
@@ -142,18 +148,14 @@ struct FactorSection: ReportSection {
                 + metrics.map { context.cell($0, system) }
                 + fronts.map { Table.Cell($0.contains(system.id) ? "✓" : "") }
         }
-        let lacksConditioning = systems.contains(where: \.lacksConditioning)
-        let notes =
-            [lacksConditioning ? Self.inferenceNote : nil] + unrankedNotes
-            + context.rankingNote(systems).map(\.plain)
-        let note = notes.compactMap(\.self).joined(separator: " ")
         let front = "Front: no other \(names.noun) has both more motion and more consistency. "
         var table = Table(
             names.table, names.caption,
             "\(names.explanation)\(fronts.isEmpty ? "" : front)\(context.countPhraseInFull).",
             Table.texts(names.noun.withCapital) + levels.map(\.column) + metrics.map(\.tableColumn)
-                + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows,
-            note: note.isEmpty ? [] : [.text(note)])
+                + tradeOffs.map { .init("Front: \($0.consistency.title)", .centre) }, rows)
+        table.add(notes: untestedNotes)
+        table.scope.variants = systems.map(\.id)
         table.keyColumns = 1 + levels.count
         table.turnsToFit = true
         if names.table.name == "ablation", systems.variesPaperRows {
@@ -227,14 +229,10 @@ struct FactorSection: ReportSection {
             }, rows: rows)
     }
 
-    /// The definitions of some suites have the same sentence.
-    private static let inferenceNote =
-        "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
-
     /// Why columns have no marks.
-    private var unrankedNotes: [String?] {
+    private var untestedNotes: [String] {
         func reason(_ metric: MetricInfo) -> String { context.leaders[metric.id]?.undecided?.text ?? "" }
-        return scoredMetrics.filter { !reason($0).isEmpty }.grouped(by: reason).map {
+        return scoredMetrics.filter { !reason($0).isEmpty && !report.isNoise($0) }.grouped(by: reason).map {
             "Not ranked: \(Phrase.names($0)) (\(reason($0[0])))."
         }
     }
@@ -340,9 +338,7 @@ extension FactorSection {
     /// Which variants do what the paper's do. The paper's own rows are in the section of published results.
     private var comparisonWithPaper: [Block] {
         guard let table = content.published?.table(PublishedResults.TableID.ablation) else { return [] }
-        let note = (content.suite.ablationNote ?? "").replacing(Self.inferenceNote, with: "")
-            .drop(while: \.isWhitespace)
-        return agreement(with: table) + (note.isEmpty ? [] : [.paragraph([.text(String(note))])])
+        return agreement(with: table) + (content.suite.ablationRemark.map { [.paragraph([.text($0)])] } ?? [])
     }
 
     private func agreement(with table: PublishedTable) -> [Block] {

@@ -11,7 +11,7 @@ struct PublishedSection: ReportSection {
             let isExtra =
                 table.id == PublishedResults.TableID.ablation && !table.suites.contains(content.suite.id)
             let naming: PaperTable.Naming = isExtra ? .plain : .section("comparison-with-published-results")
-            return PaperTable(table, of: published, runs: [report], naming: naming).block
+            return PaperTable(table, of: published, runs: [report], naming: naming).layout
         }
         return [.heading(2, "Comparison with published results")] + tables.map(Block.table)
     }

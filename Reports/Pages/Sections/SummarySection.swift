@@ -18,6 +18,7 @@ struct SummarySection: ReportSection {
     var overview: [Block] {
         guard var table = means else { return [.paragraph(["None yet."])] }
         table.weightsNote = ""
+        table.add(notes: context.caveatSentences())
         return weightsNotice + [.table(table)]
     }
 
@@ -45,7 +46,7 @@ struct SummarySection: ReportSection {
         ) { metric, system in
             var cell = context.cellWithInterval(metric, system)
             // The column N tells it.
-            if context.comparesCommonSamples(system, metric) { cell.remarks.count = nil }
+            if context.grid.usesSharedSamples(system.id, in: metric) { cell.remarks.count = nil }
             return cell
         }
         table.title = [
@@ -59,16 +60,12 @@ struct SummarySection: ReportSection {
                 alike.count == metrics.count ? "all values" : alike.map(\.title).joined(separator: ", ")
             return "Multiplied by \(NumberFormat.short(alike[0].scale)): \(names)."
         }
-        table.explanation = [
-            .text(
-                " \(context.countPhrase)."
-                    + (isPartial ? " Means are over the samples that all ranked \(noun)s have." : ""))
-        ]
-        let notes =
-            scaled + context.rankingNote(explainsScope: true).map(\.plain)
-            + [shortNote(metrics), report.ranking?.shortage ?? ""] + report.reasonsForMissingIntervals
-        let note = notes.filter { !$0.isEmpty }.joined(separator: " ")
-        table.note = note.isEmpty ? [] : [.text(note)]
+        table.explanation = [.text(" \(context.countPhrase).")]
+        table.add(
+            notes: scaled + [report.ranking?.shortage].compactMap(\.self) + report.reasonsForMissingIntervals)
+        if !content.systems.allSatisfy(\.competes) {
+            table.add(notes: ["Real videos and controls have no rank."])
+        }
         return table.explained(report.emphasisRule)
     }
 
@@ -78,18 +75,6 @@ struct SummarySection: ReportSection {
             return common.names.count
         }
         return content.systems.compactMap { context.group($0, metric)?.summary.count }.max() ?? 0
-    }
-
-    /// Systems that have too few samples for a rank in some metrics alone.
-    private func shortNote(_ metrics: [MetricInfo]) -> String {
-        let found = metrics.flatMap { metric in
-            content.systems.compactMap { system in
-                report.aggregates.common[metric.id]?.short[system.id].map {
-                    "“\(system.title)” in “\(metric.title)” (\($0.text))"
-                }
-            }
-        }
-        return found.isEmpty ? "" : "Not ranked: \(found.joined(separator: "; "))."
     }
 
     private var explanation: [Block] {
@@ -213,6 +198,7 @@ struct IntervalSection: ReportSection {
                 " The videos differ in length. Here, every frame has the same weight, as in VBench; elsewhere, "
                     + "every video has.")
         ]
+        table.scope.metrics = metrics.map(\.id)
         return [.table(table.explained(nil))]
     }
 }

@@ -193,6 +193,9 @@ package struct SweepDocument {
         if systems.contains(where: { $0.isControl == true }) {
             table.note = ["The control repeats the input image and is not ranked."]
         }
+        table.add(
+            notes: CaveatText.merged(
+                parts.map { SuiteSentences(name: $0.suite, sentences: $0.context.caveatSentences()) }))
         return table.explained(parts[0].context.report.emphasisRule)
     }
 }

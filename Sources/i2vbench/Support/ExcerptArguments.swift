@@ -74,7 +74,8 @@ struct ExcerptArguments: ParsableArguments {
     @Option(help: .value("name", "The name of the files and of the LaTeX label."))
     var name: String?
 
-    @Flag(help: "Print a Markdown table in one piece, even if it is wider than a page on GitHub.")
+    /// Markdown tables are always in one piece. Scripts may still pass this.
+    @Flag(help: .hidden)
     var wide = false
 
     var isSingle: Bool { table != nil || figure != nil }
@@ -110,7 +111,6 @@ struct ExcerptArguments: ParsableArguments {
     func request(formats: [String], bold: Report.Bold) throws -> ExcerptRequest {
         var request = ExcerptRequest(figure == nil ? .table : .figure, figure ?? table ?? "main", name: name)
         request.options.caption = caption
-        request.options.splitsTables = !wide
         request.options.width = try width.map { text in
             guard let width = PageWidth.named(text) else {
                 throw RunnerError.option(

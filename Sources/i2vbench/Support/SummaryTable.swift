@@ -61,8 +61,18 @@ struct SummaryTable {
     var text: String {
         let lines =
             listing + (measures.isEmpty && !listed.isEmpty ? omitted : tableLines)
-            + weights.legend.flatMap { $0.wrapped() }
+            + caveats.joined(separator: " ").wrapped() + weights.legend.flatMap { $0.wrapped() }
         return lines.filter { !$0.isEmpty }.joined(separator: "\n").replacing("\u{A0}", with: " ")
+    }
+
+    private var caveats: [String] {
+        main.caveats { caveat in
+            switch caveat.kind {
+            // Commands print these above the table.
+            case .status, .unlike, .failed: true
+            default: false
+            }
+        }
     }
 
     private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [] }
@@ -170,10 +180,6 @@ struct SummaryTable {
 
     private func legend(_ layout: Layout) -> [String] {
         var sentences = main.legend(hasVariantRows: layout == .variantRows)
-        let noisy = measures.filter(main.isNoise).map(\.metric.shortTitle).uniqued()
-        if !noisy.isEmpty, systems.count > 1 {
-            sentences.append("Mostly noise: \(noisy.joined(separator: ", ")).")
-        }
         if measures.contains(where: { measure in
             systems.contains { main.cell(measure, $0).emphasis == .best }
         }) {

@@ -16,8 +16,10 @@ package struct ExcerptMaker {
 
         /// A bundled test set has a title. Others go by their names.
         fileprivate var title: String {
-            guard name == report.content.suite.id else { return name }
-            return name == "videos" ? "the scored videos" : report.content.suite.title
+            let suite = report.content.suite
+            // Folders of videos get these names if the user gives none.
+            if suite.id == "videos", ["videos", "scores"].contains(name) { return "the scored videos" }
+            return name == suite.id ? suite.title : name
         }
     }
 
@@ -80,22 +82,20 @@ package struct ExcerptMaker {
     private func table(_ request: ExcerptRequest, in results: SelectedResults) throws -> TableExcerpt {
         let name = catalog.subject(of: request)
         if let table = results.table(named: name) { return table }
-        let reason =
-            switch name {
-            case "ablation", "contrasts":
-                "No variants differ in a component, as the folders `full` and `wo_frameinit` do. "
-                    + "For scripts, the plain style has an ablation table. "
-            case _ where name.hasPrefix("categories"):
-                "Tables by category need at least two categories and a metric with values for single videos, unlike FVD. "
-            default:
-                request.isNarrowed && SelectedResults.tablePrefixes.contains(name)
-                    ? "The selection may leave it empty. " : ""
-            }
+        let outline = ResultOutline(systems: [], metrics: [], categories: nil)
+        let family = name.hasPrefix("categories-") ? "categories" : name
         let known = results.tableNames
-        guard !reason.isEmpty else { throw RunnerError.unknownName(kind: "table", name, known) }
+        guard let entry = ExcerptRegistry(outline).tables.first(where: { $0.names.contains(family) }) else {
+            throw RunnerError.unknownName(kind: "table", name, known)
+        }
+        var advice = entry.need.map { ["It needs \($0.rawValue)."] } ?? []
+        if name == "ablation" {
+            advice.append("Unless they differ in a component, it needs the plain style.")
+        }
+        if request.isNarrowed { advice.append("The selection may leave it empty.") }
+        advice.append("The tables are: \(known.joined(separator: ", ")).")
         throw RunnerError.option(
-            "table", expected: "a table of these results", found: name,
-            advice: "\(reason)The tables are: \(known.joined(separator: ", ")).")
+            "table", expected: "a table of these results", found: name, advice: advice.joined(separator: " "))
     }
 
     /// The beginning of a name is enough if only one chart has it, such as `categories` with one metric.

@@ -11,6 +11,8 @@ package struct NameCatalog {
         var systems: [System]
         var metrics: [MetricInfo]
         var categories: [String]
+        /// False in a dry run, which may have only placeholders for the samples of a dataset.
+        var knowsCategories = true
         /// nil if they are not known yet.
         var samples: [String]?
 
@@ -18,8 +20,10 @@ package struct NameCatalog {
             self.name = name
             systems = report.content.systems
             categories = report.content.suite.categories.map(\.name)
+            let failed = report.grid.caveats().filter { $0.kind == .failed }.map(\.metric)
             metrics = report.content.metrics.filter { metric in
-                report.aggregates.all.contains { $0.metric == metric.id }
+                // A table notes a metric that has failed, so it can be selected.
+                report.aggregates.all.contains { $0.metric == metric.id } || failed.contains(metric.id)
             }
             samples = report.content.scores.map(\.video.sample).uniqued()
         }
@@ -27,9 +31,11 @@ package struct NameCatalog {
         /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
         init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
             categories = records.map(\.category).uniqued()
+            knowsCategories = knowsSamples || plan.suite.areUserFiles
             name = plan.suiteName
             systems = plan.systems.inOrderOfTables
             metrics = plan.metrics
+            for index in metrics.indices { metrics[index].frameCurve = metrics[index].declaredCurve }
             samples = knowsSamples ? plan.selection : nil
         }
     }
@@ -107,17 +113,7 @@ package struct NameCatalog {
     /// Finds what it can before there are results: unknown names, and figures that need a choice among test sets.
     package func check(_ request: ExcerptRequest) throws {
         let choice = try resolve(request)
-        let prefixes = request.kind == .table ? SelectedResults.tablePrefixes : SelectedResults.figurePrefixes
-        let byCategory = metrics.map { FileSlug.text("categories-\($0.id)") }
-        let subject = self.subject(of: request)
-        let isKnown =
-            subject.hasPrefix("categories-")
-            ? byCategory.contains(subject) : prefixes.contains(where: subject.hasPrefix)
-        guard isKnown else {
-            throw RunnerError.unknownName(
-                kind: request.kind.rawValue, subject,
-                prefixes.map { $0.hasSuffix("-") ? $0 + "…" : $0 } + byCategory)
-        }
+        try checkSubject(of: request, in: choice)
 
         let withVariants = suites.filter { suite in
             choice.suites.contains(suite.name)
@@ -134,6 +130,32 @@ package struct NameCatalog {
                 throw RunnerError.unknownName(kind: "sample", name, words + known)
             }
         }
+    }
+
+    /// - Throws: `RunnerError` unless the registry has the table or the figure, and some chosen test set can have it.
+    private func checkSubject(of request: ExcerptRequest, in choice: Choice) throws {
+        let subject = self.subject(of: request)
+        // The beginning of a chart's name is enough.
+        func isMeant(_ name: String) -> Bool {
+            name == subject || request.kind == .figure && name.hasPrefix(subject + "-")
+        }
+        var possible: [String] = []
+        var need: ExcerptRegistry.Need?
+        for suite in suites where choice.suites.contains(suite.name) {
+            let metrics = suite.metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
+            let categories = suite.knowsCategories ? suite.categories.count : nil
+            let registry = ExcerptRegistry(
+                ResultOutline(systems: suite.systems, metrics: metrics, categories: categories))
+            let entries = request.kind == .table ? registry.tables : registry.figures
+            possible += entries.filter(registry.isPossible).flatMap(\.names)
+            need = need ?? entries.first { $0.names.contains(where: isMeant) }?.need
+        }
+        guard !possible.contains(where: isMeant) else { return }
+        let kind = request.kind.rawValue
+        guard let need else { throw RunnerError.unknownName(kind: kind, subject, possible.uniqued()) }
+        throw RunnerError.option(
+            kind, expected: "a \(kind) that this experiment can have", found: subject,
+            advice: "It needs \(need.rawValue).")
     }
 
     /// The name of a table or a chart with the metric's id in place of another name: `categories-flicker` becomes

@@ -1,0 +1,163 @@
+/// The words for caveats, in all tables and captions.
+struct CaveatText {
+    private let context: ReportContext
+
+    static let rankingRule = "Only models with the same test set, protocol and kind of weights are ranked."
+    /// The definitions of some suites have the same sentence.
+    static let inference =
+        "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
+
+    init(_ context: ReportContext) { self.context = context }
+
+    func sentences(_ caveats: [Caveat]) -> [String] {
+        caveats.grouped(by: Self.topic).map { sentence($0).withSingleFullStops }
+    }
+
+    /// Caveats with the same topic share a sentence.
+    private static func topic(of caveat: Caveat) -> [AnyHashable] {
+        switch caveat.kind {
+        case .defect(let defect): [defect.kind, defect.disqualifies]
+        case .unlike(let difference): [difference.kind]
+        case .failed: [caveat.kind, caveat.variants]
+        case .unequalSets: ["sets"]
+        case .cropped: ["crops"]
+        case .notRanked: ["ranks"]
+        default: [caveat.kind]
+        }
+    }
+
+    private func sentence(_ alike: [Caveat]) -> String {
+        let kinds = alike.map(\.kind)
+        let metrics = Phrase.names(metrics(of: alike))
+        switch kinds[0] {
+        case .status(let status): return "\(status.caution?.withCapital ?? status.label)."
+        case .defect(let defect): return defects(alike, like: defect)
+        case .failed:
+            let variants = alike[0].variants
+            let owners =
+                variants.count < context.content.systems.count ? " of \(list(variants.map(name)))" : ""
+            return "No values of \(metrics): failed for all videos\(owners)."
+        case .unlike(let first):
+            var differences: [BasisDifference] = []
+            for case .unlike(let difference) in kinds { differences.append(difference) }
+            let values = BasisDifference.values(of: differences).map { " (\($0))" } ?? ""
+            // The readers of a paper have not seen the report, which says what bars are.
+            let title = first.kind == .bars ? "letterbox bars" : first.kind.title
+            return "The \(context.noun)s differ in \(title)\(values), which can affect \(metrics)."
+        case .unequalSets:
+            var sizes: Set<Int> = []
+            for case .unequalSets(let pair) in kinds { sizes.formUnion(pair) }
+            return
+                "\(metrics.withCapital) cannot be compared at unequal N (\(Phrase.list(sizes.sorted().map(String.init))) videos); "
+                + "use the same samples and equally many seeds."
+        case .partialSet(let videos): return "\(metrics.withCapital): N = \(CountText.text(videos, "video"))."
+        case .cropped:
+            var count = 0
+            for case .cropped(let videos) in kinds { count += videos }
+            return "Black bars were cropped from \(CountText.text(count, "video"))."
+        case .assumption(let text): return "\(metrics): \(text)."
+        case .notRanked: return unranked(alike)
+        case .separateSamples: return "Not ranked: only models that share samples are compared."
+        case .sharedSamples: return "Means are over the samples that all ranked \(context.noun)s have."
+        case .stoppedEarly:
+            return "With early stopping, means of \(metrics) are over each \(context.noun)'s own samples."
+        case .noise: return "Mostly noise at this N: \(metrics)."
+        case .smallSet:
+            return
+                "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."
+        case .ceiling(let value): return "With so few samples, \(metrics) cannot exceed \(value)."
+        case .inferenceOnly: return Self.inference
+        }
+    }
+
+    private func defects(_ alike: [Caveat], like first: ModelDefect) -> String {
+        let subject =
+            switch first.kind {
+            case .blank: "Blank videos"
+            case .frozen: "Frozen videos"
+            case .copy: "Copies of the reference videos"
+            }
+        var owners: [String] = []
+        for case .defect(let defect) in alike.map(\.kind).uniqued() {
+            owners.append("\(name(defect.variant)) (\(defect.affected) of \(defect.inspected))")
+        }
+        let fact = "\(subject): \(list(owners))."
+        let rewarding = Phrase.names(metrics(of: alike).filter(first.isRewarded))
+        if rewarding.isEmpty { return fact }
+        guard first.disqualifies else { return "\(fact) That can improve \(rewarding)." }
+        return
+            "\(fact) That can improve \(rewarding), where \(owners.count == 1 ? "it is" : "they are") not ranked."
+    }
+
+    private func unranked(_ alike: [Caveat]) -> String {
+        var entries: [String] = []
+        var rule = ""
+        for same in alike.grouped(by: { Caveat(kind: $0.kind, variants: $0.variants) }) {
+            guard case .notRanked(let reason, let lacksSamples) = same[0].kind else { continue }
+            let place = same[0].metric == nil ? "" : " in \(Phrase.names(metrics(of: same)))"
+            entries.append("\(name(same[0].variants[0]))\(place) (\(reason))")
+            if !lacksSamples { rule = " " + Self.rankingRule }
+        }
+        let start = context.report.ranked.isEmpty ? "Not ranked" : "Not ranked with the others"
+        return "\(start): \(list(entries)).\(rule)"
+    }
+
+    private func metrics(of caveats: [Caveat]) -> [MetricInfo] {
+        let ids = Set(caveats.map(\.metric))
+        return context.content.metrics.filter { ids.contains($0.id) }
+    }
+
+    private func name(_ variant: String) -> String { "“\(context.content.title(of: variant))”" }
+
+    private func list(_ variants: [String]) -> String { Phrase.list(variants, atMost: 4, of: context.noun) }
+
+    /// Each sentence once. One that does not hold for all test sets names its own.
+    static func merged(_ suites: [SuiteSentences]) -> [String] {
+        suites.flatMap(\.sentences).uniqued().map { sentence in
+            let names = suites.filter { $0.sentences.contains(sentence) }.map { $0.name ?? "" }
+            return names.count == suites.count ? sentence : "\(Phrase.list(names)): \(sentence)"
+        }
+    }
+}
+
+struct SuiteSentences {
+    /// nil if there is only one test set.
+    var name: String?
+    var sentences: [String]
+}
+
+extension ReportContext {
+    func caveatSentences(
+        _ scope: ResultGrid.Scope = .init(), except isStated: (Caveat) -> Bool = { _ in false }
+    ) -> [String] {
+        CaveatText(self).sentences(grid.caveats(in: scope).filter { !isStated($0) })
+    }
+
+    /// Gives a document its source and its caveats, so that no section can forget one.
+    ///
+    /// The document states each caveat below the first table that it touches. A table on its own has all of them.
+    func completed(_ sections: Document) -> Document {
+        var document = sections
+        var stated: Set<Caveat> = []
+        document.changeTables { table in
+            guard ExcerptRegistry.showsScores(table.names.name) else { return }
+            if ExcerptRegistry.showsOnlyVideoScores(table.names.name) {
+                table.scope.metrics = table.scope.metrics ?? idsOfVideoMetrics
+            }
+            // `marked` states the status.
+            let caveats = grid.caveats(in: table.scope).filter {
+                if case .status = $0.kind { false } else { true }
+            }
+            var alone = table
+            alone.add(notes: CaveatText(self).sentences(caveats))
+            table.standaloneNote = alone.note
+            table.add(notes: CaveatText(self).sentences(caveats.filter { !stated.contains($0) }))
+            stated.formUnion(caveats)
+        }
+
+        document.source = [.text("Data: \(content.dataLabel). \(countPhraseInFull).")]
+        if !content.weightsLabel.isEmpty { document.source += [" "] + content.weightsLabel }
+        document.removeWeightsNotes()
+        return document.marked(content.provenance.suiteStatus)
+    }
+}

@@ -1,0 +1,85 @@
+// The captions and notes of plain tables.
+extension SelectedResults {
+    /// Completes the caption of a plain table, and gives it the caveats of its scope.
+    static func completed(_ layout: Table, of parts: [Part]) -> Table {
+        func shown(in context: ReportContext) -> [MetricInfo] {
+            context.scoredMetrics.filter { layout.scope.metrics?.contains($0.id) ?? true }
+        }
+        func perSuite(_ sentences: (ReportContext) -> [String]) -> [String] {
+            CaveatText.merged(parts.map { SuiteSentences(name: $0.name, sentences: sentences($0.context)) })
+        }
+        var table = layout
+        table.isPlain = true
+        var caption = perSuite { [$0.sizePhrase + "."] }
+        if let scaling = parts.flatMap({ shown(in: $0.context) }).scaling {
+            caption.append(scaling.hasPrefix("×") ? "Values \(scaling)." : "\(scaling.withCapital).")
+        }
+        let emphasis = table.legend(parts[0].context.report.emphasisRule)
+        table.explanation = [.text(" " + caption.joined(separator: " ") + emphasis + table.unifyIntervals())]
+
+        var facts: [String] = []
+        let marks = table.markWeights()
+        table.weightsNote = ""
+        if !marks.isEmpty {
+            facts.append(String(marks.dropFirst()))
+        } else if let weights = table.weightWarnings {
+            facts.append("Made with \(weights).")
+        }
+        if table.rows.joined().contains(where: { $0.remarks.count != nil }) {
+            facts.append("(n=…): only so many videos have a value.")
+        }
+        facts += perSuite { context in
+            context.unequalCounts + context.caveatSentences(layout.scope)
+                + context.missingBold(in: shown(in: context))
+        }
+
+        table.note = []
+        table.add(notes: facts + layout.note.map(\.plain))
+        if !facts.isEmpty { table.rowSources = table.rows.map { _ in facts.joined(separator: " ") } }
+        return table
+    }
+}
+
+extension ReportContext {
+    /// N for a paper, whose readers have to tell samples from seeds.
+    var sizePhrase: String {
+        let seeds = content.systems.map(\.seeds.count).max() ?? 0
+        guard seeds > 1 else { return countPhrase + content.subsetPhrase }
+        let samples = CountText.text(content.suite.samples, "sample")
+        let fewer = content.systems.filter { $0.competes && $0.seeds.count < seeds }
+        let exceptions = fewer.grouped { max(1, $0.seeds.count) }.map { systems in
+            "\(CountText.text(max(1, systems[0].seeds.count), "seed")) for \(Phrase.list(systems.map(\.title)))"
+        }
+        guard Set(videoCounts.values).count > 1 else {
+            return "\(countPhrase) (\(samples) and \(seeds) seeds)" + content.subsetPhrase
+        }
+        let remark = exceptions.isEmpty ? "" : " (\(exceptions.joined(separator: "; ")))"
+        return "\(samples) and \(seeds) seeds\(remark)" + content.subsetPhrase
+    }
+
+    var unequalCounts: [String] {
+        let groups = content.systems.grouped { videoCounts[$0.id] }.sorted { $0.count < $1.count }
+        guard groups.count > 1 else { return [] }
+        let texts = groups.map { systems in
+            let isRest = systems == groups.last && systems.count > 1
+            return
+                "\(videoCounts[systems[0].id] ?? 0) for \(isRest ? "the others" : Phrase.list(systems.map(\.title)))"
+        }
+        return ["Videos: \(texts.joined(separator: ", ")).".withSingleFullStops]
+    }
+
+    /// Without these sentences, a value that is not bold would seem to be worse.
+    fileprivate func missingBold(in metrics: [MetricInfo]) -> [String] {
+        guard design.variants.count > 1 else { return [] }
+        var sentences: [String] = []
+        let motion = metrics.filter(\.measuresMotion)
+        if !motion.isEmpty {
+            sentences.append("Not ranked: \(Phrase.names(motion)) (more motion need not be better).")
+        }
+        let untested = metrics.filter { !rankMarks($0, category: nil).untested.isEmpty }
+        if !untested.isEmpty {
+            sentences.append("Not every value was tested against the best in \(Phrase.names(untested)).")
+        }
+        return sentences
+    }
+}

@@ -1,0 +1,212 @@
+import Foundation
+import Reports
+import Statistics
+import Testing
+
+@Suite("Every table keeps its caveats")
+struct CaveatTests {
+    /// One way to get each kind of caveat, with words that have to be printed for it.
+    enum Fault: String, CaseIterable {
+        case outdated = "earlier version of the plan"
+        case blank = "blank videos"
+        case frozen = "frozen videos"
+        case copy = "copies of the reference"
+        case failed = "failed for all videos"
+        case size = "frame size (64×64 and 32×32)"
+        case length = "video length (16 and 8 frames)"
+        case unequalSets = "unequal n"
+        case partialSet = "n = 7 videos"
+        case cropped = "bars were cropped"
+        case assumption = "stride 1 is assumed"
+        case notRanked = "6 of 12 samples"
+        case separateSamples = "only models that share samples"
+        case sharedSamples = "samples that all ranked"
+        case stoppedEarly = "early stopping"
+        case noise = "mostly noise"
+        case smallSet = "less diversity"
+        case ceiling = "cannot exceed 2"
+        case inferenceOnly = "switched off at inference"
+
+        /// A new kind of caveat does not compile until it is tested.
+        init(_ kind: Caveat.Kind) {
+            self =
+                switch kind {
+                case .status: .outdated
+                case .defect(let defect):
+                    switch defect.kind {
+                    case .blank: .blank
+                    case .frozen: .frozen
+                    case .copy: .copy
+                    }
+                case .failed: .failed
+                case .unlike(let difference): difference.kind == .size ? .size : .length
+                case .unequalSets: .unequalSets
+                case .partialSet: .partialSet
+                case .cropped: .cropped
+                case .assumption: .assumption
+                case .notRanked: .notRanked
+                case .separateSamples: .separateSamples
+                case .sharedSamples: .sharedSamples
+                case .stoppedEarly: .stoppedEarly
+                case .noise: .noise
+                case .smallSet: .smallSet
+                case .ceiling: .ceiling
+                case .inferenceOnly: .inferenceOnly
+                }
+        }
+
+        var isOfSets: Bool { [.copy, .unequalSets, .partialSet, .noise, .smallSet, .ceiling].contains(self) }
+    }
+
+    private static let flicker = "temporal_flickering"
+
+    /// An ablation whose second variant has the best values, and the fault.
+    private static func content(with fault: Fault) -> ReportContent {
+        let systems = VerdictContent.variants(Ablation.paperRows)
+        let faulty = systems[1].id
+        let samples = fault == .smallSet ? 56 : 12
+        var content = PlantedScores.content(
+            systems, metrics: [flicker, "isim_first"], samples: samples, categories: 2
+        ) { system, _, sample in
+            let row = systems.firstIndex(of: system) ?? 0
+            if fault == .notRanked, row == 1, sample >= 6 { return nil }
+            if fault == .sharedSamples, row == 1, sample == 0 { return nil }
+            if fault == .separateSamples, (row < 2) != (sample < 6) { return nil }
+            return [5, 15, 0, -5][row]
+        }
+        VerdictContent.addDistance(to: &content) { fault == .copy && $0.id == faulty ? 0 : 10 }
+        let own = content.scores.indices.filter { content.scores[$0].video.system == faulty }
+
+        switch fault {
+        case .outdated: content.provenance.suiteStatus = .outdated
+        case .blank, .frozen:
+            let event = VideoEvent(fault == .blank ? .blank : .freeze, frames: 1...15, strength: 2)
+            content.timelines = content.scores.map(\.video).uniqued().map { video in
+                .init(
+                    video: video, frames: 16, framesPerSecond: 8,
+                    events: video.system == faulty ? [event] : [], series: [:])
+            }
+        case .failed:
+            for index in own where content.scores[index].metric == flicker {
+                content.scores[index].value = nil
+                content.scores[index].status = .failed
+            }
+        case .size, .length:
+            let values = fault == .size ? ["64×64", "32×32"] : ["16", "8"]
+            for index in content.scores.indices {
+                content.scores[index].basis = ScoreBasis([
+                    fault == .size ? .size : .length: values[own.contains(index) ? 1 : 0]
+                ])
+            }
+        case .unequalSets: content.setValues[1].videos = 36
+        case .partialSet: for index in content.setValues.indices { content.setValues[index].videos = 7 }
+        case .cropped:
+            content.crops = [.init(video: content.scores[own[0]].video, area: "8x4+0+2", width: 8, height: 8)]
+        case .assumption:
+            content.referenceAssumptions = [fault.rawValue]
+            content.referenceMetrics = [flicker]
+        case .stoppedEarly:
+            content.stopping = StoppingRule(
+                metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
+        case .ceiling:
+            content.metrics[2].id = "inception_score"
+            content.setValues = systems.map {
+                .init(system: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
+            }
+        case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .smallSet, .inferenceOnly: break
+        }
+        return content
+    }
+
+    @Test(arguments: Fault.allCases) func everyRegisteredTableStatesIt(fault: Fault) throws {
+        let report = try PlantedScores.report(Self.content(with: fault))
+        let caveats = report.grid.caveats().filter { Fault($0.kind) == fault }
+        try #require(!caveats.isEmpty)
+        func isTouched(_ table: String) -> Bool {
+            guard !caveats.contains(where: { $0.metric == nil }), fault != .stoppedEarly else { return true }
+            if table == "distribution-metrics" { return fault.isOfSets || [.blank, .frozen].contains(fault) }
+            if table == "categories-isim-first" { return [.blank, .size, .sharedSamples].contains(fault) }
+            return !fault.isOfSets
+                || !table.hasPrefix("categories") && !ExcerptRegistry.showsOnlyVideoScores(table)
+        }
+
+        let full = SelectedResults(report, style: .full)
+        let names = full.tableNames.filter(ExcerptRegistry.showsScores)
+        #expect(
+            Set(names).isSuperset(of: ["main", "summary", "ablation", "categories", "distribution-metrics"]))
+        for (results, format) in [(full, ExcerptFormat.markdown), (SelectedResults(report), .json)] {
+            for name in names {
+                let text = try results.files(ofTable: name, in: format).text.lowercased()
+                #expect(text.contains(fault.rawValue) == isTouched(name), "\(name) as \(format)")
+            }
+        }
+
+        let sweep = SweepDocument(title: "Sweep", [.init("one", ReportPages(report))]).details { $0 }
+        #expect(MarkdownRenderer().render(sweep).lowercased().contains(fault.rawValue))
+        guard !fault.isOfSets, fault != .stoppedEarly else { return }
+        #expect(
+            MarkdownRenderer().render(PaperDocument([report]).document).lowercased().contains(fault.rawValue))
+    }
+
+    @Test func theDetailsStateItOnceAndEachFileAgain() throws {
+        let details = try PlantedScores.report(Self.content(with: .cropped)).document
+        #expect(MarkdownRenderer().render(details).ranges(of: Fault.cropped.rawValue).count == 1)
+        let files = LaTeXRenderer().tableFiles(details) + MarkdownRenderer().tableFiles(details)
+        for name in ["summary.tex", "summary.md", "categories-2.tex", "categories.md"] {
+            let file = try #require(files.first { $0.path == "tables/\(name)" })
+            #expect(file.text.ranges(of: Fault.cropped.rawValue).count == 1, "\(name)")
+        }
+    }
+
+    @Test(arguments: [Fault.blank, .frozen]) func aDefectWinsNothing(fault: Fault) throws {
+        let report = try PlantedScores.report(Self.content(with: fault))
+        let table = try SelectedResults(report).printed("main")
+        #expect(table.column(3).map(\.emphasis) == ["bold", nil, "underlined", nil])
+        #expect(table.column(4).map(\.emphasis) == ["underlined", "bold", nil, nil])
+
+        let ids = report.content.systems.map(\.id)
+        let wins = FirstPage(report).claims.filter {
+            [.better, .best].contains($0.kind) && $0.variants == [ids[1]]
+        }
+        #expect(Set(wins.flatMap(\.metrics)) == ["isim_first"])
+        let others = try SelectedResults(report, Selection(variants: [ids[0], ids[2]])).printed("main")
+        #expect(!others.note.lowercased().contains(fault.rawValue))
+    }
+
+    /// At 40 dB the error is 2.55 of 255.
+    @Test(arguments: [(100.0, 0.0, true), (40, 9, true), (40, 1, false), (30, 20, false)])
+    func aCopyIsCloserToTheReferenceThanToItsOwnLastFrame(psnr: Double, motion: Double, isCopy: Bool) throws {
+        let values = ["a": psnr, "b": 20, "c": 15]
+        var content = VerdictContent.make(
+            ["a", "b", "c"].map { System(id: $0) }, metrics: [VerdictContent.metric("psnr")], samples: 4
+        ) { system, _, _ in values[system.id] }
+        let series = [FrameSeries.motionMetric: FrameSeries(part: "motion", frames: [1], values: [motion])]
+        content.timelines = content.scores.map {
+            .init(video: $0.video, frames: 2, framesPerSecond: 8, events: [], series: series)
+        }
+        let table = try SelectedResults(try PlantedScores.report(content)).printed("main")
+        #expect(table.column(1).firstIndex { $0.emphasis == "bold" } == (isCopy ? 1 : 0))
+    }
+
+    @Test func aMetricThatFailedEverywhereLeavesANote() throws {
+        var content = PlantedScores.content(metrics: ["good", "broken"], samples: 4)
+        for index in content.scores.indices where content.scores[index].metric == "broken" {
+            content.scores[index].value = nil
+            content.scores[index].status = .failed
+        }
+        let report = try PlantedScores.report(content)
+        for style in [TableStyle.full, .plainWithoutMarks] {
+            #expect(
+                try SelectedResults(report, style: style).printed("main").note.contains(
+                    "BROKEN: failed for all videos."))
+        }
+    }
+
+    @Test func marksCompareWithAnAnnouncedBaseline() throws {
+        let shifts = ["ours": 5.0, "baseline": 0, "other": -5]
+        let content = PlantedScores.content(["ours", "baseline", "other"].map { System(id: $0) }) {
+            system, _, _ in shifts[system.id]
+        }
+        #expect(try PlantedScores.page(content).marks() == [.better, nil, .worse])
+    }
+}
