@@ -87,12 +87,17 @@ package struct ExperimentResults: Sendable {
                 advice: "Create one with `i2vbench run` or `i2vbench score`.")
         }
         self.experiment = experiment
+
+        // Read outside of the closure: Swift 6.3.1 crashes when it optimises these properties inside it.
+        let reportFolder = destination
+        let isLast = isLastExperiment
         suites = try experiment.suites.map { suite in
-            var run = try suite.run.map { try self.run($0, status: suite.status, in: experiment) }
-            run?.destination = Self.folder(ofSuite: suite.name, in: destination)
-            run?.suiteCount = experiment.suites.count
-            if !isLastExperiment { run?.statusToday = nil }
-            return Suite(name: suite.name ?? run?.name ?? "", run: run)
+            guard let id = suite.run else { return Suite(name: suite.name ?? "", run: nil) }
+            var run = try self.run(id, status: suite.status, in: experiment)
+            run.destination = Self.folder(ofSuite: suite.name, in: reportFolder)
+            run.suiteCount = experiment.suites.count
+            if !isLast { run.statusToday = nil }
+            return Suite(name: suite.name ?? run.name, run: run)
         }
     }
 
