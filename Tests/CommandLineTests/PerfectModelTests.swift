@@ -163,6 +163,52 @@ struct PerfectModelTests {
         #expect(results.comparisons?.map(\.metric) == ["temporal_flickering"])
     }
 
+    @Test func eachFolderCanHaveItsStride() throws {
+        let model = try PerfectModel(stride: 2)
+        try model.project.move("perfect", to: "slow")
+        for scene in PerfectModel.scenes { try model.writeAnswers(to: scene, as: scene.id, stride: 3) }
+        let score = "score slow perfect frozen --reference-stride 3,slow=2 \(options) --reference"
+
+        let results = try model.results("\(score) real")
+        try results.expectPerfect()
+        try results.expectPerfect("slow")
+
+        try model.write((0..<20).map(PerfectModel.scenes[0].frame), to: "others/a.mkv")
+        try model.project.run("\(score) others".components(separatedBy: " "), status: 64)
+    }
+
+    @Test("The column of real clips has the scores of a perfect model", arguments: ["perfect/", "model.py"])
+    func columnOfRealClips(system: String) throws {
+        let model = try PerfectModel()
+        for scene in PerfectModel.scenes {
+            try model.writeAnswers(to: scene, as: scene.id, first: 1, stride: 2)
+        }
+        try model.writeScript(declaring: "width=32, height=32, frames=16, fps=8, image_fit='crop'")
+        try writePlan(model, systems: system, more: "real_clips: true")
+        let sweep = "sweep plan.yaml --metrics flicker,psnr --reference-offset 1 --reference-stride"
+        func flickering(_ results: PerfectModel.Results, of variant: String = "real clips") throws -> Double {
+            try results.summary("temporal_flickering", of: variant).mean
+        }
+
+        let slower = try model.results("\(sweep) 1")
+        let right = try model.results("\(sweep) 2")
+        #expect(try flickering(right) == flickering(right, of: "perfect"))
+        #expect(try flickering(slower) > flickering(right))
+        #expect(try right.summary("psnr", of: "real clips").mean == 100)
+        #expect(!right.hasNote("not comparable"))
+
+        // The input image stays the same, so only the video's content can tell that the clip has changed.
+        let scene = PerfectModel.scenes[0]
+        try model.write(Array(repeating: scene.frame(0), count: 50), to: "real/\(scene.id).mkv")
+        #expect(try flickering(model.results("\(sweep) 2")) > flickering(right))
+    }
+
+    @Test func theColumnOfRealClipsNeedsAKnownCut() throws {
+        let model = try PerfectModel()
+        try model.project.run("\(run) --real-clips".components(separatedBy: " "), status: 64)
+        #expect(model.project.takeCalls() == 0)
+    }
+
     @Test func aSeparateSetOfReferencesIsNotCut() throws {
         let model = try PerfectModel()
         #expect(try model.results("\(run) --reference perfect").summary("psnr", of: "perfect").mean == 100)

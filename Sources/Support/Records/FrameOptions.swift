@@ -18,7 +18,7 @@ public struct FrameOptions: Sendable, Hashable {
         package var flag: String { "--" + rawValue.replacing("_", with: "-") }
 
         /// Whether it describes the reference videos, which all models share.
-        fileprivate var isShared: Bool { [.referenceFPS, .referenceCrop, .referenceStride].contains(self) }
+        fileprivate var isShared: Bool { [.referenceFPS, .referenceCrop].contains(self) }
 
         fileprivate var expected: String {
             switch self {

@@ -50,9 +50,9 @@ struct FrameArguments: ParsableArguments {
     @Option(
         help: .value(
             "n",
-            "Use every n-th frame of the reference videos, such as 2 or 30/16 (default for a test set's own videos: the model's frame stride)."
+            "Use every n-th frame of the reference videos, such as 2 or 30/16 (default for a test set's own videos: the model's frame stride). For one model, write NAME=N."
         ))
-    var referenceStride: String?
+    var referenceStride: [String] = []
 
     @Option(help: .value("area", "Use only a part of each frame of the reference videos."))
     var referenceCrop: String?
@@ -71,7 +71,7 @@ struct FrameArguments: ParsableArguments {
         let given: KeyValuePairs<FrameOptions.Option, [String?]> = [
             .crop: crop, .align: align, .conditioningFrames: conditioningFrames,
             .lastConditioningFrames: lastConditioningFrames, .referenceOffset: referenceOffset,
-            .referenceFit: referenceFit, .referenceFPS: [referenceFps], .referenceStride: [referenceStride],
+            .referenceFit: referenceFit, .referenceFPS: [referenceFps], .referenceStride: referenceStride,
             .referenceCrop: [referenceCrop],
         ]
         var options = FrameOptions()

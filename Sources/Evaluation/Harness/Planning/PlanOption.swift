@@ -81,6 +81,10 @@ package struct PlanOption: Sendable {
             run.encoding = .ffv1
         },
         PlanOption(
+            "real-clips", .flag, .generating,
+            help: "Score the reference clips of a test set of videos too, as an unranked column."
+        ) { _, run in run.scoresRealClips = true },
+        PlanOption(
             "workers", .integer(1...Limits.workers), .generating, value: "n",
             help: "Processes per custom model, each with its own GPU (default: 1)."
         ) { value, run in run.workers = Int(value.text) ?? run.workers },

@@ -38,6 +38,21 @@ extension PlanResolver {
             source = .videos(expected)
         }
 
+        /// All models share a separate set of references, so distribution metrics cannot read it at several strides.
+        func requireOneStride(_ frames: PlannedFrames, for metrics: [any Metric]) throws {
+            guard
+                frames.systems.contains(where: {
+                    $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride
+                }),
+                let metric = metrics.first(where: { $0.descriptor.inputs.contains(.referenceSet) })
+            else { return }
+            throw RunnerError.option(
+                FrameOptions.Option.referenceStride.flag,
+                expected:
+                    "one value, because \(metric.descriptor.id) compares all models with the same separate set",
+                found: "a value for one model", advice: "Score that model separately.")
+        }
+
         /// Without real videos, a run of nothing but metrics that need them would be in vain.
         func require(for metrics: [any Metric]) throws {
             guard case .none = source, let first = metrics.first,
@@ -135,7 +150,9 @@ extension PlanResolver {
     private func ownReference(_ systems: [PlannedSystem], _ suite: any Suite, _ samples: [Sample])
         -> Reference
     {
-        if let position = systems.firstIndex(where: { $0.system.kind == .reference }) {
+        if suite.definition.source == .procedural,
+            let position = systems.firstIndex(where: { $0.system.kind == .reference })
+        {
             let title = "\(CountText.text(samples.count, "real clip")) of the test set"
             return Reference(
                 source: .system(position), planned: PlannedReference(kind: .realClips, title: title, hash: "")

@@ -18,7 +18,10 @@ extension PlanResolver {
             ? nil : SuiteVideos(configuration.folders, of: suite.samples, by: configuration.match)
         let finished = try (folders?.variants ?? []).map { variant in
             var system = variant.system
-            system.warning = try InputImageCheck(suite: suite).warning(about: system, among: samples)
+            // With an offset, the user has said that the videos start elsewhere.
+            if configuration.frames.selection(for: [system.name]).offset ?? 0 == 0 {
+                system.warning = try InputImageCheck(suite: suite).warning(about: system, among: samples)
+            }
             return PlannedSystem(system, label: variant.label)
         }
         let design = try PlannedDesign(
@@ -58,6 +61,10 @@ extension PlanResolver {
             systems.append(PlannedSystem(.reference, .reference { try suite.referenceFrames(of: $0) }))
         }
         systems += imported
+        if configuration.scoresRealClips, suite.definition.source != .procedural {
+            // `RealClipColumn` takes this place once the cut is known.
+            systems.append(PlannedSystem(.reference, .reference { _ in nil }))
+        }
         var labels: Set<String> = []
         if let twice = systems.first(where: { !labels.insert($0.system.id).inserted }) {
             throw RunnerError.sameLabel(twice.system.id)

@@ -48,7 +48,7 @@ public struct PlanResolver: Sendable {
         let chosen = try selection(configuration, in: suite)
         let (samples, metrics) = (chosen.samples, chosen.metrics)
         let weights = configuration.weights ?? suite.definition.weights.rawValue
-        let answers =
+        var answers =
             try suite.finished.map { try finishedAnswers($0, configuration, suite) }
             ?? madeAnswers(to: samples, configuration, suite, weights: weights)
         try Limits.checkVideos(
@@ -62,15 +62,29 @@ public struct PlanResolver: Sendable {
         }
         var reference = try reference(configuration, answers.systems, suite, samples)
         let described = try RunPlan.SuiteReference(suite, answers.settings, metrics: columns.map(\.id))
-        let frames = try FramePlanner(
+        var frames = try FramePlanner(
             configuration, answers.systems, members, in: suite, settings: answers.settings,
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
         let hasStore = store.map { PathKind(at: $0) != nil } ?? false
         var cutPlanner = CutPlanner(configuration, suite, frames, hasStore: hasStore)
-        let ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips)
-        if let ownVideos { reference.take(ownVideos.files, of: samples) }
+        var ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips)
+        if suite.definition.source != .procedural,
+            let position = answers.systems.firstIndex(where: { $0.system.kind == .reference })
+        {
+            let column = try RealClipColumn(
+                ownVideos, systems: answers.systems, suiteHash: described.hash, frames)
+            answers.systems[position] = column.system
+            answers.designNotes.append(column.note)
+            ownVideos?.cuts.rules[position] = column.rule
+            frames.select(column.selection, forSystem: position)
+        }
+        if let ownVideos {
+            reference.take(ownVideos.files, of: samples)
+        } else {
+            try reference.requireOneStride(frames.frames, for: metrics)
+        }
         try reference.require(for: metrics)
-        let matchClips = { @Sendable [clips = reference.clips] in
+        let matchClips = { @Sendable [clips = reference.clips, ownVideos, frames] in
             try RealClips(
                 clips, own: ownVideos, for: samples, in: suite, hash: described.hash, configuration, frames)
         }

@@ -29,6 +29,8 @@ public struct PlannedSystem: Sendable {
     private(set) var custom: ExternalGenerator?
     /// nil unless it generates its videos.
     private(set) var abilities: GeneratorAbilities?
+    /// The frame rate of real clips that are cut for a model; nil for the test set's.
+    var realClipRate: Double?
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
     /// What `import` found wrong with its videos.

@@ -41,6 +41,8 @@ public struct RunConfiguration: Sendable {
     /// Real videos (files, folders, patterns) or `.npz` statistics for set metrics; empty for the suite's own real
     /// clips.
     public var reference: [String] = []
+    /// Whether the reference clips of a test set of videos are scored too, as the system "real clips".
+    package var scoresRealClips = false
     /// The annotation file of a dataset; nil for those that its suite looks for.
     public var annotations: String?
     /// Which of the user's own files are used, and which columns of their tables.

@@ -47,6 +47,10 @@ struct FramePlanner: Sendable {
         if frames.removesBars { try findBars(inImagesOf: members, suite) }
     }
 
+    mutating func select(_ selection: FrameSelection, forSystem position: Int) {
+        frames.systems[position] = selection
+    }
+
     private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
         guard members.contains(where: { $0.imageHash != nil }) else { return }
         let decoder = try makeDecoder()

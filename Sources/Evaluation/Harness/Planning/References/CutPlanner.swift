@@ -101,7 +101,8 @@ extension CutPlanner {
         var rules = systems.map { rule(of: $0, realLength: realLength) }
 
         // A control, or a model that states no stride, shares the references of the models beside it.
-        let shared = rules.filter { $0.strideOrigin == .model }.compactMap(\.stride).min() ?? 1
+        let shared =
+            rules.filter { [.model, .option].contains($0.strideOrigin) }.compactMap(\.stride).min() ?? 1
         for index in rules.indices where rules[index].strideOrigin == .assumed {
             rules[index].stride = shared
         }
@@ -189,7 +190,9 @@ extension CutPlanner {
         // Equal names prove nothing: two unrelated sets may both be numbered.
         for ofModel in pairs.grouped(by: \.system) {
             let inspected = ofModel.sorted { $0.sample < $1.sample }.prefix(Self.inspectedVideos)
-            let continued = try inspected.count { try reader.starts($0.video, from: $0.real, $0.selection) }
+            let continued = try inspected.count { pair in
+                try reader.fits(of: pair.video, to: pair.real, pair.selection)?.isEmpty == false
+            }
             if 2 * continued > inspected.count { return files }
         }
         return [:]
@@ -242,16 +245,15 @@ extension CutPlanner {
 }
 
 extension VideoHeader.Reader {
-    /// Whether a video's first frame is a view of the real frame that it should start with.
-    fileprivate mutating func starts(_ video: String, from real: String, _ selection: FrameSelection) throws
-        -> Bool
+    /// The windows of the real frame that a video's first frame matches; nil if either cannot be read.
+    mutating func fits(of video: String, to real: String, _ selection: FrameSelection) throws
+        -> [ReferenceWindow.Fit]?
     {
         var view = FrameView(ofVideo: selection)
         if view.removesBars { view.foundPicture = try picture(of: video) }
-        guard let content = try? FileHash.of(real) else { return false }
-        let fits = try fact("start in \(content) \(selection.text)", of: video, beside: content) {
+        guard let content = try? FileHash.of(real) else { return nil }
+        return try fact("start in \(content) \(selection.text)", of: video, beside: content) {
             try view.fits(of: video, to: real, at: selection.offset ?? 0, crop: selection.referenceCrop)
         }
-        return fits?.isEmpty == false
     }
 }

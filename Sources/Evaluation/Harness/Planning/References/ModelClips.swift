@@ -56,6 +56,20 @@ struct ModelClips {
         return simplest ?? fit
     }
 
+    /// The rule with everything that the videos have told; nil unless they have one size, length and window.
+    var completeRule: PlannedCuts.Rule? {
+        guard let fit, let length, let first = formats.keys.min(), Set(formats.values.map(\.size)).count == 1
+        else { return nil }
+        var complete = rule
+        complete.fit = fit
+        complete.checksWindow = false
+        complete.modelStride = nil
+        complete.frames = length
+        complete.format = formats[first]
+        complete.format?.frames = length
+        return complete
+    }
+
     private func clip(of sample: String) -> ReferenceClip? {
         guard let source = cuts.sources[sample], let frames = length ?? formats[sample]?.frames else {
             return nil

@@ -12,18 +12,7 @@ struct ReferenceClips {
     /// Before the run, from the models' settings and the headers of finished videos; nil for a plan without cuts.
     init?(_ plan: RunPlan, planner: FramePlanner) throws {
         guard let cuts = plan.usedCuts else { return nil }
-        var reader = VideoHeader.Reader(planner.makeDecoder)
-        var videos: [Int: [ModelClips.Video]] = [:]
-        for video in planner.videos {
-            let selection = planner.frames.selection(of: video.address)
-            guard selection.crop != .auto, let path = video.path,
-                var format = try reader.headerWithLength(of: path)
-            else { continue }
-            format.apply(rate: selection.rate, crop: selection.crop)
-            videos[video.address.system, default: []].append(
-                .init(sample: video.address.sample, format: format))
-        }
-        self.init(plan, cuts, videos)
+        self.init(plan, cuts, try planner.finishedVideos())
     }
 
     /// From what the store knows of a run's videos, without reading a file; nil for a plan without cuts.
@@ -64,6 +53,33 @@ struct ReferenceClips {
         }
         shared.system = nil
         return [shared]
+    }
+}
+
+extension FramePlanner {
+    /// What the files of finished videos tell about their reference clips, by the position of the system.
+    ///
+    /// - Parameter own: the real videos to compare first frames with; nil reads only headers.
+    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ModelClips.Video]] {
+        var reader = VideoHeader.Reader(makeDecoder)
+        var result: [Int: [ModelClips.Video]] = [:]
+        for video in videos {
+            let selection = frames.selection(of: video.address)
+            guard selection.crop != .auto, let path = video.path,
+                var format = try reader.headerWithLength(of: path)
+            else { continue }
+            format.apply(rate: selection.rate, crop: selection.crop)
+
+            let sample = video.address.sample
+            var found = ModelClips.Video(sample: sample, format: format)
+            if let own, let real = own.files[sample] {
+                var start = selection
+                start.offset = own.cuts.firstFrame(of: sample, system: video.address.system)
+                found.fits = try reader.fits(of: path, to: real, start)
+            }
+            result[video.address.system, default: []].append(found)
+        }
+        return result
     }
 }
 

@@ -192,7 +192,8 @@ extension CellExplainer {
         guard let metric = run.plan.metrics.first(where: { $0.id == id }) else {
             preconditionFailure("an address names metrics of its plan")
         }
-        let reference = metric.describesSets == true ? run.plan.reference : nil
+        let readsClips = metric.readsReferences && run.plan.cuts != nil
+        let reference = metric.describesSets == true || readsClips ? run.plan.reference : nil
         return CellExplanation.Metric(
             id: metric.id, version: metric.version, title: metric.title, source: metric.source,
             card: metric.card,

@@ -2,6 +2,7 @@ import Benchmarks
 import Foundation
 import Generators
 import Hashing
+import Hashing
 import Media
 import Store
 import Tensor
@@ -129,11 +130,17 @@ final class VideoMaker {
 
     private func realClip(of unit: RunUnit) throws -> GeneratedVideo {
         let begin = share.uptime()
-        guard case .reference(let clip) = resolved.sources[unit.system].producer,
-            let frames = try clip(run.member(unit).sample), !frames.isEmpty
+        let source = resolved.sources[unit.system]
+        let sample = run.member(unit).sample
+        let file = sample.reference ?? sample.video
+        guard case .reference(let clip) = source.producer,
+            let frames = try decoder.decode(
+                file ?? sample.id, content: file.map(FileHash.of), { try clip(sample) }),
+            !frames.isEmpty
         else { throw Reason.other("the test set has no real clip for the sample “\(unit.sample)”") }
         var video = GeneratedVideo(
-            frames: frames, framesPerSecond: resolved.plan.suite.settings.framesPerSecond)
+            frames: frames,
+            framesPerSecond: source.realClipRate ?? resolved.plan.suite.settings.framesPerSecond)
         video.duration = share.uptime() - begin
         return video
     }

@@ -1,0 +1,72 @@
+import Benchmarks
+import Media
+
+/// Scores the reference clips of a test set of videos like a model's videos, to show what real motion gets.
+///
+/// The clips are stored before any model has generated, so their cut must be known when the plan is made.
+struct RealClipColumn {
+    let system: PlannedSystem
+    let rule: PlannedCuts.Rule
+    /// The frame options of the model, as far as they concern its references.
+    private(set) var selection: FrameSelection
+    let note: String
+
+    /// Takes the clips of the first model whose cut is known.
+    ///
+    /// - Parameter suiteHash: changes with the content of any real video.
+    /// - Throws: `RunnerError.option` if there is no such model.
+    init(_ own: CutPlanner.Result?, systems: [PlannedSystem], suiteHash: String, _ planner: FramePlanner)
+        throws
+    {
+        guard let own else {
+            throw RunnerError.option(
+                "--real-clips", expected: "a test set of videos that is its own reference",
+                found: "images, a public dataset or other reference videos", advice: "Remove the option.")
+        }
+        let videos = try planner.finishedVideos(checkedAgainst: own)
+        let hasModel = systems.contains(where: \.system.competes)
+        for (index, planned) in systems.enumerated() {
+            guard hasModel ? planned.system.competes : planned.system.isControl == true else { continue }
+            let clips = ModelClips(own.cuts, system: index, videos: videos[index] ?? [])
+            guard let rule = clips.completeRule else { continue }
+
+            self.rule = rule
+            system = Self.system(cutBy: rule, own, suiteHash: suiteHash, planner)
+            note =
+                "the column “real clips” has the reference clips of \(planned.system.title): \(clips.summary)"
+            selection = planner.frames.systems[index]
+            selection.crop = nil
+            selection.rate = nil
+            return
+        }
+        throw RunnerError.option(
+            "--real-clips", expected: "a model whose videos have one known size, length and window",
+            found: "none", advice: "Let the script declare width, height, frames, fps and image_fit.")
+    }
+
+    private static func system(
+        cutBy rule: PlannedCuts.Rule, _ own: CutPlanner.Result, suiteHash: String, _ planner: FramePlanner
+    )
+        -> PlannedSystem
+    {
+        var cuts = own.cuts
+        cuts.rules = [rule]
+        let clips = ModelClips(cuts, system: 0, videos: [])
+        // Motion metrics read frames by time, so the clips play at the rate of the model's videos.
+        let rate = rule.format?.rate ?? planner.settings.framesPerSecond
+
+        var system = System.reference
+        system.generator?.settings = [
+            "cut": clips.summary, "offset": "\(rule.offset)", "fps": "\(rate)",
+            "options": planner.frames.shared.text, "videos": suiteHash,
+        ]
+        var planned = PlannedSystem(
+            system,
+            .reference { sample in
+                guard let path = own.files[sample.id] else { return nil }
+                return try clips.comparison(of: sample.id, framesPerSecond: rate)?.frames(of: path)
+            })
+        planned.realClipRate = rate
+        return planned
+    }
+}
