@@ -10,6 +10,10 @@ final class MachineSpeed {
     /// A device's trial builds sessions, so all test sets of a command share it. Threads and CPU kernels play no part in it.
     private static let deviceRates = Mutex<[Device: [Precision: Double]]>([:])
 
+    /// Less work takes a fraction of a second, not much longer than a trial would. It is estimated from a typical core.
+    private static let fewestOperations = 2e10
+    private static let typicalRate = 5e10
+
     /// Seconds that networks take for so many operations. The more there are, the longer the processor is tried: for a fiftieth
     /// of that time, and half a second at most.
     ///
@@ -17,6 +21,7 @@ final class MachineSpeed {
     func seconds(for operations: Double, _ compute: Compute) throws -> Double {
         guard operations > 0 else { return 0 }
         guard compute.device == .cpu else { return try operations / Self.deviceRate(compute) }
+        guard operations >= Self.fewestOperations else { return operations / Self.typicalRate }
         var trial = trials[compute] ?? ([], 0)
         var seconds: Double { operations / trial.rates.sorted()[trial.rates.count / 2] }
         Compute.$current.withValue(compute) {
