@@ -30,7 +30,7 @@ extension DemoCommand {
 
         static let examples = """
             i2vbench demo render --count 1 --out my-videos
-            i2vbench demo render --category balls --format npz --flow --out balls
+            i2vbench demo render --count 2 --category balls --format npz --flow --out balls
             """
 
         @Option(help: "Split to render from; train and test share no clips.")

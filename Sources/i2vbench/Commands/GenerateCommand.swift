@@ -23,8 +23,8 @@ struct GenerateCommand: ExampleCommand {
 
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
-        i2vbench generate --image my-videos/balls/balls-0000.mp4 --prompt "a rolling ball" --weights demo -o ball.mp4
-        i2vbench generate --image my-videos/houses/houses-0000.mp4 --prompt "a house" --camera zoom_in --weights demo -o house.mp4
+        i2vbench generate --image my-videos/balls/balls-0000.mp4 --prompt "a rolling ball" --weights demo --steps 4 -o ball.mp4
+        i2vbench generate --image my-videos/houses/houses-0000.mp4 --prompt "a house" --camera zoom_in --weights demo --steps 4 -o house.mp4
         """
 
     @Option(help: "Input image, or a video whose first frame is used.")

@@ -25,10 +25,11 @@ struct ImportCommand: ExampleCommand {
             """)
 
     static let examples = """
-        i2vbench demo render --out seine-videos
-        i2vbench import SEINE seine-videos --suite demo
-        i2vbench import SEINE-small seine-videos --suite demo --protocol consisti2v-256
-        i2vbench run demo --systems SEINE --generator none --metrics clipsim
+        i2vbench demo render --count 1 --out my-videos
+        cp -R my-videos seine-videos
+        i2vbench import SEINE seine-videos --suite my-videos
+        i2vbench import SEINE-small seine-videos --suite my-videos --protocol consisti2v-256
+        i2vbench run my-videos --systems SEINE --generator none --weights demo --metrics clipsim
         """
 
     @Argument(help: "Display name of the model, e.g. SEINE.")

@@ -35,7 +35,7 @@ struct ScoreCommand: ShortHelpCommand {
     static let firstDetail: String? = "With “-” instead"
 
     static let examples = """
-        i2vbench demo render --count 2 --out my-videos
+        i2vbench demo render --count 1 --out my-videos
         i2vbench score my-videos --weights demo --metrics vbench
         i2vbench score A=my-videos/balls B=my-videos/fish --weights demo --metrics motion_smoothness
         """
