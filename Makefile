@@ -17,7 +17,7 @@ help:
 	    'make test-all    set up and run all Swift tests; .ci/run adds the manual, packages and adapters' \
 	    'make build       set up and build i2vbench and i2vbench-benchmark' \
 	    'make program     set up and build the program alone, as the demo does' \
-	    'make archive     pack the program with all its libraries, for any Linux of this architecture' \
+	    'make archive     optimise the program fully and pack it with its libraries, for any Linux of this architecture' \
 	    'make wheel       the same as a Python package' \
 	    'make image       the same as a container image' \
 	    'make install     the same into PREFIX, by default ~/.local' \
@@ -40,7 +40,7 @@ setup-packages: setup
 build: setup-build
 	scripts/swift.sh build $(CONFIGURATION)
 
-# The program alone. All targets share one build; scripts/swift.sh says what is optimised.
+# The program alone. All targets but the packages share one build; scripts/swift.sh says what is optimised.
 program: setup-build
 	scripts/swift.sh build $(CONFIGURATION) --product i2vbench >&2
 
@@ -58,7 +58,10 @@ test-all: setup
 gpu-placement: setup
 	scripts/gpu-placement.sh $(CONFIGURATION)
 
-archive: setup-packages build
+# Packages optimise every module, unless I2VBENCH_QUICK=1 asks for the build of the other targets. The build is not a
+# prerequisite, because `make build archive` would then pack the quick one.
+archive: setup-packages
+	I2VBENCH_QUICK=$(or $(I2VBENCH_QUICK),0) scripts/swift.sh build $(CONFIGURATION) --product i2vbench
 	@Packaging/archive.sh "$(BUILD)" .build/archive
 
 wheel: archive

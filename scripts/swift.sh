@@ -2,8 +2,8 @@
 # Calls SwiftPM with the flags that all make targets share, so that none of them compiles again what another has built.
 # Usage: scripts/swift.sh build|test CONFIGURATION [more arguments]
 #
-# Only the modules with numerical loops are optimised (see Package.swift). I2VBENCH_QUICK=0 optimises all of them, to find
-# a loop that is in the wrong module; it compiles several times as long.
+# Only the modules with numerical loops are optimised (see Package.swift). I2VBENCH_QUICK=0 optimises all of them, for the
+# packages or to find a loop that is in the wrong module; it compiles several times as long.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

@@ -25,7 +25,8 @@ jobs:
       image: swift:6.3-bookworm
       # The archive is tested in an empty root, which needs unshare and mount.
       options: --init --privileged
-    timeout-minutes: 60
+    # Optimising every module takes several times as long as the build of the tests.
+    timeout-minutes: 180
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
