@@ -1,4 +1,5 @@
-/// What tables and figures show of a report. It changes no number and no verdict.
+/// What tables and figures show of a report. It changes no number and no verdict; a subset of categories is
+/// another report.
 package struct Selection: Sendable, Equatable {
     /// The names to print in place of the usual ones.
     package struct Names: Sendable, Equatable {
@@ -12,8 +13,19 @@ package struct Selection: Sendable, Equatable {
         package var categories: [String: String] = [:]
         /// Of the report's test set.
         package var suite: String?
+        /// By factor and level.
+        package var levels: [String: [String: String]] = [:]
 
         package init() {}
+
+        package subscript(level level: String, of factor: String) -> String? {
+            get { levels[factor]?[level] }
+            set { levels[factor, default: [:]][level] = newValue }
+        }
+
+        func title(ofLevel level: String, of factor: String) -> String {
+            self[level: level, of: factor] ?? level
+        }
     }
 
     /// Ids of the systems, in the order of the rows; nil for all. A report may lack some of them.
@@ -23,6 +35,11 @@ package struct Selection: Sendable, Equatable {
     /// The samples of the table of single videos; nil for all.
     package var samples: [String]?
     package var names = Names()
+    /// The names of the factors that get no column.
+    package var hiddenFactors: Set<String> = []
+    /// What a plain table adds: the standard deviation over seeds, and a column of seconds per video.
+    package var showsSeedDeviation = false
+    package var showsSeconds = false
 
     package init(variants: [String]? = nil, metrics: [String]? = nil) {
         self.variants = variants
@@ -56,7 +73,9 @@ package enum TableStyle: Sendable, Equatable {
 
     package var isPlain: Bool { self != .full }
 
-    var hasIntervals: Bool { if case .plain(let hasIntervals, _) = self { hasIntervals } else { true } }
+    package var hasIntervals: Bool {
+        if case .plain(let hasIntervals, _) = self { hasIntervals } else { true }
+    }
     package var hasMarks: Bool { if case .plain(_, let hasMarks) = self { hasMarks } else { true } }
 }
 
@@ -68,6 +87,7 @@ extension ReportContent {
             $0.renamed(by: selection.names)
         }
         content.suite.title = selection.names.suite ?? suite.title
+        content.chosenCategories = chosenCategories.map(selection.title)
         if let ids = selection.metrics {
             content.metrics = ids.compactMap { id in metrics.first { $0.id == id } }
         }
@@ -90,12 +110,50 @@ extension ReportContent {
     }
 }
 
+extension Report {
+    /// The report of some categories, with their own means and tests. It needs only the stored scores of single videos.
+    package func limited(toCategories names: [String]) throws -> Report {
+        var part = content
+        part.suite.categories = names.flatMap { name in content.suite.categories.filter { $0.name == name } }
+        guard part.suite.categories.count < content.suite.categories.count else { return self }
+        part.chosenCategories = part.suite.categories.map(\.name)
+        part.hasRecordedFactors = true
+
+        part.scores.removeAll { !names.contains($0.video.category) }
+        part.curves.removeAll { !names.contains($0.video.category) }
+        part.timelines.removeAll { !names.contains($0.video.category) }
+        part.failures.removeAll { !names.contains($0.video.category) }
+        part.crops?.removeAll { !names.contains($0.video.category) }
+        let samples = Set(part.scores.map(\.video.sample))
+        part.storedVideos = part.storedVideos.mapValues { videos in
+            videos.filter { samples.contains($0.sample) }
+        }
+
+        // These are of the whole test set.
+        part.metricsOutsideSubset = content.setValues.map(\.metric).uniqued()
+        part.setValues = []
+        part.published = nil
+        part.people = nil
+        return try Report(part, bootstrap: bootstrap)
+    }
+}
+
 extension System {
-    /// A new name of its model or of one of its factors also changes the name of a variant.
-    fileprivate func renamed(by names: Selection.Names) -> System {
+    /// A new name of its model, or of one of its factors or levels, also changes the name of a variant.
+    package func renamed(by names: Selection.Names) -> System {
         var system = self
         if let name = names.models[modelName], title.hasPrefix(modelName) {
             system.title = name + title.dropFirst(modelName.count)
+        }
+        for setting in factorSettings {
+            guard let level = setting.level, let name = names[level: level, of: setting.name] else {
+                continue
+            }
+            // Another factor may have the same level.
+            let afterFactor =
+                system.title.ranges(of: setting.name).last?.upperBound ?? system.title.startIndex
+            guard let range = system.title[afterFactor...].firstRange(of: level) else { continue }
+            system.title.replaceSubrange(range, with: name)
         }
         for factor in (factorSettings + components).map(\.name).uniqued() {
             guard let name = names.factors[factor], let range = system.title.ranges(of: factor).last else {

@@ -66,6 +66,7 @@ struct CaveatText {
             return
                 "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."
         case .ceiling(let value): return "With so few samples, \(metrics) cannot exceed \(value)."
+        case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
         case .inferenceOnly: return Self.inference
         }
     }

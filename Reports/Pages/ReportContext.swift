@@ -198,12 +198,22 @@ extension ReportContext {
         }
         if report.style.isPlain {
             cell.remarks.margin = margin(metric, system, category: category)
+            cell.remarks.deviation = seedDeviation(metric, system, category: category)
             // The note of a plain table says so instead.
             cell.remarks.isUntested = false
         } else if category == nil, let end = rangeEnds[metric.id] {
             cell.remarks.saturation = Table.Saturation(subject: metric.title, end: end)
         }
         return cell
+    }
+
+    private func seedDeviation(_ metric: MetricInfo, _ system: System, category: String?) -> String? {
+        guard report.selection.showsSeedDeviation,
+            let deviation = grid.seedDeviation(of: system.id, metric, category: category)
+        else { return nil }
+        // A small deviation gets further digits, so that it does not read as none.
+        let texts = (0...2).map { NumberFormat.cell(deviation, of: metric, decimals: metric.decimals + $0) }
+        return texts.first { Double($0) != 0 } ?? texts[0]
     }
 
     func rankMarks(_ metric: MetricInfo, category: String?) -> RankMarks {

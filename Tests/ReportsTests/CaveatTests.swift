@@ -25,6 +25,7 @@ struct CaveatTests {
         case noise = "mostly noise"
         case smallSet = "less diversity"
         case ceiling = "cannot exceed 2"
+        case notInSubset = "only for the whole test set"
         case inferenceOnly = "switched off at inference"
 
         /// A new kind of caveat does not compile until it is tested.
@@ -51,11 +52,14 @@ struct CaveatTests {
                 case .noise: .noise
                 case .smallSet: .smallSet
                 case .ceiling: .ceiling
+                case .notInSubset: .notInSubset
                 case .inferenceOnly: .inferenceOnly
                 }
         }
 
-        var isOfSets: Bool { [.copy, .unequalSets, .partialSet, .noise, .smallSet, .ceiling].contains(self) }
+        var isOfSets: Bool {
+            [.copy, .unequalSets, .partialSet, .noise, .smallSet, .ceiling, .notInSubset].contains(self)
+        }
     }
 
     private static let flicker = "temporal_flickering"
@@ -66,7 +70,7 @@ struct CaveatTests {
         let faulty = systems[1].id
         let samples = fault == .smallSet ? 56 : 12
         var content = PlantedScores.content(
-            systems, metrics: [flicker, "isim_first"], samples: samples, categories: 2
+            systems, metrics: [flicker, "isim_first"], samples: samples, categories: 3
         ) { system, _, sample in
             let row = systems.firstIndex(of: system) ?? 0
             if fault == .notRanked, row == 1, sample >= 6 { return nil }
@@ -75,6 +79,7 @@ struct CaveatTests {
             return [5, 15, 0, -5][row]
         }
         VerdictContent.addDistance(to: &content) { fault == .copy && $0.id == faulty ? 0 : 10 }
+        content.metrics[2].describesSets = true
         let own = content.scores.indices.filter { content.scores[$0].video.system == faulty }
 
         switch fault {
@@ -113,13 +118,16 @@ struct CaveatTests {
             content.setValues = systems.map {
                 .init(system: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
             }
-        case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .smallSet, .inferenceOnly: break
+        case .copy, .notRanked, .separateSamples, .sharedSamples, .noise, .smallSet, .inferenceOnly,
+            .notInSubset:
+            break
         }
         return content
     }
 
     @Test(arguments: Fault.allCases) func everyRegisteredTableStatesIt(fault: Fault) throws {
-        let report = try PlantedScores.report(Self.content(with: fault))
+        var report = try PlantedScores.report(Self.content(with: fault))
+        if fault == .notInSubset { report = try report.limited(toCategories: ["kind-0", "kind-1"]) }
         let caveats = report.grid.caveats().filter { Fault($0.kind) == fault }
         try #require(!caveats.isEmpty)
         func isTouched(_ table: String) -> Bool {
@@ -133,7 +141,8 @@ struct CaveatTests {
         let full = SelectedResults(report, style: .full)
         let names = full.tableNames.filter(ExcerptRegistry.showsScores)
         #expect(
-            Set(names).isSuperset(of: ["main", "summary", "ablation", "categories", "distribution-metrics"]))
+            Set(names).isSuperset(of: ["main", "summary", "ablation", "categories"]))
+        #expect(names.contains("distribution-metrics") == (fault != .notInSubset))
         for (results, format) in [(full, ExcerptFormat.markdown), (SelectedResults(report), .json)] {
             for name in names {
                 let text = try results.files(ofTable: name, in: format).text.lowercased()

@@ -15,7 +15,10 @@ struct SchemaTests {
         // The file has only what follows from the timelines and the sequences, and nothing about the first page.
         let fields = Mirror(reflecting: SampleContent.small).children.compactMap(\.label)
             .filter {
-                !["timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories"].contains($0)
+                ![
+                    "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
+                    "metricsOutsideSubset",
+                ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
             .filter { !["referenceCuts", "referenceAssumptions", "referenceMetrics"].contains($0) }

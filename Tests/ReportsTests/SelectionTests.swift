@@ -178,6 +178,16 @@ struct SelectionTests {
         #expect(try results.files(ofTable: "categories-quality", in: .latex, width: .full).warnings == [])
     }
 
+    @Test func headingsUseSpareRoomAndNoMarkReadsAsDegrees() throws {
+        var content = Self.content(samples: 4)
+        content.metrics[0].title = "Similarity to the input image"
+        let results = SelectedResults(try Report(content), style: .plain(hasIntervals: false, hasMarks: true))
+        let text = try results.files(ofTable: "main", in: .latex, width: .full).text
+        #expect(text.contains("Similarity to the input image~$\\uparrow$"))
+        #expect(text.contains("~n.t."))
+        #expect(!text.contains("°"))
+    }
+
     @Test func anotherNIsNamedOnlyIfItsRowIsShown() throws {
         let report = try Report(Self.content(lacking: "a"))
         let table = try SelectedResults(report).printed("main")

@@ -21,6 +21,9 @@ Options = Mapping[str, Option]
 #: Options that are repeated for several values. All others take one list with commas.
 _REPEATED = {
     "--annotations",
+    "--cite",
+    "--latex",
+    "--quote",
     "--data",
     "--exclude",
     "--include",
@@ -236,7 +239,8 @@ def table(
     Args:
         format: ``markdown``, ``latex``, ``html``, ``csv`` or ``json``.
         rename: new names of variants, models, factors, metrics, test sets and categories, by their usual ones.
-        options: those of ``report``, such as ``metrics=["fvd"]``, ``style="plain"`` and ``width="column"``.
+        options: those of ``report``, such as ``metrics=["fvd"]``, ``style="plain"``, ``cite={"SEINE": "seine"}`` and
+            ``quote=["SEINE:fvd=306.5"]``.
     """
     renamings = [f"{old}={new}" for old, new in (rename or {}).items()]
     words = command_options(options, table=name, formats=format, variant=variants, suite=suites, rename=renamings)
@@ -266,6 +270,8 @@ def command_options(more: Optional[Options] = None, **options: Any) -> List[str]
         if value is True:
             words.append(option)
             continue
+        if option in ("--cite", "--latex") and isinstance(value, Mapping):
+            value = [f"{subject}={text}" for subject, text in value.items()]
         if option == "--vary" and isinstance(value, Mapping):
             value = [_factor(setting, levels) for setting, levels in value.items()]
         items = [str(item) for item in value] if isinstance(value, Sequence) and not isinstance(value, str) else [str(value)]

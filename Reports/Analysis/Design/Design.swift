@@ -29,7 +29,7 @@ package struct Design: Sendable {
         /// By the name of the factor. A factor is missing if the model does not have it, or if it has no effect in this variant.
         package var levels: [String: String]
         /// Its values of the settings that only other models vary.
-        var fixed: [String: String] = [:]
+        package var fixed: [String: String] = [:]
 
         func lacks(_ component: String) -> Bool { ComponentLevel.isOff(levels[component]) }
     }
@@ -70,19 +70,32 @@ package struct Design: Sendable {
     func showing(_ selection: Selection) -> Design {
         var design = self
         design.titles = selection.names.factors
+        design.hiddenFactors.formUnion(selection.hiddenFactors)
         design.variants = selection.chosen(variants, by: \.id).map { variant in
             var renamed = variant
             // A model without levels is its only variant.
             let ownName = variant.levels.isEmpty ? selection.names.variants[variant.id] : nil
             renamed.model = ownName ?? selection.names.models[variant.model] ?? variant.model
+            for factor in selection.names.levels.keys {
+                renamed.levels[factor] = variant.levels[factor].map {
+                    selection.names.title(ofLevel: $0, of: factor)
+                }
+                renamed.fixed[factor] = variant.fixed[factor].map {
+                    selection.names.title(ofLevel: $0, of: factor)
+                }
+            }
             return renamed
         }
         design.places = Dictionary(design.variants.enumerated().map { ($1.id, $0) }) { first, _ in first }
         for (index, factor) in factors.enumerated() {
             let used = design.variants.compactMap { design.level(of: $0.id, in: factor) }.uniqued()
+            let levels = factor.levels.map {
+                Factor.Level(
+                    name: selection.names.title(ofLevel: $0.name, of: factor.name), number: $0.number)
+            }
             design.factors[index].levels =
                 factor.kind == .model
-                ? used.map { Factor.Level(name: $0) } : factor.levels.filter { used.contains($0.name) }
+                ? used.map { Factor.Level(name: $0) } : levels.filter { used.contains($0.name) }
         }
         design.factors.removeAll(where: \.levels.isEmpty)
         design.families = families.map {

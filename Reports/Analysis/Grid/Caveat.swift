@@ -28,6 +28,8 @@ package struct Caveat: Sendable, Hashable {
         case ceiling(Int)
         /// Components were switched off in weights that were trained with them.
         case inferenceOnly
+        /// A distribution metric has no value for a subset of the categories.
+        case notInSubset
     }
 
     package var kind: Kind
@@ -73,6 +75,7 @@ struct CaveatSearch {
         }
         found += forEachMetric(defects) + failures + forEachMetric(differences)
         found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
+        found += content.metricsOutsideSubset.map { Caveat(kind: .notInSubset, metric: $0) }
         return found
     }
 

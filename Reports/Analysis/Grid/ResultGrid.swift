@@ -25,6 +25,8 @@ package struct ResultGrid: Sendable {
 
     /// By system: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
+    /// By system: the seconds to generate one video.
+    private(set) var seconds: [String: Double] = [:]
     /// What “all” stands for under a selection.
     var selected = Scope()
     @Boxed private var aggregates: Aggregates
@@ -40,6 +42,7 @@ package struct ResultGrid: Sendable {
         setSizes = Dictionary(content.setValues.map { ($0.metric, $0.result.videos) }, uniquingKeysWith: max)
         hasSeparateSamples = ranking?.systems.blocks != nil
 
+        for cost in content.costs { seconds[cost.system] = cost.secondsPerVideo }
         let scored = Dictionary(
             grouping: Set(content.scores.lazy.filter { $0.value != nil }.map(\.video)), by: \.system)
         for system in content.systems {
@@ -91,6 +94,18 @@ package struct ResultGrid: Sendable {
         return ResultCell(
             mean: group.summary.mean, videos: group.summary.count, lacksVideos: group.summary.count < expected
         )
+    }
+
+    /// The standard deviation (n − 1) of the means that the single seeds give; nil without several.
+    ///
+    /// Only samples with all seeds count. Otherwise, differences between samples would pass for those between seeds.
+    func seedDeviation(of variant: String, _ metric: MetricInfo, category: String?) -> Double? {
+        // Scores are sorted by seed. Their positions match even where each sample has seeds of its own.
+        let samples = aggregates.compared(variant, metric.id, category: category).grouped(by: \.video.sample)
+        let seeds = samples.map(\.count).max() ?? 0
+        let complete = samples.filter { $0.count == seeds }
+        let means = (0..<seeds).compactMap { seed in Summary(complete.compactMap { $0[seed].value })?.mean }
+        return Summary(means)?.standardDeviation
     }
 
     /// The caveats that touch a scope, with only its variants. A difference needs both of its sides there.

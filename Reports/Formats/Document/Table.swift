@@ -21,6 +21,8 @@ public struct Table: Sendable, Equatable {
         package var group: String?
         /// For a table that has no room for the title.
         var shortTitle: String?
+        /// The user's LaTeX for the title.
+        var latex: String?
 
         /// For formats with one row of titles.
         var titleWithGroup: String { group.map { "\($0): \(title)" } ?? title }
@@ -37,6 +39,8 @@ public struct Table: Sendable, Equatable {
         var remarks: Remarks
         /// Names the number to `i2vbench explain`: `runs/demo:1:summary:ConsistI2V/clipsim`.
         package var address: String?
+        /// The user's LaTeX for the spans.
+        var latex: String?
 
         package init(
             _ text: String, emphasis: Emphasis = .none, suffix: String = "", weights: [Provenance?] = []
@@ -71,6 +75,8 @@ public struct Table: Sendable, Equatable {
         var marksWeights = false
         var saturation: Saturation?
         var margin: Margin?
+        /// The standard deviation over seeds.
+        var deviation: String?
         /// Number of videos, where fewer than expected have a value.
         var count: Int?
         var other = ""
@@ -81,7 +87,8 @@ public struct Table: Sendable, Equatable {
             (marksWeights ? Provenance.warning(weights)?.mark ?? "" : "") + (isUntested ? "°" : "")
         }
         var countText: String { count.map { " (n=\($0))" } ?? "" }
-        var text: String { signs + (margin?.text ?? "") + other + countText }
+        var spread: String { deviation.map { " ±\($0)" } ?? margin?.text ?? "" }
+        var text: String { signs + spread + other + countText }
     }
 
     /// A metric whose values are all at one end of its range.
@@ -137,6 +144,7 @@ public struct Table: Sendable, Equatable {
     var isPlain = false
     /// The room that it has in a paper; nil for the least that it needs.
     var width: PageWidth?
+    var latexForms = LaTeXForms()
     /// The first sentence of the caption.
     package var title: [Span]
     /// The rest, from the space on: says N and what the marks mean.

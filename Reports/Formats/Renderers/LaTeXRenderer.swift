@@ -44,17 +44,19 @@ package struct LaTeXRenderer: DocumentRenderer {
 
     /// - Parameter label: nil for a table that stands in its place in our article.
     static func float(_ table: Table, label: String?) -> Float {
+        let table = table.latexForms.applied(to: table)
         guard table.isPlain, let label else { return LaTeXTable(table, label: label).float }
         return PlainLaTeXTable(table, label: label).float
     }
 
+    /// - Parameter caption: in LaTeX.
     static func figure(_ body: String, caption: String, label: String, width: PageWidth) -> Float {
         let indented = body.split(separator: "\n").map { "  " + $0 }.joined(separator: "\n")
         let text = """
             \\begin{\(width.environment("figure"))}[tb]
               \\centering
             \(indented)
-              \\caption{\(LaTeXText.caption(caption))}
+              \\caption{\(caption)}
               \\label{fig:\(label)}
             \\end{\(width.environment("figure"))}
             """

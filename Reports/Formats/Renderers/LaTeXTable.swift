@@ -47,7 +47,7 @@ struct LaTeXTable {
             return """
                 \\begin{\(kind)}[\(place)]
                   \\centering
-                  \\caption{\(LaTeXText.escaped(title))\(isFirst ? "" : " (continued)")}\(isFirst ? name : "")
+                  \\caption{\(table.latexForms.title(otherwise: title))\(isFirst ? "" : " (continued)")}\(isFirst ? name : "")
                   \(size.command)\\setlength{\\tabcolsep}{\(Int(size.gap))pt}\\renewcommand{\\arraystretch}{1.15}
                 \(tabulars.joined(separator: "\n  \\par\\medskip\n"))\(isFirst ? notes : "")
                 \\end{\(kind)}
@@ -99,7 +99,9 @@ struct LaTeXTable {
                 }
             letters = cells.map { $0.plain.count + Int(2 * $0.remarks.ems) }.max() ?? 0
             heading = [head.title]
-            if head.alignment != .leading { heading = Self.lines(head.title, letters: max(letters, 10)) }
+            if head.alignment != .leading, head.latex == nil {
+                heading = Self.lines(head.title, letters: max(letters, 10))
+            }
             let widths = cells.map { cell in
                 cell.spans.reduce(cell.remarks.ems) { sum, span in
                     let isBold = if case .strong = span { true } else { cell.emphasis == .best }
@@ -203,7 +205,7 @@ struct LaTeXTable {
             room(column, at: size).map { "p{\(Int($0.rounded(.up)))pt}" } ?? columns[column].alignment
         }.joined()
         let header = places.map { column in
-            let lines = columns[column].heading.map { LaTeXText.escaped($0) }
+            let lines = columns[column].heading.map { table.columns[column].latex ?? LaTeXText.escaped($0) }
             return lines.count == 1
                 ? lines[0]
                 : "\\shortstack[\(columns[column].alignment)]{\(lines.joined(separator: " \\\\ "))}"
@@ -232,7 +234,7 @@ struct LaTeXTable {
     }
 
     static func cell(_ cell: Table.Cell) -> String {
-        let text = LaTeXText.inline(cell.spans.map(withMinus))
+        let text = cell.latex ?? LaTeXText.inline(cell.spans.map(withMinus))
         let (remarks, margin) = (cell.remarks, cell.remarks.margin)
         // Intervals are set as an index.
         let spread = margin.map {

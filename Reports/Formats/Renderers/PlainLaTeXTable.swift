@@ -6,6 +6,8 @@ struct PlainLaTeXTable {
         /// On either side of a column, in points.
         var gap: Double
         var hasShortTitles: Bool
+        /// The most lines of a heading.
+        var lines = Int.max
 
         /// From the most generous to the most compact.
         static let all: [Layout] = [
@@ -25,6 +27,8 @@ struct PlainLaTeXTable {
     private let table: Table
     private let label: String
     private var groups: [Group] = []
+    /// By column of numbers, and row.
+    private var paddings: [Int: [Padding]] = [:]
 
     /// The size of intervals and counts, in points.
     private static let remarkSize = 6.0
@@ -35,6 +39,10 @@ struct PlainLaTeXTable {
         self.table = table
         self.label = label
         for (index, column) in table.columns.enumerated() {
+            if column.alignment == .trailing {
+                paddings[index] = Self.paddings(
+                    of: table.rows.map { $0[index] }, isKey: index < table.keyColumns ?? 0)
+            }
             if let last = groups.last, last.title == column.group {
                 groups[groups.count - 1].columns = last.columns.lowerBound..<index + 1
             } else {
@@ -48,7 +56,11 @@ struct PlainLaTeXTable {
         let room = table.width ?? (fitsColumn ? .column : .full)
         // Unless the user has chosen, the table should suit both styles.
         let forBoth = table.width == nil && !fitsColumn ? layout(within: .neurips) : nil
-        let layout = forBoth ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
+        let fitting = forBoth ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
+        let layout = withFewestLines(fitting, within: forBoth == nil ? room : .neurips)
+        let caption =
+            table.latexForms.title(otherwise: table.title.map(\.plain).joined())
+            + LaTeXText.caption(table.details.map(\.plain).joined())
 
         let note = LaTeXText.inline(table.note).drop { $0 == " " }
         // Most papers load a check mark, but the table must not need that package.
@@ -56,7 +68,7 @@ struct PlainLaTeXTable {
         let body = tabular.replacing("$\\checkmark$", with: "\\checkmark{}")
         let lines = [
             "\\begin{\(room.environment("table"))}[tb]", "  \\centering",
-            "  \\caption{\(LaTeXText.caption(table.caption.map(\.plain).joined()))}",
+            "  \\caption{\(caption)}",
             "  \\label{tab:\(label)}",
             "  \\vspace{4pt}\\fontsize{\(Int(layout.size))}{\(Int(layout.size) + 2)}\\selectfont"
                 + "\\setlength{\\tabcolsep}{\(NumberFormat.short(layout.gap))pt}",
@@ -97,15 +109,32 @@ struct PlainLaTeXTable {
         return Layout.all.first { width($0) <= room.points }
     }
 
+    /// Gives the spare room to the headings.
+    private func withFewestLines(_ layout: Layout, within room: PageWidth) -> Layout {
+        for lines in 1...2 {
+            var wider = layout
+            wider.lines = lines
+            if width(wider) * Self.allowance <= room.points { return wider }
+        }
+        return layout
+    }
+
     /// The lines of a column's title.
     private func heading(_ index: Int, _ layout: Layout) -> [String] {
         let column = table.columns[index]
+        guard column.latex == nil else { return [column.title] }
         let title = layout.hasShortTitles ? column.shortTitle ?? column.title : column.title
         guard column.alignment != .leading else { return [title] }
         // An arrow stays beside its word.
         let words = title.replacing(#/ (?=[↑↓])/#, with: "\u{A0}").split(separator: " ").map(String.init)
-        let widest = max(3.5, words.map { TimesWidth.ems($0) }.max() ?? 0)
-        return words.reduce(into: []) { lines, word in
+        var widest = max(3.5, words.map { TimesWidth.ems($0) }.max() ?? 0)
+        while Self.wrap(words, to: widest).count > layout.lines { widest += 0.5 }
+        return Self.wrap(words, to: widest)
+    }
+
+    /// - Parameter widest: in ems.
+    private static func wrap(_ words: [String], to widest: Double) -> [String] {
+        words.reduce(into: []) { lines, word in
             if let last = lines.last, TimesWidth.ems("\(last) \(word)") <= widest || last.count < 4 {
                 lines[lines.count - 1] = "\(last) \(word)"
             } else {
@@ -117,11 +146,13 @@ struct PlainLaTeXTable {
     private func width(_ layout: Layout) -> Double {
         let columns = table.columns.indices.map { index in
             let titles = heading(index, layout).map { TimesWidth.ems($0) * layout.size }
-            let cells = table.rows.indices.map { row in
+            let cells = table.rows.indices.map { row -> Double in
                 // A cell across several columns takes its part of each.
                 let span = span(inRow: row)
-                return Self.width(of: table.rows[row][index < span ? 0 : index], layout)
-                    / Double(index < span ? span : 1)
+                guard index >= span else { return Self.width(of: table.rows[row][0], layout) / Double(span) }
+                let padding = paddings[index]?[row] ?? Padding()
+                return Self.width(of: table.rows[row][index], layout) + TimesWidth.ems(
+                    padding.before + padding.after) * layout.size
             }
             return (titles + cells).reduce(0, max) + 2 * layout.gap
         }
@@ -143,7 +174,7 @@ struct PlainLaTeXTable {
     }
 
     private static func smallRemarks(of cell: Table.Cell) -> String {
-        LaTeXText.withMinus((cell.remarks.margin?.text ?? "") + cell.remarks.countText)
+        LaTeXText.withMinus(cell.remarks.spread + cell.remarks.countText)
     }
 
     /// How many columns the first cell of a row takes: all for a title, and those of the levels for a name without any.
@@ -158,17 +189,19 @@ struct PlainLaTeXTable {
     private func tabular(_ layout: Layout) -> String {
         // Numbers stay centred below a wide title, and the padding of their cells aligns them.
         let specification = table.columns.map { $0.alignment == .leading ? "l" : "c" }.joined()
-        let headings = table.columns.indices.map { heading($0, layout) }
+        let headings = table.columns.indices.map { index in
+            heading(index, layout).map { table.columns[index].latex ?? LaTeXText.escaped($0) }
+        }
         let height = headings.map(\.count).max() ?? 1
         let header = (0..<height).map { line in
             row(
                 headings.map {
-                    line < height - $0.count ? "" : LaTeXText.escaped($0[line - height + $0.count])
+                    line < height - $0.count ? "" : $0[line - height + $0.count]
                 })
         }
         let body = table.rows.indices.map { index in
             let rule = table.groupStarts.contains(index) && index > 0 ? "    \\midrule\n" : ""
-            var cells = table.columns.indices.map { cell(table.rows[index][$0], in: $0) }
+            var cells = table.columns.indices.map { cell(row: index, column: $0) }
             let span = span(inRow: index)
             if span > 1 { cells = ["\\multicolumn{\(span)}{@{}l}{\(cells[0])}"] + cells.dropFirst(span) }
             return rule + row(cells)
@@ -181,34 +214,56 @@ struct PlainLaTeXTable {
         return lines.joined(separator: "\n")
     }
 
-    /// A number with fewer digits than others in its column gets their width.
-    private func cell(_ cell: Table.Cell, in column: Int) -> String {
-        func digits(_ cell: Table.Cell) -> Int? {
-            Double(cell.plain).map { _ in cell.plain.count(where: \.isNumber) }
-        }
-        var large = cell
-        large.remarks.margin = nil
-        large.remarks.count = nil
-        let small = Self.smallRemarks(of: cell)
-        let text =
-            LaTeXTable.cell(large)
-            + (small.isEmpty
-                ? "" : "{\\fontsize{\(Int(Self.remarkSize))}{7}\\selectfont{}\(LaTeXText.escaped(small))}")
-        let cells = table.rows.map { $0[column] }
-        let hasSameDecimals =
-            Set(cells.compactMap { digits($0) == nil ? nil : $0.plain.drop { $0 != "." }.count }).count == 1
-        guard table.columns[column].alignment == .trailing, hasSameDecimals, let own = digits(cell) else {
-            return text
-        }
+    /// Invisible text around a number, which aligns its decimal point with the others of its column.
+    private struct Padding {
+        var before = ""
+        var after = ""
+        /// Follows in small type.
+        var remarks = ""
+    }
 
-        let missingDigits = (cells.compactMap(digits).max() ?? 0) - own
-        let lacksMinus =
-            !cell.plain.hasPrefix("-") && cells.contains { digits($0) != nil && $0.plain.hasPrefix("-") }
-        let before = (lacksMinus ? "$-$" : "") + String(repeating: "0", count: missingDigits)
-        let widestMark = cells.map(\.remarks.other).max { TimesWidth.ems($0) < TimesWidth.ems($1) } ?? ""
-        let after = cell.remarks.other.isEmpty ? LaTeXText.escaped(widestMark) : ""
-        return (before.isEmpty ? "" : "\\phantom{\(before)}") + text
-            + (after.isEmpty ? "" : "\\phantom{\(after)}")
+    private static func paddings(of cells: [Table.Cell], isKey: Bool) -> [Padding] {
+        func integer(_ cell: Table.Cell) -> Int { cell.plain.prefix { $0 != "." }.count(where: \.isNumber) }
+        func fraction(_ cell: Table.Cell) -> String { String(cell.plain.drop { $0 != "." }) }
+        func widest(_ texts: [String]) -> String {
+            texts.max { TimesWidth.ems($0) < TimesWidth.ems($1) } ?? ""
+        }
+        let numbers = cells.filter { Double($0.plain) != nil }
+        // Levels such as 4 and 7.5 are names, and stay centred.
+        if isKey, Set(numbers.map(fraction).map(\.count)).count > 1 { return cells.map { _ in Padding() } }
+
+        let digits = numbers.map(integer).max() ?? 0
+        let decimals = widest(numbers.map(fraction))
+        let mark = widest(cells.map(\.remarks.other))
+        let deviation = widest(cells.filter { $0.remarks.deviation != nil }.map(\.remarks.spread))
+        let hasNegatives = numbers.contains { $0.plain.hasPrefix("-") }
+        return cells.map { cell in
+            var padding = Padding()
+            guard Double(cell.plain) != nil else { return padding }
+            if hasNegatives, !cell.plain.hasPrefix("-") { padding.before = "−" }
+            padding.before += String(repeating: "0", count: digits - integer(cell))
+            padding.after = String(decimals.dropFirst(fraction(cell).count))
+            if cell.remarks.other.isEmpty { padding.after += mark }
+            padding.remarks = String(deviation.dropFirst(smallRemarks(of: cell).count))
+            return padding
+        }
+    }
+
+    private func cell(row: Int, column: Int) -> String {
+        func phantom(_ latex: String) -> String { latex.isEmpty ? "" : "\\phantom{\(latex)}" }
+        var large = table.rows[row][column]
+        let small = Self.inSmallType(Self.smallRemarks(of: large))
+        large.remarks.margin = nil
+        large.remarks.deviation = nil
+        large.remarks.count = nil
+        let text = LaTeXTable.cell(large) + small
+        guard let padding = paddings[column]?[row] else { return text }
+        return phantom(LaTeXText.escaped(padding.before)) + text
+            + phantom(LaTeXText.escaped(padding.after) + Self.inSmallType(padding.remarks))
+    }
+
+    private static func inSmallType(_ text: String) -> String {
+        text.isEmpty ? "" : "{\\fontsize{\(Int(remarkSize))}{7}\\selectfont{}\(LaTeXText.escaped(text))}"
     }
 
     private var groupHeader: [String] {
@@ -216,7 +271,7 @@ struct PlainLaTeXTable {
         let titles = groups.map { group in
             let alignment = group.columns.upperBound == table.columns.count ? "c@{}" : "c"
             return
-                "\\multicolumn{\(group.columns.count)}{\(alignment)}{\(LaTeXText.escaped(group.title ?? ""))}"
+                "\\multicolumn{\(group.columns.count)}{\(alignment)}{\(table.latexForms.label(group.title ?? ""))}"
         }
         let rules = groups.filter { $0.title != nil }.map { group in
             let trim = group.columns.upperBound == table.columns.count ? "l{2pt}" : "l{2pt}r{2pt}"

@@ -16,7 +16,7 @@ enum TikZRenderer {
         (drawing.draw(width: pixels(for: width)).height - Canvas.titleHeight) * pointsPerPixel
     }
 
-    static func render(_ drawing: any Drawing, width: PageWidth) -> String {
+    static func render(_ drawing: any Drawing, width: PageWidth, forms: LaTeXForms) -> String {
         let canvas = drawing.draw(width: pixels(for: width))
         let right = canvas.width - rightMargin
         let colours = ChartStyle.light.enumerated().map { index, colour in
@@ -30,14 +30,14 @@ enum TikZRenderer {
             "    font=\\fontsize{8}{9}\\selectfont]",
             "  \\useasboundingbox \(text((leftMargin, Canvas.titleHeight))) rectangle \(text((right, canvas.height - 8)));",
         ]
-        let body = canvas.elements.map { "  \(element($0));" }
+        let body = canvas.elements.map { "  \(element($0, forms));" }
         return (colours + opening + body + ["\\end{tikzpicture}"]).joined(separator: "\n")
     }
 
-    private static func element(_ element: Canvas.Element) -> String {
+    private static func element(_ element: Canvas.Element, _ forms: LaTeXForms) -> String {
         switch element {
         case .text(let content, let point, let anchor, let style):
-            let escaped = LaTeXText.escaped(LaTeXText.withMinus(content))
+            let escaped = forms.form(of: content) ?? LaTeXText.escaped(LaTeXText.withMinus(content))
             return "\\node[\(options(anchor))\(options(style))] at \(text(point)) {\(escaped)}"
         case .line(let points, let stroke):
             return "\\draw[\(options(stroke))] \(path(points))"

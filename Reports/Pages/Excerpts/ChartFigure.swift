@@ -14,15 +14,17 @@ package struct ChartFigure: Excerpt {
         let details = drawing.subtitle.split(separator: " · ").map { part in
             (part.hasPrefix("with ") ? "Shown \(part)" : String(part).withCapital) + "."
         }
-        let caption = ([options.title(otherwise: drawing.title + ".")] + details + facts).joined(
-            separator: " ")
+        let explanation = (details + facts).joined(separator: " ")
+        let caption = options.title(otherwise: drawing.title + ".") + " " + explanation
         let svg = SVGRenderer.render(drawing, width: TikZRenderer.pixels(for: width), hasTitle: false)
         let image = ExcerptFiles(svg, .svg, options)
 
         switch format {
         case .latex:
-            let picture = TikZRenderer.render(drawing, width: width)
-            var float = LaTeXRenderer.figure(picture, caption: caption, label: options.name, width: width)
+            let picture = TikZRenderer.render(drawing, width: width, forms: options.latex)
+            var float = LaTeXRenderer.figure(
+                picture, caption: options.latexCaption(title: drawing.title + ".", details: explanation),
+                label: options.name, width: width)
             if TikZRenderer.height(of: drawing, width: width) > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer variants or metrics"
             }

@@ -19,6 +19,7 @@ package struct ExcerptOptions: Sendable {
     package var name: String
     /// Replaces the first sentence of the caption.
     package var caption: String?
+    package var latex = LaTeXForms()
     /// nil for the least that it needs.
     package var width: PageWidth?
 
@@ -28,6 +29,11 @@ package struct ExcerptOptions: Sendable {
     func title(otherwise title: String) -> String {
         guard let caption, let last = caption.last else { return title }
         return ".!?。".contains(last) ? caption : caption + "."
+    }
+
+    /// - Parameter details: what follows the first sentence.
+    func latexCaption(title: String, details: String) -> String {
+        latex.title(otherwise: self.title(otherwise: title)) + " " + LaTeXText.caption(details)
     }
 }
 

@@ -59,7 +59,8 @@ package struct FrameFigure: Excerpt {
             let width = options.width ?? (samples.count > 1 ? .full : .column)
             let grid = Grid(self, width: width)
             var float = LaTeXRenderer.figure(
-                latex(grid, options), caption: caption, label: options.name, width: width)
+                latex(grid, options), caption: options.latexCaption(title: title, details: explanation),
+                label: options.name, width: width)
             if grid.height > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer samples or variants"
             } else if grid.tile < Grid.smallestTile - 1 {
@@ -200,7 +201,10 @@ extension FrameFigure {
         func line(_ name: String, _ boxes: (Int) -> [String]) -> String {
             let parts = band.map { boxes($0).joined(separator: space(Grid.gap) + "%\n  ") }
             let label = box(
-                grid.label, name.isEmpty ? "\\mbox{}" : "\\raggedleft " + LaTeXText.breakable(name))
+                grid.label,
+                name.isEmpty
+                    ? "\\mbox{}"
+                    : "\\raggedleft " + (options.latex.form(of: name) ?? LaTeXText.breakable(name)))
             return "\\mbox{\(label)\(space(3))%\n  "
                 + parts.joined(separator: space(Grid.gapBetweenSamples) + "%\n  ") + "}\\par"
         }

@@ -1,10 +1,22 @@
 /// The means as a paper prints them: a row for each variant, its levels, and a group of columns for each test set.
 struct PlainResultsTable {
+    /// A column of numbers.
+    private struct Values {
+        var column: Table.Column
+        var quoted: [Table.Cell]
+        var measured: [Table.Cell]
+    }
+
     private let results: SelectedResults
     private let name: String
     private let main: MainTable
     private let measures: [MainTable.Measure]
     private let style: TableStyle
+
+    private var systems: [System] { main.systems }
+    private var selection: Selection { results.selection }
+    /// Every test set has the same rows, with its own values.
+    private var quotedNames: [String] { results.parts[0].quoted.map(\.name) }
 
     init(_ results: SelectedResults, name: String) {
         self.results = results
@@ -17,56 +29,70 @@ struct PlainResultsTable {
     }
 
     /// nil if no metric has a value.
-    var table: Table? {
+    var excerpt: TableExcerpt? {
         guard !measures.isEmpty else { return nil }
-        let systems = main.systems
+        var table = namesAndLevels
+        for values in zip(results.parts, results.sources).flatMap({ values(of: $0, group: $1.name) }) {
+            table.columns.append(values.column)
+            for (row, cell) in (values.quoted + values.measured).enumerated() { table.rows[row].append(cell) }
+        }
+        table.add(notes: legend)
+
+        table = SelectedResults.completed(table, of: results.parts)
+        if !quotedNames.isEmpty {
+            let measured = table.rowSources?.first ?? ""
+            table.rowSources =
+                quotedNames.map { _ in "Quoted from another paper." } + systems.map { _ in measured }
+        }
+        var excerpt = TableExcerpt([.init(Document([.table(table)]))])
+        excerpt.warnings = warnings
+        return excerpt
+    }
+
+    // MARK: - Rows
+
+    /// The table without its numbers. Quoted rows come first.
+    private var namesAndLevels: Table {
         let levels = LevelColumn.all(results.allSystems, results.wholeDesign).map(\.withCheckMarks).filter {
             column in
             systems.contains { column.texts[$0.id] != nil }
         }
         let names = rowNames(beside: levels)
-        let noun = names == systems.map(\.title) && !levels.isEmpty ? "Variant" : "Method"
-        let columns = (names == nil ? [] : [Table.Column(noun)]) + levels.map(\.column) + measures.map(column)
-        let rows = systems.enumerated().map { index, system in
-            var keys = levels.map { $0.cell(system) }
+        let noun =
+            names == systems.map(\.title) && !levels.isEmpty && quotedNames.isEmpty ? "Variant" : "Method"
+        let columns = (names == nil ? [] : [Table.Column(noun)]) + levels.map(\.column)
+        let noLevels = [Table.Cell](repeating: "", count: columns.count - 1)
+
+        var rows = quotedNames.map { [Table.Cell($0, suffix: "*")] + noLevels }
+        for (index, system) in systems.enumerated() {
+            let cells = levels.map { $0.cell(system) }
             if let names {
-                keys.insert(Table.Cell(names[index]), at: 0)
-            } else if !system.competes {
-                keys = [Table.Cell(system.title)] + keys.dropFirst().map { _ in "" }
+                rows.append([Table.Cell(names[index])] + cells)
+            } else {
+                rows.append(system.competes ? cells : [Table.Cell(system.title)] + noLevels)
             }
-            return keys + measures.map { cell($0, system) }
         }
 
-        let subject = name == "ablation" || systems.isAblation ? "Ablation" : "Results"
+        let subject =
+            name == "ablation" || systems.isAblation && systems.count > 1 && quotedNames.isEmpty
+            ? "Ablation" : "Results"
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
-        var table = Table(Table.Names(name), title, "", columns, rows, groupStarts: systems.groupStarts)
-        table.keyColumns = columns.count - measures.count
-        if style.hasMarks {
-            table.add(
-                notes: main.markLegend(of: measures, unit: "row", previous: "the row above").map(
-                    Self.withoutDegrees))
-        }
-        return SelectedResults.completed(table, of: results.parts)
-    }
-
-    /// In a paper, the report's sign for “not tested” would read as degrees.
-    private static func withoutDegrees(_ text: String) -> String {
-        let sign = MainTable.Mark.untested.rawValue
-        guard text.hasPrefix(sign) else { return text }
-        return text == sign ? "\u{A0}n.t." : "(n.t.)" + text.dropFirst()
+        var table = Table(Table.Names(name), title, "", columns, rows)
+        table.groupStarts = ([0] + systems.groupStarts).map { $0 + quotedNames.count }.filter { $0 > 0 }
+        table.keyColumns = columns.count
+        return table
     }
 
     /// The models, where the levels say the rest, or else the variants.
     ///
     /// - Returns: nil if the levels say it all. Real videos and controls then have their names in place of the levels.
     private func rowNames(beside levels: [LevelColumn]) -> [String]? {
-        let systems = main.systems
         let titles = systems.map(\.title)
         func hasLevels(_ system: System) -> Bool {
             system.hasComponents || results.wholeDesign.variant(system.id)?.levels.isEmpty == false
         }
-        let isRenamed = systems.contains { hasLevels($0) && results.selection.names.variants[$0.id] != nil }
-        guard !levels.isEmpty, !isRenamed else { return titles }
+        let isRenamed = systems.contains { hasLevels($0) && selection.names.variants[$0.id] != nil }
+        guard !levels.isEmpty || !selection.hiddenFactors.isEmpty, !isRenamed else { return titles }
 
         let models = systems.map {
             (hasLevels($0) ? results.wholeDesign.variant($0.id)?.model : nil) ?? $0.title
@@ -74,17 +100,35 @@ struct PlainResultsTable {
         let keys = zip(systems, models).map { system, model in [model] + levels.map { $0.texts[system.id] } }
         guard Set(keys).count == keys.count else { return titles }
         let competing = Set(zip(systems, models).filter(\.0.competes).map(\.1))
-        guard competing.count != 1 || !results.selection.names.models.isEmpty else { return nil }
+        let hasOneModel = competing.count == 1 && quotedNames.isEmpty
+        if hasOneModel, selection.names.models.isEmpty, !levels.isEmpty { return nil }
 
         // The model of an ablation from folders is called after its full variant, such as `full`, which misnames the others.
         let isCalledAfterVariant = results.allSystems.contains { hasLevels($0) && models.contains($0.title) }
         return isCalledAfterVariant || models.contains(System.unnamed) ? titles : models
     }
 
-    private func column(_ measure: MainTable.Measure) -> Table.Column {
-        var column = measure.metric.plainColumn
-        column.group = measure.suite
-        return column
+    // MARK: - Numbers
+
+    private func measures(of part: SelectedResults.Part) -> [MainTable.Measure] {
+        measures.filter { main.context(of: $0) === part.context }
+    }
+
+    private func values(of part: SelectedResults.Part, group: String?) -> [Values] {
+        var all = measures(of: part).map { measure in
+            Values(
+                column: measure.metric.plainColumn, quoted: part.quoted.map { $0.cell(measure.metric.id) },
+                measured: systems.map { cell(measure, $0) })
+        }
+        if selection.showsSeconds, !all.isEmpty {
+            let times = systems.map { Table.Cell(NumberFormat.significant(part.context.grid.seconds[$0.id])) }
+            all.append(
+                Values(
+                    column: Table.Column("Time (s) ↓", .trailing),
+                    quoted: part.quoted.map { $0.cell(QuotedRow.seconds) }, measured: times))
+        }
+        for index in all.indices { all[index].column.group = group }
+        return all
     }
 
     private func cell(_ measure: MainTable.Measure, _ system: System) -> Table.Cell {
@@ -95,6 +139,58 @@ struct PlainResultsTable {
             cell.remarks.other = Self.withoutDegrees(main.mark(measure, system)?.suffix ?? "")
         }
         return cell
+    }
+
+    // MARK: - Notes
+
+    private var legend: [String] {
+        var sentences: [String] = []
+        if !quotedNames.isEmpty {
+            let rows = results.parts.flatMap(\.quoted).filter { $0.source != nil }
+            let sources = rows.grouped(by: \.source).map {
+                "\(Phrase.list($0.map(\.name).uniqued())): \($0[0].source ?? "")"
+            }
+            let origin = sources.isEmpty ? "" : " (\(sources.joined(separator: "; ")))"
+            sentences.append("*\u{A0}Quoted from another paper\(origin); not ranked or tested.")
+        }
+        if selection.showsSeconds { sentences.append("Time: seconds to generate one video.") }
+        if style.hasMarks {
+            sentences += main.markLegend(of: measures, unit: "row", previous: "the row above").map(
+                Self.withoutDegrees)
+        }
+        return sentences
+    }
+
+    /// In a paper, the report's sign for “not tested” would read as degrees.
+    private static func withoutDegrees(_ text: String) -> String {
+        let sign = MainTable.Mark.untested.rawValue
+        guard text.hasPrefix(sign) else { return text }
+        return text == sign ? "\u{A0}n.t." : "(n.t.)" + text.dropFirst()
+    }
+
+    private var warnings: [String] {
+        var warnings: [String] = []
+        let isTimed = results.parts.contains { part in
+            systems.contains { part.context.grid.seconds[$0.id] != nil }
+        }
+        if selection.showsSeconds, !isTimed {
+            warnings.append("no variant has a time; only generated videos are timed")
+        }
+
+        // Papers print the same metric as 0.29 or as 29.
+        for part in results.parts {
+            for metric in measures(of: part).map(\.metric) where metric.scale == 100 {
+                let lowest = systems.compactMap { part.context.grid[$0.id, metric]?.mean }.min() ?? 0
+                for row in part.quoted {
+                    guard let value = row.values[metric.id].flatMap(Double.init), value <= 1, lowest > 0.1
+                    else { continue }
+                    warnings.append(
+                        "\(row.name) is quoted with \(value) in \(Phrase.name(metric)), but the table prints this metric × 100"
+                    )
+                }
+            }
+        }
+        return warnings
     }
 }
 

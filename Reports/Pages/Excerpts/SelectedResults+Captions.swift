@@ -14,6 +14,9 @@ extension SelectedResults {
         if let scaling = parts.flatMap({ shown(in: $0.context) }).scaling {
             caption.append(scaling.hasPrefix("×") ? "Values \(scaling)." : "\(scaling.withCapital).")
         }
+        if table.rows.joined().contains(where: { $0.remarks.deviation != nil }) {
+            caption.append("Mean ± standard deviation over seeds.")
+        }
         let emphasis = table.legend(parts[0].context.report.emphasisRule)
         table.explanation = [.text(" " + caption.joined(separator: " ") + emphasis + table.unifyIntervals())]
 
@@ -30,6 +33,7 @@ extension SelectedResults {
         }
         facts += perSuite { context in
             context.unequalCounts + context.caveatSentences(layout.scope)
+                + context.missingDeviations(in: shown(in: context))
                 + context.missingBold(in: shown(in: context))
         }
 
@@ -66,6 +70,16 @@ extension ReportContext {
                 "\(videoCounts[systems[0].id] ?? 0) for \(isRest ? "the others" : Phrase.list(systems.map(\.title)))"
         }
         return ["Videos: \(texts.joined(separator: ", ")).".withSingleFullStops]
+    }
+
+    fileprivate func missingDeviations(in metrics: [MetricInfo]) -> [String] {
+        guard report.selection.showsSeedDeviation else { return [] }
+        guard content.systems.contains(where: { $0.seeds.count > 1 }) else {
+            return ["No standard deviation: there is only one seed."]
+        }
+        let pooled = metrics.filter { !videoMetrics.contains($0) }
+        return pooled.isEmpty
+            ? [] : ["No standard deviation for \(Phrase.names(pooled)): one value for the whole set."]
     }
 
     /// Without these sentences, a value that is not bold would seem to be worse.

@@ -6,6 +6,8 @@ package struct SelectedResults {
         /// The name that the user has chosen instead.
         package var newName: String?
         package var report: Report
+        /// The same rows for all test sets, each with its own values.
+        package var quoted: [QuotedRow] = []
 
         package init(_ name: String, newName: String? = nil, _ report: Report) {
             self.name = name
@@ -17,6 +19,7 @@ package struct SelectedResults {
     struct Part {
         var name: String
         var context: ReportContext
+        var quoted: [QuotedRow]
 
         /// With its status, unless it is current.
         var nameWithStatus: String {
@@ -37,7 +40,9 @@ package struct SelectedResults {
         parts = suites.map { suite in
             var own = selection
             own.names.suite = suite.newName
-            return Part(name: suite.newName ?? suite.name, context: ReportContext(suite.report.showing(own)))
+            return Part(
+                name: suite.newName ?? suite.name, context: ReportContext(suite.report.showing(own)),
+                quoted: suite.quoted)
         }
         self.selection = selection
         allSystems = parts.flatMap(\.context.withAllVariants.content.systems).uniqued(by: \.id)
@@ -78,9 +83,7 @@ extension SelectedResults {
                 || ExcerptRegistry.tablesOfMeans.contains(name)
                     && parts.contains(where: { document(ofTable: name, in: $0) != nil })
         {
-            return PlainResultsTable(self, name: name).table.map {
-                TableExcerpt([.init(Document([.table($0)]))])
-            }
+            return PlainResultsTable(self, name: name).excerpt
         }
         if name == FirstPage.tableName {
             let page = FirstPage(title: "", sources, design: design, names: parts.map(\.name))

@@ -78,6 +78,12 @@ package struct TableExcerpt: Excerpt {
     /// Several tables keep their own titles after the user's caption.
     private static func apply(_ options: ExcerptOptions, to table: inout Table, isAlone: Bool) {
         table.width = options.width
+        table.latexForms = options.latex
+        if options.latex.caption != nil, !isAlone {
+            table.latexForms.caption =
+                options.latex.title(otherwise: "") + " "
+                + LaTeXText.escaped(table.title.map(\.plain).joined())
+        }
         guard options.caption != nil else { return }
         table.title = [.strong(options.title(otherwise: ""))] + (isAlone ? [] : [" "] + table.title)
     }

@@ -255,12 +255,15 @@ extension PaperTable {
 
     /// The paper's own number, with what it should be where that is known to be another.
     private func published(_ column: PublishedTable.Column, _ row: PublishedTable.Row?) -> Table.Cell {
-        func text(_ value: Double) -> String { NumberFormat.fixed(value, decimals: column.decimals ?? 2) }
-        guard let row, let value = row.values[column.id] else {
-            return Table.Cell(row?.facts?[column.id] ?? NumberFormat.missing)
+        guard let row else { return Table.Cell(NumberFormat.missing) }
+        var cell = QuotedRow(row, of: table).cell(column.id)
+        if let meant = table.meant(column.id, of: row.name) {
+            cell.remarks.other =
+                " (misprint for \(NumberFormat.fixed(meant, decimals: column.decimals ?? 2)))"
+        } else if column.cost == .memory, row.values[column.id] != nil {
+            cell.remarks.other = " (GPU)"
         }
-        let meant = table.meant(column.id, of: row.name).map { " (misprint for \(text($0)))" }
-        return Table.Cell(text(value), suffix: meant ?? (column.cost == .memory ? " (GPU)" : ""))
+        return cell
     }
 }
 

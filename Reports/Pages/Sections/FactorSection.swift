@@ -256,7 +256,8 @@ extension FactorSection {
             let baseline = context.systemsByID[step.baseline]
             let factor = design.titles[step.factor] ?? step.factor
             let models = [step.baseline, step.variant].compactMap { design.variant($0)?.model }
-            let levels = step.factor == Factor.modelName && models.count == 2 ? models : [step.from, step.to]
+            let ends = [step.from, step.to].map { report.selection.names.title(ofLevel: $0, of: step.factor) }
+            let levels = step.factor == Factor.modelName && models.count == 2 ? models : ends
             let change = removesComponents ? factor : "\(factor) \(levels[0]) → \(levels[1])"
             return [Table.Cell(change), Table.Cell(baseline?.title ?? step.baseline)]
                 + metrics.map { metric in

@@ -11,7 +11,7 @@ struct ReportCommand: ExampleCommand {
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
             --table and --figure print one table or figure, or write it to --out. Their formats are markdown, latex and html, \
-            for tables also csv and json, and for charts svg. What they show changes no number and no verdict.
+            for tables also csv and json, and for charts svg. Hiding rows or columns changes no number and no verdict.
 
             --with-published adds the results of published papers. They are marked, keep the paper's \
             rounding, and are never ranked with yours.
@@ -281,7 +281,7 @@ extension ReportCommand {
         guard let table = tables.first(where: { $0.name == request.subject }) else {
             throw RunnerError.unknownName(kind: "table", request.subject, tables.map(\.name))
         }
-        return try request.files(of: TableExcerpt(table))
+        return try ExcerptMaker(suitesOfPaper(runs)).files(of: TableExcerpt(table), for: request)
     }
 
     /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.

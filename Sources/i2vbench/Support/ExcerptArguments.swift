@@ -21,7 +21,8 @@ struct ExcerptArguments: ParsableArguments {
 
     @Option(
         name: [.customLong("variant"), .customLong("row")],
-        help: .value("name", "Show this model or variant; repeat it for several, in their order."))
+        help: .value(
+            "name", "Show this model or variant, or levels such as cfg=7.5,steps=25; can be repeated."))
     var variants: [String] = []
 
     @Option(help: .value("a,b", "Show these metrics, separated by commas."))
@@ -33,9 +34,22 @@ struct ExcerptArguments: ParsableArguments {
     @Option(
         help: .value(
             "old=new",
-            "Print another name for a variant, model, factor, metric, test set or category; can be repeated."
+            "Print another name for a variant, model, factor, level, metric, test set or category; can be repeated."
         ))
     var rename: [String] = []
+
+    @Option(
+        help: .value("name", "Hide the column of a factor, or the rows of FACTOR=LEVEL; can be repeated."))
+    var hide: [String] = []
+
+    @Option(help: .value("a,b", "Use only these categories, for metrics of single videos."))
+    var categories: String?
+
+    @Option(help: .value("name=latex", "The LaTeX form of a name; can be repeated."))
+    var latex: [String] = []
+
+    @Option(help: .value("name=key", "The citation key of a row in LaTeX; can be repeated."))
+    var cite: [String] = []
 
     @Option(
         name: .customLong("sample"),
@@ -61,6 +75,19 @@ struct ExcerptArguments: ParsableArguments {
     @Flag(help: "Add the marks of the verdicts to a plain table.")
     var marks = false
 
+    @Flag(help: "Add the standard deviation over seeds to a plain table.")
+    var seedStd = false
+
+    @Flag(help: "Add the seconds per video to a plain table.")
+    var seconds = false
+
+    @Option(
+        help: .value(
+            "row",
+            "Add a row from another paper to a plain table: NAME:fvd=306.5,fid=26.0 or NAME:published; can be repeated."
+        ))
+    var quote: [String] = []
+
     @Option(
         help: .value(
             "room",
@@ -70,6 +97,9 @@ struct ExcerptArguments: ParsableArguments {
 
     @Option(help: .value("text", "Replace the first sentence of the caption."))
     var caption: String?
+
+    @Option(help: .value("latex", "The same in LaTeX, which is not escaped."))
+    var latexCaption: String?
 
     @Option(help: .value("name", "The name of the files and of the LaTeX label."))
     var name: String?
@@ -98,7 +128,9 @@ struct ExcerptArguments: ParsableArguments {
         let others: KeyValuePairs = [
             "--sample": !samples.isEmpty, "--frames": frames != nil, "--width": width != nil,
             "--caption": caption != nil,
-            "--name": name != nil, "--wide": wide,
+            "--name": name != nil, "--wide": wide, "--hide": !hide.isEmpty, "--categories": categories != nil,
+            "--latex": !latex.isEmpty, "--cite": !cite.isEmpty, "--latex-caption": latexCaption != nil,
+            "--quote": !quote.isEmpty, "--seed-std": seedStd, "--seconds": seconds,
         ]
         guard !isSingle,
             let unused = (Array(others) + (isPaper ? [] : Array(selecting))).first(where: \.value)
@@ -127,6 +159,14 @@ struct ExcerptArguments: ParsableArguments {
         request.samples = samples
         request.frames = frames.map(HarnessOptions.list) ?? []
         request.renamings = rename.map(ExcerptRequest.Renaming.text)
+        request.hidden = hide.flatMap(HarnessOptions.list)
+        request.categories = categories.map { [$0] } ?? []
+        request.latexNames = latex.map(ExcerptRequest.Renaming.text)
+        request.citations = cite.map(ExcerptRequest.Renaming.text)
+        request.options.latex.caption = latexCaption
+        request.quoted = try quote.map(Quotation.init(argument:))
+        request.showsSeedDeviation = seedStd
+        request.showsSeconds = seconds
         try request.setFormats(formats)
         try request.check()
         return request

@@ -6,8 +6,10 @@ import Yams
 // The key `paper`: the tables and figures that a finished sweep writes.
 extension SweepPlanReader {
     /// These can also stand beside `folder`, for all entries.
-    private static let selectionKeys = ["variants", "metrics", "suites", "rename", "width", "formats"]
-    private static let tableKeys = ["style", "intervals", "marks", "bold"]
+    private static let selectionKeys = [
+        "variants", "metrics", "suites", "categories", "hide", "rename", "latex", "cite", "width", "formats",
+    ]
+    private static let tableKeys = ["style", "intervals", "marks", "bold", "quoted", "seed_std", "seconds"]
 
     func paper(_ plan: PlanFields) -> PlannedPaper? {
         let known = ["folder", "tables", "figures"] + Self.selectionKeys + Self.tableKeys
@@ -32,6 +34,21 @@ extension SweepPlanReader {
                 at: alike[1].line)
         }
 
+        var items = tables + figures
+        let quoted = tables.flatMap(\.value.quoted).map(\.name)
+        for index in items.indices { items[index].value.namesQuotedElsewhere = quoted }
+        let requests = tables.map(\.value)
+        let isUsable: KeyValuePairs = [
+            "quoted": requests.contains { $0.isPlainTableOfMeans && $0.subject != "ablation" },
+            "seconds": requests.contains(where: \.isPlainTableOfMeans),
+            "seed_std": requests.contains(where: \.canShowSeedDeviation),
+        ]
+        for (key, hasTable) in isUsable where !hasTable && common.node(key) != nil {
+            problems.add(
+                "\(key): no table takes it from here; add the plain table “main”, or move it to an entry",
+                at: common.line(of: key))
+        }
+
         guard let folder = common.text("folder") else {
             if common.node("folder") == nil {
                 problems.add("paper: “folder: PATH” is missing", at: node.line)
@@ -41,14 +58,14 @@ extension SweepPlanReader {
         if PathKind(at: path(folder.value)) == .file {
             problems.add("folder: expected a folder, found the file \(path(folder.value))", at: folder.line)
         }
-        return PlannedPaper(planFile: file, folder: path(folder.value), items: tables + figures)
+        return PlannedPaper(planFile: file, folder: path(folder.value), items: items)
     }
 
     private func item(_ kind: ExcerptRequest.Kind, _ entry: Placed<Node>, common: PlanFields) -> Placed<
         ExcerptRequest
     >? {
         let known =
-            [kind.rawValue, "name", "caption", "samples"] + Self.selectionKeys
+            [kind.rawValue, "name", "caption", "latex_caption", "samples"] + Self.selectionKeys
             + (kind == .table ? Self.tableKeys : ["frames"])
         guard let (subject, own) = named(entry, in: "\(kind.rawValue)s", "NAME", known: known) else {
             return nil
@@ -66,7 +83,13 @@ extension SweepPlanReader {
         request.suites = texts("suites")
         request.samples = texts("samples")
         request.frames = texts("frames")
-        request.renamings = renamings(in: common) + (own.map(renamings) ?? [])
+        request.categories = texts("categories")
+        request.hidden = texts("hide")
+        request.options.latex.caption = own?.text("latex_caption")?.value
+        let both = [common, own].compactMap(\.self)
+        request.renamings = both.flatMap { pairs("rename", in: $0, example: "my_model: Ours") }
+        request.latexNames = both.flatMap { pairs("latex", in: $0, example: "guidance: '$w$'") }
+        request.citations = both.flatMap { pairs("cite", in: $0, example: "SEINE: chen2023seine") }
         if kind == .table {
             // Common `marks` and `bold` go to the tables that have verdicts.
             let hasVerdicts = request.hasVerdicts
@@ -78,6 +101,7 @@ extension SweepPlanReader {
                 hasMarks: verdictFields(with: "marks")?.flag("marks") ?? false)
             request.style =
                 fields(with: "style").word("style", of: ["plain", "full"]) == "full" ? .full : plain
+            readAdditions(to: &request, own: own, common: common)
         }
 
         // Common formats go to the entries that have them.
@@ -101,15 +125,53 @@ extension SweepPlanReader {
         return width
     }
 
-    private func renamings(in fields: PlanFields) -> [ExcerptRequest.Renaming] {
-        guard let node = fields.node("rename") else { return [] }
-        let pairs = node.value.mapping?.compactMap { old, new -> ExcerptRequest.Renaming? in
-            guard let old = old.scalar, let new = new.scalar else { return nil }
-            return .pair(old: old.string, new: new.string)
+    /// Common keys go to the tables that can have them. Rows from other papers do not belong into an ablation.
+    private func readAdditions(to request: inout ExcerptRequest, own: PlanFields?, common: PlanFields) {
+        func fields(with key: String, takesCommon: Bool) -> PlanFields? {
+            own?.node(key) == nil && takesCommon ? common : own
         }
-        if pairs == nil || pairs?.count != node.value.mapping?.count {
-            problems.add("rename: expected names such as “{ my_model: Ours }”", at: node.line)
+        let isOfMeans = request.isPlainTableOfMeans
+        request.showsSeconds = fields(with: "seconds", takesCommon: isOfMeans)?.flag("seconds") ?? false
+        request.showsSeedDeviation =
+            fields(with: "seed_std", takesCommon: request.canShowSeedDeviation)?.flag("seed_std") ?? false
+        request.quoted =
+            fields(with: "quoted", takesCommon: isOfMeans && request.subject != "ablation").map(quotations)
+            ?? []
+    }
+
+    private func quotations(in fields: PlanFields) -> [Quotation] {
+        guard let node = fields.node("quoted") else { return [] }
+        let rows = node.value.mapping?.compactMap { name, row -> Quotation? in
+            guard let name = name.scalar?.string, !name.isEmpty else { return nil }
+            if row.scalar?.string == Quotation.published { return Quotation(name, values: nil) }
+            guard let values = row.textsByName, !values.isEmpty else { return nil }
+            return Quotation(name, values: Dictionary(values) { first, _ in first })
         }
-        return pairs ?? []
+        if rows == nil || rows?.count != node.value.mapping?.count {
+            problems.add(
+                "quoted: expected rows such as “{ SEINE: { fvd: 306.5, ucf-101/fid: 26.0 } }” or “{ SEINE: published }”",
+                at: node.line)
+        }
+        return rows ?? []
+    }
+
+    private func pairs(_ key: String, in fields: PlanFields, example: String) -> [ExcerptRequest.Renaming] {
+        guard let node = fields.node(key) else { return [] }
+        guard let pairs = node.value.textsByName else {
+            problems.add("\(key): expected names such as “{ \(example) }”", at: node.line)
+            return []
+        }
+        return pairs.map { name, text in .pair(old: name, new: text) }
+    }
+}
+
+extension Node {
+    /// In their order; nil unless it maps texts to texts.
+    fileprivate var textsByName: [(String, String)]? {
+        let pairs = mapping?.compactMap { name, text -> (String, String)? in
+            guard let name = name.scalar, let text = text.scalar else { return nil }
+            return (name.string, text.string)
+        }
+        return pairs?.count == mapping?.count ? pairs : nil
     }
 }

@@ -34,11 +34,18 @@ package struct ExcerptMaker {
     /// The reports under the selection and in the style of a request.
     package func reports(for request: ExcerptRequest) throws -> [Report] {
         let choice = try catalog.resolve(request)
-        return chosen(choice, request).map { suite in
+        return try chosen(choice, request).map { suite in
             var selection = choice.selection
             selection.names.suite = choice.newSuiteNames[suite.name]
             return suite.report.showing(selection)
         }
+    }
+
+    /// For a table that was built from `reports(for:)`.
+    package func files(of table: TableExcerpt, for request: ExcerptRequest) throws -> [ExcerptFiles] {
+        var request = request
+        request.options.latex = try catalog.resolve(request).latex
+        return try request.files(of: table)
     }
 
     /// One entry for each format of the request.
@@ -46,9 +53,14 @@ package struct ExcerptMaker {
     /// - Throws: `RunnerError` for a name that the results do not have, and for a video that cannot be read.
     package func files(for request: ExcerptRequest) throws -> [ExcerptFiles] {
         let choice = try catalog.resolve(request)
-        let chosen = chosen(choice, request)
-        let named = chosen.map {
-            SelectedResults.Suite($0.title, newName: choice.newSuiteNames[$0.name], $0.report)
+        var request = request
+        request.options.latex = choice.latex
+        let chosen = try chosen(choice, request)
+        let named = chosen.map { suite in
+            var named = SelectedResults.Suite(
+                suite.title, newName: choice.newSuiteNames[suite.name], suite.report)
+            named.quoted = choice.quoted[suite.name] ?? []
+            return named
         }
         guard !named.isEmpty else {
             throw RunnerError.option(
@@ -66,13 +78,16 @@ package struct ExcerptMaker {
         return files
     }
 
-    private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) -> [Suite] {
-        choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
+    private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) throws -> [Suite] {
+        try choice.suites.flatMap { name in suites.filter { $0.name == name } }.compactMap { suite in
             let systems = suite.report.content.systems
             guard systems.contains(where: { choice.selection.shows($0.id) }) else {
                 return nil
             }
             var styled = suite
+            if let categories = choice.categories {
+                styled.report = try suite.report.limited(toCategories: categories)
+            }
             styled.report.style = request.style
             styled.report.bold = request.bold
             return styled
@@ -116,7 +131,7 @@ package struct ExcerptMaker {
 }
 
 extension ExcerptRequest {
-    fileprivate var isNarrowed: Bool { !variants.isEmpty || !metrics.isEmpty }
+    fileprivate var isNarrowed: Bool { !variants.isEmpty || !metrics.isEmpty || !categories.isEmpty }
 
     package func files(of excerpt: some Excerpt) throws -> [ExcerptFiles] {
         let standard: ExcerptFormat = kind == .table ? .markdown : .latex

@@ -4,7 +4,7 @@ import Reports
 package struct ExcerptRequest: Sendable {
     package enum Kind: String, Sendable { case table, figure }
 
-    /// A new name for a variant, a model, a factor, a metric, a test set or a category.
+    /// A text for a variant, a model, a factor, a level, a metric, a test set or a category.
     package enum Renaming: Sendable {
         case pair(old: String, new: String)
         /// `OLD=NEW`. Either name may contain `=`, too.
@@ -24,10 +24,21 @@ package struct ExcerptRequest: Sendable {
     package var variants: [String] = []
     package var metrics: [String] = []
     package var suites: [String] = []
+    package var categories: [String] = []
+    /// Factors and levels.
+    package var hidden: [String] = []
     package var samples: [String] = []
     package var frames: [String] = []
     /// Later ones take precedence.
     package var renamings: [Renaming] = []
+    package var latexNames: [Renaming] = []
+    package var citations: [Renaming] = []
+
+    package var quoted: [Quotation] = []
+    /// Of the rows that other entries of its plan quote. The plan's common citations may name them.
+    package var namesQuotedElsewhere: [String] = []
+    package var showsSeedDeviation = false
+    package var showsSeconds = false
 
     /// - Parameter name: of its files; nil for the subject.
     package init(_ kind: Kind, _ subject: String, name: String? = nil) {
@@ -43,6 +54,12 @@ package struct ExcerptRequest: Sendable {
     package var showsFrames: Bool { kind == .figure && subject == FrameFigure.name }
 
     package var hasVerdicts: Bool { !subject.hasPrefix("categories") }
+
+    package var isPlainTableOfMeans: Bool { style.isPlain && ExcerptRegistry.tablesOfMeans.contains(subject) }
+
+    package var canShowSeedDeviation: Bool {
+        isPlainTableOfMeans || style.isPlain && subject.hasPrefix("categories")
+    }
 
     package var possibleFormats: [ExcerptFormat] {
         kind == .table
@@ -78,7 +95,7 @@ package struct ExcerptRequest: Sendable {
             throw RunnerError.option(
                 "samples", expected: "the figure “frames” or the table “videos”",
                 found: "the \(kind.rawValue) “\(subject)”",
-                advice: "Means are always over all samples, because a selection changes no number.")
+                advice: "For the means of a subset, select categories.")
         }
         if style.isPlain, !hasVerdicts, style.hasMarks || bold == .ties {
             throw RunnerError.option(
@@ -87,6 +104,31 @@ package struct ExcerptRequest: Sendable {
                 advice: "Categories have no verdicts.")
         }
         _ = try frames.map(FramePosition.init)
+        try checkAdditions()
+    }
+
+    private func checkAdditions() throws {
+        let isMisplaced: KeyValuePairs = [
+            "quoted rows": !quoted.isEmpty && !isPlainTableOfMeans,
+            "seconds": showsSeconds && !isPlainTableOfMeans,
+            "seed_std": showsSeedDeviation && !canShowSeedDeviation,
+        ]
+        if let option = isMisplaced.first(where: \.value)?.key {
+            throw RunnerError.option(
+                option, expected: "a plain table of means", found: "\(kind.rawValue) \(subject)",
+                advice: "Use the table main with the style plain.")
+        }
+        if showsSeedDeviation, style.hasIntervals {
+            throw RunnerError.option(
+                "seed_std", expected: "a table without intervals", found: "intervals",
+                advice: "Both are printed with ±, so choose one.")
+        }
+        if let caption = options.latex.caption { try Self.check(latex: caption, of: "latex_caption") }
+    }
+
+    static func check(latex: String, of option: String) throws {
+        guard let flaw = LaTeXForms.flaw(in: latex) else { return }
+        throw RunnerError.option(option, expected: "LaTeX", found: latex, advice: flaw)
     }
 }
 

@@ -8,6 +8,8 @@ package struct NameCatalog {
     package struct Suite {
         /// As the plan and `--suite` call it.
         package var name: String
+        /// Of the dataset, such as `ucf-101`.
+        var id: String
         var systems: [System]
         var metrics: [MetricInfo]
         var categories: [String]
@@ -18,6 +20,7 @@ package struct NameCatalog {
 
         package init(_ name: String, _ report: Report) {
             self.name = name
+            id = report.content.suite.id
             systems = report.content.systems
             categories = report.content.suite.categories.map(\.name)
             let failed = report.grid.caveats().filter { $0.kind == .failed }.map(\.metric)
@@ -33,6 +36,7 @@ package struct NameCatalog {
             categories = records.map(\.category).uniqued()
             knowsCategories = knowsSamples || plan.suite.areUserFiles
             name = plan.suiteName
+            id = plan.suite.id
             systems = plan.systems.inOrderOfTables
             metrics = plan.metrics
             for index in metrics.indices { metrics[index].frameCurve = metrics[index].declaredCurve }
@@ -46,12 +50,17 @@ package struct NameCatalog {
         package var suites: [String]
         package var newSuiteNames: [String: String] = [:]
         package var selection = Selection()
+        /// nil for all.
+        var categories: [String]?
+        /// By the name of the test set.
+        var quoted: [String: [QuotedRow]] = [:]
+        var latex: LaTeXForms
     }
 
-    private let suites: [Suite]
-    private let systems: [System]
-    private let metrics: [MetricInfo]
-    private let design: Design
+    let suites: [Suite]
+    let systems: [System]
+    let metrics: [MetricInfo]
+    let design: Design
 
     package init(_ suites: [Suite]) {
         self.suites = suites
@@ -64,8 +73,12 @@ package struct NameCatalog {
     ///
     /// - Throws: `RunnerError.unknown` with the nearest names.
     package func resolve(_ request: ExcerptRequest) throws -> Choice {
-        var choice = Choice(suites: suites.map(\.name))
-        for renaming in request.renamings { try apply(renaming, to: &choice) }
+        var choice = Choice(suites: suites.map(\.name), latex: request.options.latex)
+        choice.selection.showsSeedDeviation = request.showsSeedDeviation
+        choice.selection.showsSeconds = request.showsSeconds
+        for renaming in request.renamings { try rename(renaming, in: &choice) }
+        for quotation in request.quoted { try add(quotation, to: &choice) }
+        try addLaTeX(of: request, to: &choice)
         let names = choice.selection.names
         let titles = systems.withShortTitles.map { names.variants[$0.id] ?? $0.title }
 
@@ -76,11 +89,15 @@ package struct NameCatalog {
                 suite(named: $0).map { [$0] } ?? []
             }
         }
-        if !request.variants.isEmpty {
+        // Quoted rows are shown whether or not they are listed.
+        let quoted = request.quoted.map(\.name) + request.namesQuotedElsewhere
+        let measured = request.variants.filter { !quoted.contains($0) || !variants(named: $0).isEmpty }
+        if !measured.isEmpty {
             choice.selection.variants = try ids(
-                request.variants, kind: "variant", known: systems.withShortTitles.map(\.title),
+                measured, kind: "variant", known: systems.withShortTitles.map(\.title),
                 newNames: names.variants, variants(named:))
         }
+        for name in request.hidden { try hide(name, in: &choice) }
         if !request.metrics.isEmpty {
             let shortNames = metrics.map { $0.shortTitle.lowercased() }.filter { !metrics(named: $0).isEmpty }
             choice.selection.metrics = try ids(
@@ -88,6 +105,7 @@ package struct NameCatalog {
                 known: (metrics.map(\.id) + shortNames).uniqued(),
                 newNames: names.metrics, metrics(named:))
         }
+        if !request.categories.isEmpty { try chooseCategories(request.categories, in: &choice) }
         if !request.samples.isEmpty, !request.showsFrames {
             let known = suites.filter { choice.suites.contains($0.name) }.flatMap {
                 $0.samples ?? request.samples
@@ -108,6 +126,31 @@ package struct NameCatalog {
                 advice: "Choose another name, or hide one of them.")
         }
         return choice
+    }
+
+    /// Test sets that have none of the categories are not shown.
+    private func chooseCategories(_ names: [String], in choice: inout Choice) throws {
+        let chosen = suites.filter { choice.suites.contains($0.name) }
+        let known = chosen.flatMap { $0.knowsCategories ? $0.categories : names }.uniqued()
+        let categories = try ids(
+            names, kind: "category", known: known, newNames: choice.selection.names.categories
+        ) { name in
+            known.filter { $0 == name }
+        }
+        choice.categories = categories
+        for suite in chosen
+        where suite.knowsCategories && !suite.categories.contains(where: categories.contains) {
+            choice.suites.removeAll { $0 == suite.name }
+        }
+
+        let shown = metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
+        guard shown.allSatisfy({ $0.describesSets == true }) else { return }
+        throw RunnerError.option(
+            "categories", expected: "a metric with values for single videos",
+            found: shown.map(\.id).joined(separator: ", "),
+            advice:
+                "For these, add the test set to the plan's `suites` again, with a `name` and `categories`. Its videos are reused."
+        )
     }
 
     /// Finds what it can before there are results: unknown names, and figures that need a choice among test sets.
@@ -143,7 +186,8 @@ package struct NameCatalog {
         var need: ExcerptRegistry.Need?
         for suite in suites where choice.suites.contains(suite.name) {
             let metrics = suite.metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
-            let categories = suite.knowsCategories ? suite.categories.count : nil
+            let chosen = suite.categories.count { choice.categories?.contains($0) ?? true }
+            let categories = suite.knowsCategories ? chosen : nil
             let registry = ExcerptRegistry(
                 ResultOutline(systems: suite.systems, metrics: metrics, categories: categories))
             let entries = request.kind == .table ? registry.tables : registry.figures
@@ -179,6 +223,11 @@ package struct NameCatalog {
     /// Commas separate names, unless they belong to one.
     static func items(of text: String, where isName: (String) -> Bool) -> [String] {
         guard !isName(text) else { return [text] }
+        // `cfg=7.5,steps=99` describes one variant, even if there is none.
+        let settings = text.split(separator: ",").filter { $0.contains("=") }.map { part in
+            part.prefix { $0 != "=" }
+        }
+        if Set(settings).count > 1 { return [text] }
         let pieces = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
         return pieces.contains(where: isName)
             || pieces.allSatisfy { SampleChoice.Role(rawValue: $0) != nil } && !pieces.isEmpty
@@ -201,22 +250,24 @@ package struct NameCatalog {
         }.uniqued()
     }
 
-    private func suite(named name: String) -> String? { suites.map(\.name).spelt(like: name) }
+    func suite(named name: String) -> String? { suites.map(\.name).spelt(like: name) }
 
-    private func variant(named name: String) -> String? {
+    func variant(named name: String) -> String? {
         if let system = systems.called(name) { return system.id }
         // The names of levels differ in signs that a spelling ignores, as in 1.5 and 15.
         guard !name.contains(where: \.isNumber) else { return nil }
         return systems.withShortTitles.map(\.title).spelt(like: name).flatMap { systems.called($0)?.id }
     }
 
-    /// A model stands for all its variants.
+    /// A model stands for all its variants, and levels for all variants that have them.
     private func variants(named name: String) -> [String] {
-        variant(named: name).map { [$0] } ?? design.variants.filter { $0.model == name }.map(\.id)
+        if let id = variant(named: name) { return [id] }
+        let ofModel = design.variants.filter { $0.model == name }.map(\.id)
+        return ofModel.isEmpty ? variants(describedBy: name).map(\.id) : ofModel
     }
 
     /// As `score --metrics` reads it, or by its title.
-    private func metrics(named name: String) -> [String] {
+    func metrics(named name: String) -> [String] {
         let spelling = name.lowercased()
         let ids = metrics.map(\.id)
         if spelling == "all" { return ids }
@@ -231,52 +282,5 @@ package struct NameCatalog {
                 Spelling($0) == Spelling(name)
             }
         }.map(\.id)
-    }
-
-    private func apply(_ renaming: ExcerptRequest.Renaming, to choice: inout Choice) throws {
-        var readings: [(old: String, new: String)] = []
-        switch renaming {
-        case .pair(let old, let new): readings = [(old, new)]
-        case .text(let text):
-            readings = text.indices.reversed().filter { text[$0] == "=" }.map {
-                (String(text[..<$0]), String(text[$0...].dropFirst()))
-            }
-            guard !readings.isEmpty else {
-                throw RunnerError.option(
-                    "--rename", expected: "OLD=NEW", found: text,
-                    advice: "For example: --rename my_model=Ours.")
-            }
-        }
-        for reading in readings where rename(reading.old, to: reading.new, in: &choice) {
-            guard reading.new.allSatisfy(\.isWhitespace) else { return }
-            throw RunnerError.option(
-                "rename", expected: "a new name for “\(reading.old)”", found: "nothing", advice: "Add one.")
-        }
-        let known =
-            systems.withShortTitles.map(\.title) + design.variants.map(\.model) + design.factors.map(\.name)
-            + metrics.map(\.id)
-            + suites.map(\.name) + suites.flatMap(\.categories)
-        throw RunnerError.unknownName(kind: "name to replace", readings[0].old, known.uniqued())
-    }
-
-    /// Returns whether anything has the old name. Exact names come first, because `1` is also the first variant.
-    private func rename(_ old: String, to new: String, in choice: inout Choice) -> Bool {
-        let isModel = design.variants.contains { $0.model == old && !$0.levels.isEmpty }
-        let isFactor = design.factors.contains { $0.name == old && $0.kind != .model }
-        let isSuite = suites.contains { $0.name == old }
-        let isCategory = suites.contains { $0.categories.contains(old) }
-        let variant =
-            isFactor || isSuite || isCategory
-            ? systems.withShortTitles.first { $0.title == old }?.id : variant(named: old)
-        if isModel { choice.selection.names.models[old] = new }
-        if isFactor { choice.selection.names.factors[old] = new }
-        if isSuite { choice.newSuiteNames[old] = new }
-        if isCategory { choice.selection.names.categories[old] = new }
-        if let variant { choice.selection.names.variants[variant] = new }
-        if isModel || isFactor || isSuite || isCategory || variant != nil { return true }
-
-        let ids = metrics(named: old)
-        if ids.count == 1 { choice.selection.names.metrics[ids[0]] = new }
-        return ids.count == 1
     }
 }

@@ -1,0 +1,139 @@
+import Reports
+
+/// A row from another paper, as a plan or `--quote` gives it.
+package struct Quotation: Sendable {
+    package var name: String
+    /// By `METRIC` or `SUITE/METRIC`; nil for the bundled published results.
+    package var values: [String: String]?
+
+    /// Stands for the values of the bundled results.
+    package static let published = "published"
+
+    package init(_ name: String, values: [String: String]?) {
+        self.name = name
+        self.values = values
+    }
+
+    /// - Parameter argument: `NAME:METRIC=VALUE,…` or `NAME:published`.
+    package init(argument: String) throws {
+        let malformed = RunnerError.option(
+            "--quote", expected: "NAME:METRIC=VALUE,… with each metric once, or NAME:published",
+            found: argument,
+            advice: "For example: --quote SEINE:fvd=306.5,clipsim=27.7.")
+        guard let colon = argument.lastIndex(of: ":"), colon > argument.startIndex else { throw malformed }
+        name = String(argument[..<colon])
+        let list = argument[colon...].dropFirst().filter { $0 != " " }
+        guard list != Self.published else { return }
+
+        var values: [String: String] = [:]
+        for entry in list.split(separator: ",", omittingEmptySubsequences: false) {
+            let words = entry.split(separator: "=").map(String.init)
+            guard words.count == 2, values.updateValue(words[1], forKey: words[0]) == nil else {
+                throw malformed
+            }
+        }
+        self.values = values
+    }
+
+    fileprivate func error(expected: String, found: String, _ advice: String) -> RunnerError {
+        .option("quoted row “\(name)”", expected: expected, found: found, advice: advice)
+    }
+}
+
+extension NameCatalog {
+    /// Gives each test set the row, with the values that belong to it.
+    func add(_ quotation: Quotation, to choice: inout Choice) throws {
+        var rows: [String: QuotedRow] = [:]
+        if let values = quotation.values {
+            for (key, text) in values.sorted(by: { $0.key < $1.key }) {
+                let column = try column(named: key, of: quotation)
+                try column.check(text, of: quotation)
+                let earlier = rows[column.suite, default: QuotedRow(quotation.name)].values.updateValue(
+                    text, forKey: column.id)
+                guard earlier == nil else {
+                    throw quotation.error(
+                        expected: "one value of \(column.id)", found: "two", "Remove one of them.")
+                }
+            }
+        } else {
+            rows = try publishedRows(of: quotation)
+        }
+
+        guard !choice.quoted.values.joined().contains(where: { $0.name == quotation.name }) else {
+            throw quotation.error(
+                expected: "one row of this name", found: "two", "List all its values together.")
+        }
+        for suite in suites.map(\.name).uniqued() {
+            choice.quoted[suite, default: []].append(rows[suite] ?? QuotedRow(quotation.name))
+        }
+    }
+
+    /// By the name of the test set.
+    private func publishedRows(of quotation: Quotation) throws -> [String: QuotedRow] {
+        var rows: [String: QuotedRow] = [:]
+        var known: [String] = []
+        for suite in suites {
+            let all = PublishedResults.bundled.quotedRows(onSuite: suite.id, metrics: suite.metrics)
+            rows[suite.name] = all.first { $0.name == quotation.name }
+            known += all.map(\.name)
+        }
+        guard rows.isEmpty else { return rows }
+        guard known.isEmpty else {
+            throw RunnerError.unknownName(kind: "published model", quotation.name, known.uniqued())
+        }
+        throw quotation.error(
+            expected: "its values", found: Quotation.published,
+            "No bundled paper has results for these test sets and metrics.")
+    }
+
+    private func column(named key: String, of quotation: Quotation) throws -> QuotedColumn {
+        var candidates = suites
+        var name = key
+        if let slash = key.lastIndex(of: "/") {
+            let given = String(key[..<slash])
+            candidates = suites.filter { $0.name == suite(named: given) }
+            name = String(key[slash...].dropFirst())
+            guard !candidates.isEmpty else {
+                throw RunnerError.unknownName(kind: "test set", given, suites.map(\.name))
+            }
+        }
+        let ids = metrics(named: name)
+        let found = candidates.flatMap { suite -> [QuotedColumn] in
+            if name == QuotedRow.seconds { return [QuotedColumn(suite: suite.name)] }
+            return suite.metrics.filter { ids.contains($0.id) }.map {
+                QuotedColumn(suite: suite.name, metric: $0)
+            }
+        }
+        guard !found.isEmpty else {
+            let known = candidates.flatMap(\.metrics).map(\.id).uniqued() + [QuotedRow.seconds]
+            throw RunnerError.unknownName(kind: "metric of these results", name, known)
+        }
+        guard found.count == 1 else {
+            let keys = found.map { "\($0.suite)/\($0.id)" }.joined(separator: " or ")
+            throw quotation.error(expected: "the name of one column", found: key, "Write \(keys).")
+        }
+        return found[0]
+    }
+}
+
+private struct QuotedColumn {
+    var suite: String
+    /// nil for the seconds per video.
+    var metric: MetricInfo?
+
+    var id: String { metric?.id ?? QuotedRow.seconds }
+
+    func check(_ text: String, of quotation: Quotation) throws {
+        guard text.wholeMatch(of: #/-?[0-9]*\.?[0-9]+/#) != nil, let value = Double(text) else {
+            throw quotation.error(
+                expected: "a number for \(id)", found: text, "Omit the values that the paper lacks.")
+        }
+        guard let metric, let range = metric.range else { return }
+        let possible = (range.lower ?? -.infinity)...(range.upper ?? .infinity)
+        guard possible.contains(value / metric.scale) else {
+            throw quotation.error(
+                expected: "a value in the range of \(id)", found: text,
+                "Write it as our tables print it, multiplied by \(NumberFormat.short(metric.scale)).")
+        }
+    }
+}
