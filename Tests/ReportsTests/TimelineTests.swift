@@ -43,6 +43,25 @@ struct TimelineTests {
         #expect(markdown(report).contains("## Drift over time"))
     }
 
+    @Test(arguments: [(81, 16.0), (16, 6.0), (50, 7.0)])
+    func everyFrameCountsInOnePoint(frames: Int, rateOfOther: Double) throws {
+        var content = VerdictContent.make([System(id: "a"), System(id: "b")], samples: 1) { _, _, _ in 0.5 }
+        for jump in 1..<frames {
+            let motion = FrameSeries(
+                part: FrameSeries.motionPart, frames: Array(1..<frames),
+                values: (1..<frames).map { $0 == jump ? 100 : 0 })
+            content.timelines = zip(content.scores, [16, rateOfOther]).map { score, rate in
+                ReportContent.Timeline(
+                    video: score.video, frames: frames, framesPerSecond: rate, events: [],
+                    series: [FrameSeries.motionMetric: motion])
+            }
+            let raisedPoints = try Report(content).drifts.map { drift in
+                drift.curve.count { $0.value.mean > 0 }
+            }
+            #expect(raisedPoints == [1, 1], "a jump at frame \(jump)")
+        }
+    }
+
     @Test func theIntervalsCoverTheTrueChangeAndCurve() throws {
         var random = SplitMix64(seed: 7)
         var changes = 0

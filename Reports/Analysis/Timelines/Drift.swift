@@ -96,9 +96,10 @@ struct DriftAnalysis {
             else { continue }
             // The ends of a short video may have no value of their own, as frame 0 has none against itself.
             let length = TimeWindows.endLength(frames: video.frames)
-            let start = measure.mean(of: series, in: 0..<length) ?? measure.converted(first)
+            let start = measure.mean(of: series, asClip: 0..<length) ?? measure.converted(first)
             let end =
-                measure.mean(of: series, in: video.frames - length..<video.frames) ?? measure.converted(last)
+                measure.mean(of: series, asClip: video.frames - length..<video.frames)
+                ?? measure.converted(last)
             starts.append(start)
             changes.append(Observation(sample: video.video.sample, value: end - start))
             let format = Format(frames: video.frames, framesPerSecond: video.framesPerSecond)
@@ -134,18 +135,15 @@ struct DriftAnalysis {
             change: change, contrast: contrast)
     }
 
-    /// The windows of a video by the point of the curve that they belong to. A last window that mostly overlaps its neighbour
-    /// would be a second value for the same point, and takes its place.
+    /// The frames of a video by the point of the curve that they belong to. Every frame is in exactly one window.
     private func windows(of video: Format) -> [Int: Range<Int>] {
-        let length = max(1, Int((windowSeconds * video.framesPerSecond).rounded()))
-        let all = TimeWindows.covering(frames: video.frames, length: length).map { window in
-            (
-                Int(
-                    Double(window.lowerBound + window.upperBound) / 2 / video.framesPerSecond / windowSeconds),
-                window
-            )
+        var windows: [Int: Range<Int>] = [:]
+        for frame in 0..<video.frames {
+            let point = Int((Double(frame) + 0.5) / video.framesPerSecond / windowSeconds)
+            let first = windows[point]?.lowerBound ?? frame
+            windows[point] = first..<frame + 1
         }
-        return Dictionary(all) { _, later in later }
+        return windows
     }
 
     /// Reports have hundreds of these intervals, so large sets get fewer resamples. Their intervals are close to Student's, and

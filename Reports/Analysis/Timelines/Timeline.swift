@@ -106,8 +106,13 @@ struct FrameMeasure: Sendable {
     /// A stored value, or a mean of some, in the metric's own unit.
     func converted(_ value: Double) -> Double { curve.isPixelError ? (255 - value) / 255 : value }
 
-    /// The mean over a window of frames; nil if it has no value.
+    /// The mean over a window of frames; nil if it has no value. A pair of frames belongs to the window of the later one.
     func mean(of series: FrameSeries, in window: Range<Int>) -> Double? {
+        series.mean(in: window, withoutFirst: false).map(converted)
+    }
+
+    /// The same as if the window were a whole video, that is without the pair that leads into it.
+    func mean(of series: FrameSeries, asClip window: Range<Int>) -> Double? {
         series.mean(in: window, withoutFirst: curve.isOfPairs).map(converted)
     }
 }
