@@ -106,7 +106,7 @@ extension ReportContent {
         public var system: String
         /// Number of timed videos.
         public var videos: Int
-        /// Mean seconds that the model takes for a video, without loading, waiting and writing the file.
+        /// Median seconds that the model takes for a video, without warm-up, loading, waiting and writing the file.
         public var secondsPerVideo: Double?
         /// Peak memory of the process during generation, in bytes.
         public var peakMemory: Int64?

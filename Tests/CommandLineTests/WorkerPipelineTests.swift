@@ -241,6 +241,15 @@ import Testing
         #expect(details.contains("Wait, s"))
     }
 
+    @Test func warmUpIsNoCostOfAVariant() throws {
+        let body = "if not hasattr(make, 'warm'): make.warm = time.sleep(0.5)\nreturn write(request, level)"
+        try writeModel(body, fields: "load=lambda options: None")
+        try sweep("suites: [A], systems: [model.py], metrics: [flicker]")
+        let printed = try project.run(line: "show out --json").output
+        let cost = try #require(printed.firstMatch(of: #/"seconds_per_video" : ([^,\s]+)/#))
+        #expect(try Double(cost.1) == seconds(of: "generate").dropFirst().min())
+    }
+
     @Test func loadingWithinTheFirstRequestIsNoCostOfItsVideo() throws {
         try writeModel("if not os.path.exists('events.txt'): time.sleep(0.5)\nreturn write(request, level)")
         try sweep("suites: [A], systems: [model.py], metrics: [flicker]")

@@ -127,7 +127,7 @@ struct RuntimeSection: ReportSection {
             + found.subtracting(Self.stageTitles.map(\.key)).sorted().map { (key: $0, value: $0) }
         return Table(
             .init(latex: "runtime", csv: "generation-time"), "Generation time.",
-            "Mean wall-clock seconds per video and stage. Total is the model's own time: it excludes Load, Wait (idle between "
+            "Wall-clock seconds per video and stage. Total is the model's median time after warm-up: it excludes the mean Load, Wait (idle between "
                 + "requests) and Save (while the model goes on). TFLOP: operations of all stages (two per multiply-add, without text "
                 + "encoding); GFLOP/s: operations divided by the measured time. Memory is host memory (RAM).",
             [Table.Column("Model").inCSV("Generator")] + Table.numbers("Videos")

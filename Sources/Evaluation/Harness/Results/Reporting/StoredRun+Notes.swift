@@ -244,9 +244,13 @@ extension StoredRun {
     /// What the videos of every system took to make.
     var costs: [ReportContent.Cost] {
         get throws {
-            try plan.systems.enumerated().compactMap { index, system in
+            var times = WarmTimes(store)
+            return try plan.systems.enumerated().compactMap { index, system in
                 guard system.kind == .generated else { return nil }
-                let stages = try store.stages(run: record.id, system: index)
+                let own = units.filter { $0.system == index }.map(\.video)
+                let stages = try store.stages(run: record.id, system: index).map {
+                    try times.withoutWarmUp($0, of: own)
+                }
                 // It is missing if no video could be timed apart from loading the model.
                 let whole = stages.first { $0.stage == Self.generation }
                 let prefix = Self.generation + "."
@@ -279,5 +283,40 @@ extension StoredRun {
 
     private static func sorted(_ stages: [Timing], by rank: (String) -> Int?) -> [Timing] {
         stages.sorted { (rank($0.stage) ?? .max, $0.stage) < (rank($1.stage) ?? .max, $1.stage) }
+    }
+}
+
+/// The time that a model takes for a video once it is warm.
+private struct WarmTimes {
+    private let store: Store
+    /// By stage and video.
+    private var known: [String: [Int64: Double]] = [:]
+
+    /// These are not the model's own time, and stay means.
+    private static let overhead = ["generate.load", "generate.wait", "generate.write"]
+
+    init(_ store: Store) { self.store = store }
+
+    private mutating func seconds(of stage: String) throws -> [Int64: Double] {
+        let seconds = try known[stage] ?? store.seconds(ofStage: stage)
+        known[stage] = seconds
+        return seconds
+    }
+
+    /// Leaves out the videos for which a model was loaded, and takes the median, because it may compile again for new settings.
+    mutating func withoutWarmUp(_ mean: Timing, of videos: [Int64]) throws -> Timing {
+        guard mean.stage.hasPrefix("generate"), !Self.overhead.contains(mean.stage) else { return mean }
+        let seconds = try seconds(of: mean.stage)
+        let loading = try self.seconds(of: "generate.load")
+        // Versions that recorded no waiting included the overhead, which the store has subtracted from the mean.
+        let waiting = try self.seconds(of: "generate.wait")
+        let timed = videos.filter { seconds[$0] != nil && waiting[$0] != nil }
+        let later = timed.filter { loading[$0] == 0 }
+        let sorted = (later.isEmpty ? timed : later).compactMap { seconds[$0] }.sorted()
+        guard !sorted.isEmpty else { return mean }
+
+        var warm = mean
+        warm.seconds = sorted[(sorted.count - 1) / 2]
+        return warm
     }
 }
