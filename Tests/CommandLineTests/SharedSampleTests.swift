@@ -34,6 +34,23 @@ import Testing
         #expect((comparison["kernel"] as? [String: Any])?["samples"] as? Int == 51)
     }
 
+    @Test(.withReports) func modelsWithMoreSeedsAreComparedAtEqualN() throws {
+        for sample in 0..<4 {
+            try project.put("real/v\(sample).npy", sample, frames: 2)
+            try project.put("one/v\(sample).npy", 100 + sample, frames: 2)
+            for seed in 1...2 {
+                try project.put("two/v\(sample)_seed\(seed).npy", 100 * seed + sample, frames: 2)
+            }
+        }
+        // The first seed has the other model's videos.
+        let printed = try project.evaluate(
+            ["score", "one", "two", "--reference", "real"], "fid@inception-2015")
+        let values = try #require(printed.content.setValues).compactMap(\.value)
+        try #require(values.count == 2)
+        #expect(values[0] == values[1])
+        #expect(try comparisons(in: "out").count == 1)
+    }
+
     /// Each backbone has its own prompts, so no model lacks those of the other.
     @Test(.withReports) func blocksWithTheirOwnSamplesAreComplete() throws {
         for backbone in ["ltx", "wan"] {

@@ -4,8 +4,9 @@ import Reports
 import Statistics
 import Tensor
 
-/// Prepares the values of one distribution metric for a comparison. If some videos have failed, the ranked models are evaluated again
-/// on the videos that all of them have, with the reference reduced alike. Each value also gets its `SampleScores`.
+/// Prepares the values of one distribution metric for a comparison. If some videos have failed, or the ranked models differ in
+/// their numbers of seeds, they are evaluated again on equally many videos, with the reference reduced alike. Each value also gets
+/// its `SampleScores`.
 package struct SharedSets {
     /// A sample, as the report calls it, and a seed.
     package struct Video: Hashable {
@@ -57,6 +58,12 @@ package struct SharedSets {
         }
     }
 
+    /// A video of a set, and what pairs it with those of other sets.
+    private struct Member {
+        var video: Video
+        var place: Video
+    }
+
     /// What is computed for a column.
     private struct Result: Codable {
         /// nil if the column keeps its own value.
@@ -76,12 +83,18 @@ package struct SharedSets {
 
     /// In the order of the columns.
     package func values(of columns: [Column]) throws -> [ReportContent.SetValue] {
-        let reduced = Self.columnsToReduce(columns)
-        let shared = Self.common(reduced.map { columns[$0] })
+        let seeds = Self.sharedSeedCount(of: columns)
+        let members = columns.map { Self.members(of: $0, seeds: seeds, among: columns) }
+        let places = members.map { Set($0.map(\.place)) }
+        let alike = Self.columnsOfSimilarSize(places, ranked: columns.indices.filter { columns[$0].isRanked })
+        let shared = Self.common(alike.map { places[$0] })
+        let losesVideos = alike.contains { places[$0].count > shared.count }
+
         return try columns.indices.map { index in
             let column = columns[index]
-            let kept = reduced.contains(index) ? column.videos.filter(shared.contains) : column.videos
-            let result = try result(of: column, on: kept, isReduced: reduced.contains(index))
+            let isShared = losesVideos && alike.contains(index)
+            let kept = members[index].filter { !isShared || shared.contains($0.place) }
+            let result = try result(of: column, on: kept, isReduced: isShared || seeds != nil)
 
             var value = column.value
             if var own = result.value {
@@ -96,32 +109,51 @@ package struct SharedSets {
         }
     }
 
-    private static func common(_ columns: [Column]) -> Set<Video> {
-        columns.dropFirst().reduce(Set(columns.first?.videos ?? [])) { $0.intersection($1.videos) }
+    /// The fewest seeds for a sample that a ranked model has; nil if all have equally many.
+    static func sharedSeedCount(of columns: [Column]) -> Int? {
+        let counts = columns.filter(\.isRanked).compactMap {
+            $0.videos.grouped(by: \.sample).map(\.count).max()
+        }
+        return Set(counts).count > 1 ? counts.min() : nil
     }
 
-    /// The ranked columns, if they differ in their videos. As in ranking, one that lacks more than a tenth takes none away from the
-    /// others. One with more seeds than the others keeps them, because a distance depends on the size of its set.
-    private static func columnsToReduce(_ columns: [Column]) -> [Int] {
-        let ranked = columns.indices.filter { columns[$0].isRanked }
-        let sizes = ranked.map { columns[$0].videos.count }.sorted()
+    /// A distance depends on the size of its set, so each sample keeps only so many seeds: first those that all ranked models have.
+    private static func members(of column: Column, seeds: Int?, among columns: [Column]) -> [Member] {
+        guard let seeds else { return column.videos.map { Member(video: $0, place: $0) } }
+        let shared = common(columns.filter(\.isRanked).map { Set($0.videos) })
+        return column.videos.grouped(by: \.sample).flatMap { videos in
+            let preferred = (videos.filter(shared.contains) + videos).uniqued().prefix(seeds)
+            return preferred.enumerated().map { number, video in
+                Member(video: video, place: Video(sample: video.sample, seed: number))
+            }
+        }
+    }
+
+    private static func common(_ sets: [Set<Video>]) -> Set<Video> {
+        sets.dropFirst().reduce(sets.first ?? []) { $0.intersection($1) }
+    }
+
+    /// The ranked columns that share most of their videos. As in ranking, one that lacks more than a tenth takes none away from
+    /// the others.
+    private static func columnsOfSimilarSize(_ places: [Set<Video>], ranked: [Int]) -> [Int] {
+        let sizes = ranked.map { places[$0].count }.sorted()
         guard sizes.count > 1 else { return [] }
         let usual = sizes[sizes.count / 2]
-        let alike = ranked.filter { Shortage.tolerates(abs(columns[$0].videos.count - usual), of: usual) }
-
-        let shared = common(alike.map { columns[$0] })
-        let loses = alike.contains { columns[$0].videos.count > shared.count }
-        return loses && 2 * shared.count > usual ? alike : []
+        let alike = ranked.filter { Shortage.tolerates(abs(places[$0].count - usual), of: usual) }
+        return 2 * common(alike.map { places[$0] }).count > usual ? alike : []
     }
 
-    private func result(of column: Column, on kept: [Video], isReduced: Bool) throws -> Result {
+    private func result(of column: Column, on members: [Member], isReduced: Bool) throws -> Result {
+        let kept = members.map(\.video)
         let samples = Set(kept.map(\.sample))
         let needsScores = samples.count >= Shortfall.fewestSamplesOfSets
         guard isReduced || needsScores else { return Result() }
 
         let ownGroups = groups.filter { samples.contains($0.key) }
         let names = kept.map { "\($0.sample) \($0.seed)" }
-        let key = names + ["\(isReduced)", try CanonicalJSON.text(ownGroups)]
+        let places = members.map { "\($0.place.sample) \($0.place.seed)" }
+        var key = names + ["\(isReduced)", try CanonicalJSON.text(ownGroups)]
+        if places != names { key += places }
         let text = try column.cached(key.joined(separator: "\n")) {
             let all = try column.features()
             let isKept = Set(kept).contains
@@ -141,7 +173,7 @@ package struct SharedSets {
             var result = Result()
             if isReduced {
                 result.value = try metric.evaluate(videos, against: reference)
-                result.pairing = SHA256.hex(of: (names + contents).joined(separator: "\n").utf8)
+                result.pairing = SHA256.hex(of: (places + contents).joined(separator: "\n").utf8)
             }
             if needsScores {
                 result.scores = try metric.sampleScores(of: videos, against: reference, groups: ownGroups)

@@ -56,13 +56,18 @@ extension [ReportContent] {
             }
         }
 
+        let seeds = SharedSets.sharedSeedCount(of: columns).map { CountText.text($0, "seed") }
         do {
             let values = try SharedSets(metric, groups: groups).values(of: columns)
             for (place, value) in zip(places, values) { self[place.content].setValues[place.value] = value }
+            if let seeds {
+                return "computed on \(seeds) of each sample for all models, because the value depends on N"
+            }
             let reduced = zip(values, columns).first { $0.videos < $1.videos.count }
             return reduced.map { "computed on the \($0.0.videos) videos that all ranked models have" }
         } catch let obstacle as SetRecomputation.Obstacle {
-            return "tested by a weaker method, because \(obstacle.text)"
+            guard let seeds else { return "tested by a weaker method, because \(obstacle.text)" }
+            return "not compared at equal N, because \(obstacle.text); evaluate all models with \(seeds)"
         } catch  where !error.endsRun {
             return "not computed on the videos that all ranked models have: \(Reason(error))"
         }
