@@ -99,7 +99,10 @@ extension ReportContent {
         crops = allCrops.isEmpty ? nil : allCrops
         sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
         groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
-        systems = contents.flatMap(\.systems).uniqued(by: \.id)
+        // Imported ratings know neither the seeds nor the settings of a model; the run with its videos does.
+        systems = contents.flatMap(\.systems).grouped(by: \.id).map { alike in
+            alike.first { $0.contents != nil } ?? alike[0]
+        }
         // A value goes before the lack of one, whichever run has it.
         var places = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.place, $0) })
         for score in contents.dropFirst().lazy.flatMap(\.scores) {
