@@ -12,6 +12,19 @@ struct SampleGroupTests {
     }
 
     /// Two equal models on 10 images with 8 prompts each. Scores of one image have a correlation of 0.5.
+    @Test func aDistanceWithoutATestOfGroupsIsNeverSignificant() throws {
+        var content = VerdictContent.make([System(id: "a"), System(id: "b")], samples: 64) { _, _, _ in 0.5 }
+        VerdictContent.addDistance(to: &content) { $0.id == "a" ? 10 : 20 }
+        func comparison() throws -> Comparison {
+            try #require(try Report(content).comparisons.all.first { $0.metric == "fid" })
+        }
+        #expect(try comparison().pValue < 0.01)
+
+        content.sampleGroups = ["s0": "s0", "s1": "s0"]
+        #expect(try comparison().notTested?.reason == .relatedSamples)
+        #expect(try comparison().pValue == 1)
+    }
+
     @Test(arguments: [true, false])
     func onlyGroupsGiveTheStatedCoverage(isGrouped: Bool) throws {
         var random = SplitMix64(seed: 3)

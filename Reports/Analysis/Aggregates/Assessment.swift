@@ -277,6 +277,9 @@ extension Assessment {
             kernel = scored
         } else if set.hasRelatedSamples || other.hasRelatedSamples, notTested?.reason != .smallSet {
             notTested = Shortfall(reason: .relatedSamples, samples: samples)
+            // The jackknife takes related samples for independent ones, so its p values are far too small.
+            kernel = nil
+            pValue = nil
         }
         pValue = kernel?.pValue ?? pValue
         // The tested distance has no bias that could hide a difference.

@@ -37,7 +37,8 @@ struct SampleGrouping {
 
         if run.plan.metrics.contains(where: { $0.describesSets == true }) {
             notes[notes.count - 1] +=
-                "; the tests of distribution metrics use the groups, but their intervals do not"
+                "; the intervals of distribution metrics ignore the groups, and distances such as FVD are tested only if "
+                + "each sample has its own reference video"
         }
         if !run.sequences.isEmpty { notes[notes.count - 1] += "; \(Self.stoppingNote)" }
     }
