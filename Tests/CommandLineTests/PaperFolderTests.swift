@@ -90,6 +90,37 @@ struct PaperFolderTests {
         #expect(try project.text("paper/main.tex") == table)
     }
 
+    @Test func nothingIsReplacedOrRemovedSilently() throws {
+        func sweep(_ folder: String, table: String, model: String) throws -> String {
+            let paper = "{ folder: ../paper, tables: [{ table: main, name: \(table) }] }"
+            try project.write(
+                "{ systems: [../\(model)/one], metrics: [flicker], paper: \(paper) }",
+                to: "\(folder)/plan.yaml")
+            return try project.run(["sweep", "\(folder)/plan.yaml"]).errors
+        }
+        _ = try sweep("cfg", table: "cfg", model: "old")
+        _ = try sweep("steps", table: "steps", model: "new")
+        #expect(exists("paper/cfg.tex"))
+
+        let errors = try sweep("steps", table: "cfg", model: "new")
+        #expect(errors.contains("removed steps.tex"))
+        #expect(errors.contains("replaced cfg.tex, which came from cfg/plan.yaml"))
+
+        try project.run(line: "report runs/plan --table main --formats latex --out paper")
+        let figure = try project.run(line: "report runs/plan --figure main --out paper")
+        #expect(figure.errors.contains("replaced main.tex, which came from `i2vbench report --table main`"))
+    }
+
+    @Test func aTrialReplacesOnlyASmallerOne() throws {
+        try writePlan("tables: [main]")
+        let tables = try ["1", "2", "1"].map { limit in
+            try sweep("--limit", limit)
+            return try project.text("paper/main.tex")
+        }
+        #expect(tables[1] != tables[0])
+        #expect(tables[2] == tables[1])
+    }
+
     @Test func unknownNamesStopThePlanBeforeAnyWork() throws {
         try writePlan(
             "tables: [sumary, ablations, contrasts, { table: main, variants: [olt] }], figures: [{ figure: frames, suites: [one], samples: [s9] }]"

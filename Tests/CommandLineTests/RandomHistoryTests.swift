@@ -141,13 +141,13 @@ private final class ScoringHistory {
 }
 
 /// A plan with two custom generators. After each edit it runs in one piece, or in shards that are merged into the same
-/// results folder.
+/// results folder. The files of its paper must equal those of a fresh folder, too.
 ///
 /// A new kind of edit needs a case in `Edit` and in `apply`. If it adds variants, `plan` and `variants` name them.
 private final class SweepHistory {
     enum Edit: CaseIterable {
         case addSeed, addSample, changePrompt, replaceCheckpoint, replaceReference, conditioningFrames
-        case addLevel, editModule, editLoadedModule, editDuringSweep, crashingSamples
+        case addLevel, editModule, editLoadedModule, editDuringSweep, crashingSamples, trial, removeMetric
     }
 
     /// What a generated video depends on.
@@ -158,9 +158,8 @@ private final class SweepHistory {
         var prompt: String
     }
 
-    private static let metrics = [flicker, "psnr", fid]
-
     private let project: Project
+    private var metrics = [flicker, "psnr", fid, "ssim"]
     private var random: SplitMix64
     private var prompts: [String: String] = [:]
     private var seeds = [0]
@@ -180,9 +179,10 @@ private final class SweepHistory {
           - { system: model.py, name: new, options: { ckpt: new.ckpt } }
           - { system: model.py, name: old, options: { ckpt: \(levels.count > 1 ? "\(levels.map { $0 + ".ckpt" })" : "old.ckpt") } }
         seeds: \(seeds)
-        metrics: [\(Self.metrics.joined(separator: ", "))]
+        metrics: [\(metrics.joined(separator: ", "))]
         weights: demo
         conditioning_frames: \(conditioningFrames)
+        paper: { folder: paper, formats: [latex, html, json], tables: [main, { table: summary, style: full }], figures: [frames] }
         """
     }
 
@@ -243,6 +243,9 @@ private final class SweepHistory {
         case .replaceCheckpoint: checkpoint = "second"
         case .replaceReference: try project.put("real/\(name).npy", 1000)
         case .conditioningFrames: conditioningFrames = 2
+        case .removeMetric: metrics.removeLast()
+        case .trial:
+            try run("sweep", ["--metrics", "subject_consistency", "--limit", "1", "--no-report"], out: "out")
         case .addLevel:
             levels.append("older")
             try project.write("older", to: "older.ckpt")
@@ -310,12 +313,19 @@ private final class SweepHistory {
         merged.formUnion(videos)
 
         let freshFolder = "fresh/\(history.count)/out"
+        try project.move("paper", to: "kept-paper")
         try run("sweep", ["--no-report"], out: freshFolder)
+        try project.move("paper", to: "\(freshFolder)/paper")
+        try project.move("kept-paper", to: "paper")
+        let differences = try ChildProcess.run([
+            "/usr/bin/env", "diff", "-r", project.path("paper"), project.path("\(freshFolder)/paper"),
+        ])
+        #expect(differences.status == 0, "\(context): \(differences.output)")
         #expect(project.takeCalls() == videos.count, context)
         let found = try project.printed(["show", "out"])
         let fresh = try project.printed(["show", freshFolder])
-        #expect(found.metrics == Self.metrics, context)
-        for metric in Self.metrics {
+        #expect(found.content.metrics.filter { $0.carriedFrom == nil }.map(\.id) == metrics, context)
+        for metric in metrics {
             #expect(found.numbers(metric).count == (metric == fid ? variants.count : videos.count), context)
             #expect(found.numbers(metric) == fresh.numbers(metric), "\(metric): \(context)")
         }

@@ -60,6 +60,19 @@ final class ReportFolderTests {
         #expect(text("a.svg") == nil)
     }
 
+    @Test func anEditAfterAFailedUpdateIsKept() throws {
+        try write("a.svg", "b.svg")
+        #expect(throws: CancellationError.self) {
+            try ReportFolder.update(self.url, replacing: []) { folder in
+                for path in ["a.svg", "b.svg"] { try folder.write("new", as: path, in: .charts) }
+                throw CancellationError()
+            }
+        }
+        try put("mine", "a.svg")
+        try write("a.svg", "b.svg")
+        #expect(["a.svg.edited", "b.svg.edited"].map(text) == ["mine", nil])
+    }
+
     @Test func aRecordCannotRemoveFilesOutsideOfItsFolder() throws {
         let lines = ["../outside", "up/outside"].map { #"{"group":"charts","path":"\#($0)"}"# }
         try put((["{}"] + lines).joined(separator: "\n"), ReportFolder.recordName)

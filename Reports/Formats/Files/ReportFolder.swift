@@ -29,6 +29,8 @@ package final class ReportFolder {
         var group: Group
         /// nil while the file is being written, and for files of versions that kept no record.
         var sha256: String?
+        /// While it is being written: the hashes of its old and its new contents. Any other is an edit.
+        var pending: [String]?
         /// nil for the files of a report.
         var origin: Origin?
     }
@@ -38,11 +40,19 @@ package final class ReportFolder {
         package var name: String
         /// The options that changed the plan.
         package var options: [String]
+        /// The plan's file as seen from the folder; nil for a command, and in records of earlier versions.
+        package var plan: String?
+        /// How many videos the results have, if options changed the plan.
+        package var videos: Int?
 
-        package init(_ name: String, options: [String] = []) {
+        package init(_ name: String, plan: String? = nil, options: [String] = []) {
             self.name = name
+            self.plan = plan
             self.options = options
         }
+
+        /// Plans in different folders often have the same name.
+        var id: String { plan ?? name }
     }
 
     /// The first line of the record. Each further line is an entry, and later ones replace earlier ones.
@@ -127,10 +137,13 @@ package final class ReportFolder {
         entries.values.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
     }
 
-    /// What has made the existing files of some excerpts.
+    /// What has made the files that writing some excerpts would replace or remove.
     package func origins(ofExcerpts names: [String]) -> [Origin] {
-        names.flatMap(paths(ofExcerpt:)).filter(exists).compactMap { entries[$0]?.origin }
+        let own = entries.values.filter(isOwn).map(\.path).sorted()
+        return (names.flatMap(paths(ofExcerpt:)) + own).filter(exists).compactMap { entries[$0]?.origin }
     }
+
+    private func isOwn(_ entry: Entry) -> Bool { entry.origin?.id == origin?.id }
 
     private func paths(ofExcerpt name: String) -> [String] {
         entries.keys.filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") }.sorted()
@@ -199,7 +212,7 @@ extension ReportFolder {
     }
 
     func write(_ bytes: [UInt8], as path: String, in group: Group) throws {
-        try make(path, in: group) { try Report.write(bytes, to: $0) }
+        try make(path, in: group, expecting: SHA256.hex(of: bytes)) { try Report.write(bytes, to: $0) }
     }
 
     /// The same, but a file that would not change keeps its date.
@@ -213,7 +226,11 @@ extension ReportFolder {
     }
 
     /// Has `body` create or replace a file.
-    package func make(_ path: String, in group: Group, _ body: (URL) throws -> Void) throws {
+    ///
+    /// - Parameter expected: the hash of the new contents, if it is known.
+    package func make(
+        _ path: String, in group: Group, expecting expected: String? = nil, _ body: (URL) throws -> Void
+    ) throws {
         if let note, isForeign(path), !Self.mainFiles.contains(path) {
             return note(
                 "warning: \(file(path).relativePath) is not updated, because i2vbench did not write it")
@@ -222,7 +239,8 @@ extension ReportFolder {
         try setAsideIfEdited(path)
 
         // The file is recorded first, so that it is still ours if the process is killed.
-        try append(Entry(path: path, group: group, origin: origin))
+        let pending = expected.map { [hash(of: path), $0].compactMap(\.self) }
+        try append(Entry(path: path, group: group, pending: pending, origin: origin))
         try Self.translating(file(path)) {
             try FileManager.default.createDirectory(
                 at: file(path).deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -254,7 +272,10 @@ extension ReportFolder {
     }
 
     private func setAsideIfEdited(_ path: String) throws {
-        guard let written = entries[path]?.sha256, exists(path), hash(of: path) != written else { return }
+        guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
+            exists(path),
+            !written.contains(hash(of: path) ?? "")
+        else { return }
         var name = path + ".edited"
         var number = 1
         while exists(name) {
@@ -274,7 +295,7 @@ extension ReportFolder {
         }
 
         for entry in entries.values where groups.contains(entry.group) && !renewed.contains(entry.path) {
-            if entry.origin?.name == origin?.name { try remove(entry.path) }
+            if isOwn(entry) { try remove(entry.path) }
         }
         header.subject = subject
         // Files such as the papers' tables are added to a report that is complete without them.
@@ -335,6 +356,12 @@ extension ReportFolder {
         package var changed: [String] = []
         /// Those where a file of the user's is in the way.
         package var blocked: [String] = []
+
+        /// `main.tex, frames/`. The images of a figure count as one.
+        package static func list(_ paths: [String]) -> String {
+            let names = paths.map { path in path.firstIndex(of: "/").map { String(path[...$0]) } ?? path }
+            return names.uniqued().joined(separator: ", ")
+        }
     }
 
     /// Writes excerpts, and removes the earlier files of the same origin that are not among them.
@@ -348,7 +375,8 @@ extension ReportFolder {
             let files = excerpts.flatMap {
                 $0.images + [ExcerptFiles.File(path: $0.path, bytes: Array($0.text.utf8))]
             }
-            let earlier = folder.entries
+            folder.adoptEarlierRecord(ofPlanThatWrote: excerpts.map(\.path))
+            let earlier = folder.entries.values.filter { folder.exists($0.path) }.sorted { $0.path < $1.path }
             var written = WrittenExcerpts()
             for file in files.uniqued(by: \.path) {
                 if folder.hash(of: file.path) != SHA256.hex(of: file.bytes) {
@@ -361,23 +389,58 @@ extension ReportFolder {
                 try folder.writeIfChanged(file.bytes, as: file.path, in: .excerpts)
             }
             folder.renewed.formUnion(spared.flatMap(folder.paths(ofExcerpt:)))
-
-            let others = excerpts.compactMap { earlier[$0.path]?.origin?.name }.filter { $0 != origin.name }
-            for other in others.uniqued() {
-                let paths = earlier.values.filter { $0.origin?.name == other && !$0.path.contains("/") }.map(
-                    \.path
-                ).sorted()
-                let replaced = paths.filter(written.changed.contains).joined(separator: ", ")
-                let left = paths.filter { !folder.renewed.contains($0) && folder.exists($0) }.joined(
-                    separator: ", ")
-                if !replaced.isEmpty {
-                    note("warning: \(url.relativePath): replaced \(replaced), which came from \(other)")
-                }
-                if !left.isEmpty {
-                    note("warning: \(url.relativePath): \(left) came from \(other), and may be outdated")
-                }
-            }
+            folder.noteLosses(among: earlier, changed: written.changed)
             return written
+        }
+    }
+
+    /// Earlier versions recorded only the name of a plan. It is this plan if it has written some of the same files.
+    private func adoptEarlierRecord(ofPlanThatWrote paths: [String]) {
+        guard let origin, paths.contains(where: { entries[$0]?.origin?.id == origin.name }) else { return }
+        for entry in entries.values where entry.origin?.id == origin.name {
+            entries[entry.path]?.origin?.plan = origin.plan
+        }
+    }
+
+    private func planFile(of origin: Origin) -> String? {
+        origin.plan.map {
+            URL(fileURLWithPath: $0, relativeTo: url.absoluteURL).absoluteURL.standardized.path
+        }
+    }
+
+    /// Names the files that this update removes, and those of other origins that it has replaced.
+    private func noteLosses(among earlier: [Entry], changed: [String]) {
+        for group in earlier.grouped(by: \.origin?.id) {
+            let paths = group.map(\.path)
+            let left = paths.filter { !renewed.contains($0) }
+            guard let other = group[0].origin, !isOwn(group[0]) else {
+                // Of a figure that stays, only single images may go.
+                let gone = left.filter { !$0.contains("/") }
+                if !gone.isEmpty {
+                    note?(
+                        "note: \(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
+                    )
+                }
+                continue
+            }
+
+            let replaced = paths.filter(changed.contains)
+            let sharesExcerpt = paths.contains { renewed.contains($0) && !$0.contains("/") }
+            guard sharesExcerpt || !replaced.isEmpty else { continue }
+            let plan = planFile(of: other).map {
+                RelativePath.text(to: $0, from: FileManager.default.currentDirectoryPath)
+            }
+            let source = plan ?? other.name
+            if !replaced.isEmpty {
+                note?(
+                    "warning: \(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
+                        + "to keep both, give one of them another name")
+            }
+            if !left.isEmpty {
+                note?(
+                    "warning: \(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
+                )
+            }
         }
     }
 }

@@ -310,7 +310,8 @@ extension ReportCommand {
         }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
         // The origin has the files' names, so that other tables, figures and formats stay.
-        let origin = ReportFolder.Origin("`i2vbench report` for \(files.map(\.path).joined(separator: ", "))")
+        let command = "i2vbench report --\(request.kind.rawValue) \(request.subject)"
+        let origin = ReportFolder.Origin("`\(command)` for \(files.map(\.path).joined(separator: ", "))")
         let written = try ReportFolder.write(files, to: folder, origin: origin, note: printToStandardError)
         guard written.blocked.isEmpty else { throw ExitCode.failure }
         for file in files {

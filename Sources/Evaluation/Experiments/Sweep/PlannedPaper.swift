@@ -1,3 +1,4 @@
+import Benchmarks
 import Files
 import Foundation
 import Harness
@@ -35,11 +36,11 @@ package struct PlannedPaper: Sendable {
     /// Writes the files if all test sets are finished and current.
     ///
     /// - Parameters:
-    ///   - origin: the plan's name, and the options that changed its results.
-    ///   - reports: by the names of the test sets.
+    ///   - name: of the plan.
+    ///   - options: those that changed its results.
     /// - Returns: false if an entry could not be made. Its earlier files stay.
     func refresh(
-        from experiment: ExperimentResults, _ reports: [String: Report], origin: ReportFolder.Origin,
+        from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
         note: @escaping (String) -> Void
     ) throws -> Bool {
         let pending = experiment.suites.filter { $0.status != .current }.map {
@@ -49,29 +50,24 @@ package struct PlannedPaper: Sendable {
             note(reasonToKeep(pending.joined(separator: ", ")))
             return true
         }
-        // A quick trial with --limit must not replace the paper's numbers.
-        let names = items.map(\.value.options.name)
-        let origins = ReportFolder(url, origin: origin).origins(ofExcerpts: names)
-        if !origin.options.isEmpty,
-            let earlier = origins.map(\.options).first(where: { $0 != origin.options })
-        {
-            let reason =
-                "its files were made \(earlier.isEmpty ? "without options" : "with " + ShellWords(earlier).text), and "
-                + "this sweep has \(ShellWords(origin.options).text). To replace them, put these options into the plan"
-            note(reasonToKeep(reason))
-            return true
-        }
 
         // The sweep has closed its database.
         let store = try Store(path: experiment.store.path)
         defer { try? store.close() }
-        let suites = try ExperimentResults(in: store, folder: experiment.folder).runs.compactMap { run in
-            reports[run.name].map {
-                ExcerptMaker.Suite(run.name, $0) {
-                    try JoinedReport(run.report(), home: run.home, withPeople: false)
-                }
-            }
+        let suites = try ExperimentResults(in: store, folder: experiment.folder).runs.map(
+            driver.plannedResults)
+        let contents = suites.map(\.report.content)
+
+        let path = RelativePath.text(to: planFile.standardizedPath, from: folder.standardizedPath)
+        var origin = ReportFolder.Origin("the plan “\(name)”", plan: path, options: options)
+        if !options.isEmpty {
+            origin.videos = contents.flatMap { $0.systems.map($0.suite.videos) }.reduce(0, +)
         }
+        if let reason = reasonToKeepFiles(from: origin) {
+            note(reasonToKeep(reason))
+            return true
+        }
+
         let maker = ExcerptMaker(suites)
         var files: [ExcerptFiles] = []
         var failed: [String] = []
@@ -87,16 +83,25 @@ package struct PlannedPaper: Sendable {
         }
 
         let written = try ReportFolder.write(files, to: url, origin: origin, sparing: failed, note: note)
-        // The images of a figure count as one.
-        let changed = written.changed.map { path in
-            path.firstIndex(of: "/").map { String(path[...$0]) } ?? path
-        }.uniqued()
-        note(
-            "paper: \(shownFolder) (\(changed.isEmpty ? "nothing has changed" : "changed: " + changed.joined(separator: ", ")))"
-        )
-        if reports.values.contains(where: { !$0.content.allFailures.isEmpty }) {
+        let changed = ReportFolder.WrittenExcerpts.list(written.changed)
+        note("paper: \(shownFolder) (\(changed.isEmpty ? "nothing has changed" : "changed: " + changed))")
+        if contents.contains(where: { !$0.allFailures.isEmpty }) {
             note("warning: some videos or scores have failed, and the paper's numbers lack them")
         }
         return failed.isEmpty && written.blocked.isEmpty
+    }
+
+    /// A sweep with options is a trial. It replaces only the files of the same trial, or of one with fewer videos.
+    private func reasonToKeepFiles(from origin: ReportFolder.Origin) -> String? {
+        guard let videos = origin.videos else { return nil }
+        let origins = ReportFolder(url, origin: origin).origins(ofExcerpts: items.map(\.value.options.name))
+        let kept = origins.first { earlier in
+            earlier.options != origin.options && earlier.videos ?? .max >= videos
+        }
+        guard let kept else { return nil }
+
+        let made = kept.options.isEmpty ? "without options" : "with " + ShellWords(kept.options).text
+        return "its files were made \(made), and this sweep has \(ShellWords(origin.options).text). "
+            + "To replace them, put these options into the plan"
     }
 }

@@ -161,7 +161,7 @@ public struct SweepEvaluation: Sendable {
             root: root, folder: folder, part: part, backup: backup, interruption: interruption)
         driver.storage = storage
         let results = try driver.run(observer: storage.saving(during: observer), interruption: interruption)
-        return try report(results, observer)
+        return try report(results, of: driver, observer)
     }
 
     /// Merges finished shards into the results folder and writes the reports.
@@ -175,10 +175,12 @@ public struct SweepEvaluation: Sendable {
         driver.context.otherStores += shards.map { SweepFolder($0).store }
         driver.storage = MergedStorage(
             planFile: plan.file, shards: shards, target: folder)
-        return try report(driver.run(observer: observer, interruption: interruption), observer)
+        return try report(driver.run(observer: observer, interruption: interruption), of: driver, observer)
     }
 
-    private func report(_ results: EvaluationDriver.Results, _ observer: any RunObserver) throws
+    private func report(
+        _ results: EvaluationDriver.Results, of driver: EvaluationDriver, _ observer: any RunObserver
+    ) throws
         -> SweepReport
     {
         let entries = try filter.narrowed(plan).suites
@@ -193,12 +195,14 @@ public struct SweepEvaluation: Sendable {
         return SweepReport(
             names: entries.map(\.name), runs: results.reports, outcomes: results.outcomes, folder: home,
             paperTables: tables?.markdown, experiment: results.experiment,
-            reportsBySuite: results.reportsBySuite, hasWholePaper: try refreshPaper(results, observer))
+            reportsBySuite: results.reportsBySuite,
+            hasWholePaper: try refreshPaper(results, of: driver, observer))
     }
 
     /// Returns false if a table or a figure could not be made.
-    private func refreshPaper(_ results: EvaluationDriver.Results, _ observer: any RunObserver) throws -> Bool
-    {
+    private func refreshPaper(
+        _ results: EvaluationDriver.Results, of driver: EvaluationDriver, _ observer: any RunObserver
+    ) throws -> Bool {
         guard let paper = plan.paper, !part.isShard else { return true }
         if case .worker = context.role { return true }
         guard let experiment = results.experiment else {
@@ -206,9 +210,8 @@ public struct SweepEvaluation: Sendable {
             return true
         }
         let options = changingOptions + PlanFilter(metrics: filter.metrics).words(suite: nil)
-        let origin = ReportFolder.Origin("the plan “\(plan.name)”", options: options)
         return try paper.refresh(
-            from: experiment, results.reportsBySuite, origin: origin, note: observer.note)
+            from: experiment, of: driver, name: plan.name, options: options, note: observer.note)
     }
 }
 
