@@ -150,6 +150,18 @@ class SweepTests(unittest.TestCase):
         Path("plan.yaml").write_text(PLAN, encoding="utf-8")
         cls.results = i2vbench.sweep("plan.yaml", threads=1, progress=False)
 
+    def test_a_bundle_is_loaded_without_its_database(self) -> None:
+        small = self.results["small"]
+        expected = (small.systems, small.video_scores(), small.frame_values())
+        command("report", "runs/plan", "--bundle", "--formats", "json,frames", "--out", "sent")
+        os.rename("runs", "away")
+        self.addCleanup(os.rename, "away", "runs")
+
+        self.assertEqual(list(i2vbench.load_sweep("sent")), ["small", "boats"])
+        for loaded in (i2vbench.load("sent", suite="small"), i2vbench.load("sent/small")):
+            self.assertEqual((loaded.systems, loaded.video_scores(), loaded.frame_values()), expected)
+            self.assertTrue(loaded.is_complete)
+
     def test_results_by_suite(self) -> None:
         self.assertEqual(list(self.results), ["small", "boats"])
         self.assertTrue(self.results.is_complete)

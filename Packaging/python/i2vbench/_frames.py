@@ -9,8 +9,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
-from ._program import execute
-
 
 @dataclass(frozen=True)
 class Event:
@@ -74,8 +72,8 @@ def read_events(record: Mapping[str, Any]) -> list[Event]:
     ]
 
 
-def read_frame_values(reference: str, content: Mapping[str, Any]) -> list[FrameValue]:
-    output, _ = execute(["show", "--per-frame", "--", reference], progress=False)
+def read_frame_values(table: str, content: Mapping[str, Any]) -> list[FrameValue]:
+    """Reads the text of ``frames.csv``."""
     names = system_names(content)
     return [
         FrameValue(
@@ -89,7 +87,7 @@ def read_frame_values(reference: str, content: Mapping[str, Any]) -> list[FrameV
             seconds=float(row["seconds"]),
             value=float(row["value"]),
         )
-        for row in csv.DictReader(io.StringIO(output))
+        for row in csv.DictReader(io.StringIO(table))
     ]
 
 

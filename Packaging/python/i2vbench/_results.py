@@ -263,7 +263,8 @@ class Result:
         """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
         if self._video_scores is None:
             content = self._record["content"]
-            if not content["scores"] and ("report" in self._record or "folder" in self._record):
+            has_database = ("report" in self._record or "folder" in self._record) and "bundle" not in self._record
+            if not content["scores"] and has_database:
                 # Commands omit them by default, because a large run has hundreds of thousands.
                 content = json.loads(execute(["show", "--json", "--", self.reference], progress=False)[0])["content"]
             self._video_scores = _video_scores(content)
@@ -275,7 +276,11 @@ class Result:
 
     def frame_values(self) -> List[FrameValue]:
         """The per-frame values of every video, in every metric that has them. Frames count from 0."""
-        return read_frame_values(self.reference, self._record["content"])
+        if self._record.get("bundle"):
+            table = (self.folder / "frames.csv").read_text(encoding="utf-8")
+        else:
+            table, _ = execute(["show", "--per-frame", "--", self.reference], progress=False)
+        return read_frame_values(table, self._record["content"])
 
     def per_frame(self) -> Any:
         """:meth:`frame_values` as a ``pandas.DataFrame``, with the fields of :class:`FrameValue` as columns."""

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, Mapping  # noqa: UP035 (Python 3.8 cannot subscript the Mapping of collections.abc)
 
+from ._bundles import read_bundle
 from ._commands import Option, Options, command_options
 from ._program import execute
 from ._results import Result
@@ -43,7 +44,10 @@ class SweepResult(Mapping[str, Result]):
     @property
     def folder(self) -> Path:
         """The results folder, with the report of the whole sweep."""
-        return next(iter(self.values())).folder.parent
+        first = next(iter(self.values()))
+        # The bundle of a sweep with one test set has no subfolder.
+        is_flat = first.to_dict().get("bundle") and not self.statuses
+        return first.folder if is_flat else first.folder.parent
 
     def __fspath__(self) -> str:
         """Lets :func:`compare` and :func:`report` take a whole sweep."""
@@ -137,27 +141,31 @@ def load(run: PathLike, *, suite: str | None = None) -> Result:
     """Loads the results of an earlier experiment. Nothing is computed or changed.
 
     Args:
-        run: a results folder, for its latest run; or ``"FOLDER:NUMBER"`` as listed by ``i2vbench runs``.
+        run: a results folder, for its latest run; a bundle; or ``"FOLDER:NUMBER"`` as listed by ``i2vbench runs``.
         suite: which test set to load from a sweep that has several. :func:`load_sweep` loads all of them.
 
     Raises:
         I2VBenchError: if the folder has no results.
     """
-    if suite is None and not (Path(run) / "store.sqlite").exists():
+    bundle = read_bundle(Path(run))
+    if not bundle and suite is None and not (Path(run) / "store.sqlite").exists():
         # A run's number or the report folder of one suite, which the program resolves.
         return _load(os.fspath(run))
-    runs = _current_runs(run)
-    if suite is not None:
-        if suite not in runs:
-            raise KeyError(f"{suite!r} is not a test set of {run}; its test sets are {', '.join(runs) or 'none'}")
-        return _load(runs[suite]["reference"], runs[suite])
-    if len(runs) > 1:
+    runs = bundle or _current_runs(run)
+    if suite is not None and suite not in runs:
+        raise KeyError(f"{suite!r} is not a test set of {run}; its test sets are {', '.join(runs) or 'none'}")
+    if suite is None and len(runs) > 1:
         raise ValueError(f"{run} has the test sets {', '.join(runs)}; choose one with suite=, or use load_sweep()")
-    return _load(os.fspath(run))
+    if bundle:
+        return _result(bundle[suite or next(iter(bundle))])
+    return _load(os.fspath(run)) if suite is None else _load(runs[suite]["reference"], runs[suite])
 
 
 def load_sweep(folder: PathLike) -> SweepResult:
-    """Loads the latest results of every test set in the results folder of a sweep."""
+    """Loads the latest results of every test set in the results folder of a sweep, or in its bundle."""
+    bundle = read_bundle(Path(folder))
+    if bundle:
+        return SweepResult([_result(record) for record in bundle.values()])
     runs = _current_runs(folder)
     if not runs:
         raise ValueError(f"{folder} does not contain a sweep; use load()")
@@ -178,7 +186,11 @@ def _load(reference: str, listed: Mapping[str, Any] | None = None) -> Result:
     record = json.loads(output)
     if listed is not None:
         record.update({key: listed[key] for key in ("suite_status", "suite_statuses")})
+    return _result(record, stacklevel=4)
+
+
+def _result(record: Mapping[str, Any], stacklevel: int = 3) -> Result:
     is_outdated = record.get("suite_status") == "outdated"
     if is_outdated:
-        warnings.warn(f"the results of {record['suite_name']} are outdated; run its plan again", stacklevel=3)
+        warnings.warn(f"the results of {record['suite_name']} are outdated; run its plan again", stacklevel=stacklevel)
     return Result(record, is_complete=record["state"] == "finished" and not is_outdated)

@@ -124,7 +124,16 @@ struct ReportCommand: ExampleCommand {
         var writer = ReportWriter(formats: formats, bundles: bundle)
         writer.bold = bold
         writer.note = printToStandardError
+        if bundle { writer.summary = Self.summary }
         return writer
+    }
+
+    /// What `show --summary` adds to `report.json`. The Python package loads a bundle from the two.
+    private static func summary(of report: Report, runs: [StoredRun]) throws -> String {
+        var summary = report.summary(folder: nil)
+        summary["state"] = (runs.map(\.record.state).first { $0 != .finished } ?? .finished).rawValue
+        summary["suite_name"] = runs[0].suiteName
+        return try jsonText(summary)
     }
 
     private func printPlace(_ folder: URL, _ formats: Set<ReportFormat>) {
@@ -243,6 +252,15 @@ extension ReportCommand {
         try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
             try document.write(to: files, formats: formats)
             if bundle, let plan = only?.experiment?.plan { try files.write(plan, as: "plan.yaml", in: .plan) }
+            guard bundle, formats.contains(.json) else { return }
+            let statuses = byName.map { entries -> JSONObject in
+                let suite = entries.first { $0.run != nil } ?? entries[0]
+                return [
+                    "suite": suite.name, "status": suite.status,
+                    "folder": SweepDocument.folder(ofSuite: suite.name),
+                ]
+            }
+            try files.write(jsonText(["suite_statuses": statuses]), as: ReportWriter.summaryName, in: .json)
         }
 
         guard suites.count > 1 else { return printPlace(results[0].runs[0].destination, formats) }

@@ -26,8 +26,12 @@ package struct ReportWriter {
     var subject: String?
     /// As in `ReportFolder`.
     var source: String?
+    /// Gives a bundle the summary that programs otherwise get from the database.
+    package var summary: ((Report, _ runs: [StoredRun]) throws -> String)?
     /// Is told what could not be written.
     package var note: (String) -> Void = { _ in }
+
+    package static let summaryName = "bundle.json"
 
     package init(formats: Set<ReportFormat> = ReportFormat.standard, bundles: Bool = false) {
         self.formats = formats
@@ -165,6 +169,7 @@ package struct ReportWriter {
         let runs = galleries.map(\.report)
         if formats.contains(.frames) { try StoredRun.writeFrames(of: runs, to: folder) }
         if bundles { try writePlans(of: runs, to: folder) }
+        if let summary, formats.contains(.json) { try folder.write(summary(report, runs), as: Self.summaryName, in: .json) }
         guard runs.count == 1 else { return }
 
         if formats.contains(.vbench) {
