@@ -214,6 +214,15 @@ class SweepTests(unittest.TestCase):
             self.assertEqual((row["text-guidance"], row["S.Cond"]), (1.5, "off"))
         self.assertEqual(sorted(set(results["boats"].factors["text-guidance"].values())), [1.5, 4])
 
+    def test_a_rival_is_listed_with_its_fixed_setting(self) -> None:
+        systems = [
+            {"system": "consisti2v", "name": name, "options": {"steps": 1, "text-guidance": guidance}}
+            for name, guidance in (("Ours", [2, 3]), ("Rival", 5))
+        ]
+        plan = {"suites": [{"suite": "demo", "limit": 1}], "systems": systems, "metrics": [FLICKER]}
+        results = i2vbench.sweep(plan, out="rival", no_report=True, progress=False)
+        self.assertEqual(results["demo"].factors["text-guidance"]["Rival"], 5)
+
     def test_sweeps_are_compared_suite_by_suite(self) -> None:
         shutil.copytree("runs/plan", "copy")
         comparison = i2vbench.compare(self.results, "copy")

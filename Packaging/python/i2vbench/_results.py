@@ -239,18 +239,19 @@ class Result:
     def factors(self) -> Dict[str, Dict[str, Any]]:
         """What the variants differ in: ``factors["text-guidance"][system]`` is the level of a variant.
 
-        A level is a number if all levels of its factor are numbers, and a text otherwise. A variant that lacks a factor,
-        such as a control, is not listed under it.
+        A level is a number if all levels of its factor are numbers, and a text otherwise. A model that holds a setting fixed
+        is listed with that value. A variant that lacks a factor, such as a control, is not listed under it.
         """
         if not self._record.get("factors"):
             return {}
         names = system_names(self._record["content"])
         found = {}
         for factor in self._record["factors"]:
-            values = _level_values([level["level"] for level in factor["levels"]])
-            found[factor["name"]] = {
-                names[variant]: value for value, level in zip(values, factor["levels"]) for variant in level["variants"]
-            }
+            levels = {variant: level["level"] for level in factor["levels"] for variant in level["variants"]}
+            if factor["kind"] == "setting":
+                levels.update(_fixed_values(factor["name"], self._record["content"]["variants"], levels))
+            values = _level_values(list(levels.values()))
+            found[factor["name"]] = {names[variant]: value for variant, value in zip(levels, values)}
         return found
 
     def _with_factors(self, frame: Any) -> Any:
@@ -386,6 +387,18 @@ def _systems(record: Mapping[str, Any]) -> Dict[str, Scores]:
     return {
         row["name"]: Scores({metric: value(place, metric, row["metrics"][metric]) for metric in record["order"]})
         for place, row in enumerate(rows)
+    }
+
+
+def _fixed_values(name: str, variants: Sequence[Mapping[str, Any]], levels: Mapping[str, str]) -> Dict[str, str]:
+    """The values of a setting in the models that do not vary it, by variant. As in levels, a path goes by its last part."""
+    varying = {variant.get("model", variant["id"]) for variant in variants if variant["id"] in levels}
+    return {
+        variant["id"]: Path(setting["value"]).name
+        for variant in variants
+        if variant.get("model", variant["id"]) not in varying and not variant.get("is_control")
+        for setting in variant.get("settings") or []
+        if setting["name"] == name
     }
 
 
