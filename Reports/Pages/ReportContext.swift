@@ -297,6 +297,10 @@ extension ReportContext {
         return test
     }
 
+    func rewardsDefect(_ metric: MetricInfo, of systems: [String]) -> Bool {
+        systems.contains { aggregates.isDisqualified($0, in: metric) }
+    }
+
     /// A difference with its interval, in bold if its verdict is a difference. Untested differences have no interval.
     func differenceCell(
         _ assessment: Assessment, of metric: MetricInfo, between systems: [String], remark: String
@@ -305,7 +309,10 @@ extension ReportContext {
     {
         let signed = NumberFormat.signed(assessment.difference, of: metric)
         var cell = Table.Cell(
-            [assessment.verdict.isDifference ? .strong(signed) : .text(signed)], suffix: remark,
+            [
+                assessment.verdict.isDifference && !rewardsDefect(metric, of: systems)
+                    ? .strong(signed) : .text(signed)
+            ], suffix: remark,
             weights: content.systems.filter { systems.contains($0.id) }.map(\.weights) + [metric.weights])
         if report.style.hasIntervals, assessment.isTested, let interval = assessment.interval {
             cell.remarks.margin = Table.Margin(interval, around: assessment.difference, of: metric)

@@ -71,12 +71,11 @@ import Testing
         #expect(try script.column("SELECT folder FROM experiments", in: "shared") == [".", "../beside", "."])
     }
 
-    @Test(arguments: [("named", "my_baseline"), ("ablated", "full")])
-    func theBaselineOfEarlierReportsIsRecorded(results: String, baseline: String) throws {
+    /// The videos of `full` are blank, so its legend has no verdicts.
+    @Test(arguments: [("named", "Against my_baseline"), ("ablated", "the baseline, full")])
+    func theBaselineOfEarlierReportsIsRecorded(results: String, legend: String) throws {
         let table = try project.run(["report", results, "--table", "main"]).output.replacing("\\", with: "")
-        #expect(
-            table.contains(
-                "Against \(baseline)"))
+        #expect(table.contains(legend))
     }
 
     @Test func aShardOfThisVersionKeepsItsKeys() throws {

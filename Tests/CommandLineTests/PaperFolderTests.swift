@@ -38,9 +38,10 @@ struct PaperFolderTests {
         try project.run(["sweep", "plan.yaml"] + options, status: status)
     }
 
+    /// The name and both means of each row. A further column notes that plain grey videos are blank.
     private func values() throws -> [[String]] {
         try project.text("paper/main.csv").split(whereSeparator: \.isNewline).dropFirst().map {
-            $0.components(separatedBy: ",")
+            Array($0.components(separatedBy: ",").prefix(3))
         }
     }
 
@@ -54,6 +55,7 @@ struct PaperFolderTests {
 
         try sweep()
         let first = try values()
+        #expect(try project.text("paper/main.csv").contains("Blank videos"))
         #expect(first == [["old", "76.1", "76.1"], ["Ours", "96.1", "96.1"]])
         let printed = try project.run(
             [
@@ -119,6 +121,20 @@ struct PaperFolderTests {
         }
         #expect(tables[1] != tables[0])
         #expect(tables[2] == tables[1])
+    }
+
+    @Test(.withReports) func aPlanAndOptionsQuoteAndCiteAlike() throws {
+        try writePlan(
+            "tables: [main, ablation], quoted: { Prior: { two/flicker: 90.50 } }, cite: { Prior: key }, latex: { Ours: '$x$' }"
+        )
+        try sweep()
+        let table = try project.text("paper/main.tex")
+        #expect(table.contains("Prior~\\cite{key}* & -- & 90.50"))
+        #expect(try !project.text("paper/ablation.tex").contains("Prior"))
+        let options = "--rename new=Ours --quote Prior:two/flicker=90.50 --cite Prior=key --latex Ours=$x$"
+        #expect(
+            try project.run(line: "report runs/plan --table main --style plain --formats latex " + options)
+                .output == table)
     }
 
     @Test func unknownNamesStopThePlanBeforeAnyWork() throws {

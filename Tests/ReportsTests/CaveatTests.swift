@@ -173,6 +173,9 @@ struct CaveatTests {
         #expect(table.column(3).map(\.emphasis) == ["bold", nil, "underlined", nil])
         #expect(table.column(4).map(\.emphasis) == ["underlined", "bold", nil, nil])
 
+        let contrasts = try #require(report.table(titled: "Effect of removing"))
+        #expect(contrasts.rows[0][2...3].map(\.spans.last) == [.text("better"), .strong("better")])
+
         let ids = report.content.systems.map(\.id)
         let wins = FirstPage(report).claims.filter {
             [.better, .best].contains($0.kind) && $0.variants == [ids[1]]

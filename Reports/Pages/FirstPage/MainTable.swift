@@ -479,6 +479,9 @@ extension PageSuite {
         }
         if shortfalls.isEmpty, variants.contains(where: { context.aggregates.isDisqualified($0, in: metric) })
         {
+            if case .baseline(let id) = reference, context.aggregates.isDisqualified(id, in: metric) {
+                return "the metric rewards a defect of the baseline, \(labels[id])"
+            }
             return "the metric rewards a defect of one \(context.noun)"
         }
         return shortfalls.max { $0.needed ?? 0 < $1.needed ?? 0 }?.text

@@ -267,8 +267,10 @@ extension FactorSection {
                     }
                     let found = judge(own, VariantContrast([step]), metric)
                     tests.append(found)
+                    let isFlattered = context.rewardsDefect(metric, of: [step.baseline, step.variant])
+                    let verdict = isFlattered ? Span.text(found.span.plain) : found.span
                     return Table.Cell(
-                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
+                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), verdict],
                         weights: [baseline?.weights, metric.weights])
                 }
         }
