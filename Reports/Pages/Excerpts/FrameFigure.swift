@@ -47,7 +47,8 @@ package struct FrameFigure: Excerpt {
     package init(_ results: SelectedResults, samples: [Sample], explanation: String) {
         let systems = results.parts[0].context.content.systems
         variants = systems.map { systems.count == 1 && $0.title == System.unnamed ? "" : $0.title }
-        title = "Qualitative results on \(results.parts[0].name)."
+        title =
+            "Qualitative results on \(results.parts[0].name)\(results.parts[0].context.content.subsetPhrase)."
         self.samples = samples
         self.explanation = explanation
     }

@@ -101,7 +101,9 @@ extension NameCatalog {
 
     /// A plan's `steps` may be a pipeline's `num_inference_steps`.
     private func factor(named name: String) -> String? {
-        let names = factors.map(\.name)
+        // All of ConsistI2V's components have a column, even one that is always on.
+        let components = LevelColumn.all(systems, design).filter(\.isComponent).map(\.title)
+        let names = (factors.map(\.name) + components).uniqued()
         return names.spelt(like: name)
             ?? names.first { ForeignNames.translation(of: $0, among: [name]) != nil }
     }

@@ -13,8 +13,6 @@ package struct NameCatalog {
         var systems: [System]
         var metrics: [MetricInfo]
         var categories: [String]
-        /// False in a dry run, which may have only placeholders for the samples of a dataset.
-        var knowsCategories = true
         /// nil if they are not known yet.
         var samples: [String]?
 
@@ -34,7 +32,6 @@ package struct NameCatalog {
         /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
         init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
             categories = records.map(\.category).uniqued()
-            knowsCategories = knowsSamples || plan.suite.areUserFiles
             name = plan.suiteName
             id = plan.suite.id
             systems = plan.systems.inOrderOfTables
@@ -131,7 +128,7 @@ package struct NameCatalog {
     /// Test sets that have none of the categories are not shown.
     private func chooseCategories(_ names: [String], in choice: inout Choice) throws {
         let chosen = suites.filter { choice.suites.contains($0.name) }
-        let known = chosen.flatMap { $0.knowsCategories ? $0.categories : names }.uniqued()
+        let known = chosen.flatMap(\.categories).uniqued()
         let categories = try ids(
             names, kind: "category", known: known, newNames: choice.selection.names.categories
         ) { name in
@@ -139,7 +136,7 @@ package struct NameCatalog {
         }
         choice.categories = categories
         for suite in chosen
-        where suite.knowsCategories && !suite.categories.contains(where: categories.contains) {
+        where !suite.categories.contains(where: categories.contains) {
             choice.suites.removeAll { $0 == suite.name }
         }
 
@@ -186,8 +183,7 @@ package struct NameCatalog {
         var need: ExcerptRegistry.Need?
         for suite in suites where choice.suites.contains(suite.name) {
             let metrics = suite.metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
-            let chosen = suite.categories.count { choice.categories?.contains($0) ?? true }
-            let categories = suite.knowsCategories ? chosen : nil
+            let categories = suite.categories.count { choice.categories?.contains($0) ?? true }
             let registry = ExcerptRegistry(
                 ResultOutline(systems: suite.systems, metrics: metrics, categories: categories))
             let entries = request.kind == .table ? registry.tables : registry.figures
