@@ -112,9 +112,11 @@ struct PlainLaTeXTable {
     /// Gives the spare room to the headings.
     private func withFewestLines(_ layout: Layout, within room: PageWidth) -> Layout {
         for lines in 1...2 {
-            var wider = layout
-            wider.lines = lines
-            if width(wider) * Self.allowance <= room.points { return wider }
+            for gap in [layout.gap, min(layout.gap, 4)] {
+                let wider = Layout(
+                    size: layout.size, gap: gap, hasShortTitles: layout.hasShortTitles, lines: lines)
+                if width(wider) * Self.allowance <= room.points { return wider }
+            }
         }
         return layout
     }
