@@ -151,6 +151,25 @@ final class ConsoleObserver: NoticeObserver {
         var reporter: ProgressReporter?
         var done = 0
         var stage: RunStage?
+        /// Outlasts its stage, until all videos are generated.
+        var generation: Generation?
+        /// The number of videos to score, while the counter of `generation` stands in for theirs.
+        var scoredBetweenRounds: Int?
+
+        func show(note: String = "") {
+            if let total = scoredBetweenRounds, let generation {
+                reporter?.update(done: generation.done, note: "(scoring video \(done)/\(total))")
+            } else {
+                reporter?.update(done: done, note: note)
+            }
+        }
+    }
+
+    /// Generating and scoring take turns. One counter runs through all rounds, so that its estimate covers both.
+    private struct Generation {
+        var reporter: ProgressReporter
+        var total: Int
+        var done: Int
     }
 
     private let messages: OutputOptions
@@ -186,22 +205,37 @@ final class ConsoleObserver: NoticeObserver {
     }
 
     func begin(_ stage: RunStage, total: Int, done: Int) {
-        // Every downloaded file has its own display.
-        let reporter =
-            stage == .download ? nil : messages.progress(title(stage), total: total, doneAtStart: done)
-        state.withLock { $0 = State(reporter: reporter, done: done, stage: stage) }
-        reporter?.update(done: done)
+        state.withLock { state in
+            let earlier = state.generation
+            state = State(done: done, stage: stage)
+            // Every downloaded file has its own display.
+            guard stage != .download else { return }
+
+            if let earlier, earlier.done < earlier.total {
+                let isNextRound = stage == .generate && total == earlier.total && done >= earlier.done
+                if isNextRound || stage == .score { state.generation = earlier }
+                if stage == .score { state.scoredBetweenRounds = total }
+            }
+            let reporter =
+                state.generation?.reporter ?? messages.progress(title(stage), total: total, doneAtStart: done)
+            if stage == .generate {
+                state.generation = Generation(reporter: reporter, total: total, done: done)
+            }
+            state.reporter = reporter
+            state.show()
+        }
     }
 
     func advance(_ stage: RunStage, done: Int) {
-        state.withLock {
-            $0.done = done
-            $0.reporter?.update(done: done)
+        state.withLock { state in
+            state.done = done
+            if stage == .generate { state.generation?.done = done }
+            state.show()
         }
     }
 
     func step(_ stage: RunStage, unit: String, step: Int, of steps: Int) {
-        state.withLock { $0.reporter?.update(done: $0.done, note: "(\(unit), step \(step)/\(steps))") }
+        state.withLock { $0.show(note: "(\(unit), step \(step)/\(steps))") }
     }
 
     func note(_ text: String) { receive(Notice(text)) }
@@ -227,7 +261,7 @@ final class ConsoleObserver: NoticeObserver {
     func end(_ stage: RunStage) {
         state.withLock { state in
             state.reporter?.stop()
-            state = State()
+            state = State(generation: state.generation)
         }
     }
 
