@@ -277,7 +277,7 @@ struct HarnessOptions: ParsableArguments {
     @Option(
         help: .value(
             "folder",
-            "Results folder (default: runs/NAME, named after the videos or the test set; NAME is “folder” for a test set given as a path)."
+            "Results folder (default: runs/NAME, named after the videos or the test set; NAME is “folder” for a test set given as a path; `ablate` adds -ablation, and `grid` -grid)."
         )
     )
     var out: String?
