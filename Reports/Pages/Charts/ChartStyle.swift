@@ -19,7 +19,9 @@ enum ChartStyle {
     static func wrapped(_ text: String, to limit: Int) -> [String] {
         var lines: [String] = []
         var rest = text.trimmingSpaces
-        while rest.count > limit {
+        // The arrow of a metric may overhang, so that it never has a line of its own.
+        let arrow = text.hasSuffix(" ↑") || text.hasSuffix(" ↓") ? 2 : 0
+        while rest.count - arrow > limit {
             let window = Array(rest.prefix(limit + 1))
             let end = window.indices.last { place in
                 place > limit / 3 && (window[place] == " " || "-_/,@+:.".contains(window[place - 1]))

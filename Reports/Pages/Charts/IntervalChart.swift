@@ -1,6 +1,6 @@
 import Statistics
 
-/// A grid of values with their confidence intervals, better to the right.
+/// A grid of values with their confidence intervals. Differences are better to the right; means have a numeric axis.
 struct IntervalChart: Drawing {
     struct Point {
         var metric: MetricInfo
@@ -12,10 +12,7 @@ struct IntervalChart: Drawing {
         /// Of equivalence, for a difference.
         var margin: Double?
 
-        /// The ends of the interval, turned so that higher is better.
-        fileprivate var ends: [Double] {
-            [interval?.lower ?? value, interval?.upper ?? value].map { metric.sign * $0 }.sorted()
-        }
+        fileprivate var ends: [Double] { [interval?.lower ?? value, interval?.upper ?? value] }
     }
 
     var title: String
@@ -55,7 +52,7 @@ struct IntervalChart: Drawing {
         }
     }
 
-    var description: String { "\(title): \(Phrase.list(panels))." }
+    var description: String { showsDifferences ? "\(title): \(Phrase.list(panels))." : title + "." }
 
     /// Panels that do not fit beside each other go below.
     func draw(width: Double) -> Canvas {
@@ -102,14 +99,41 @@ struct IntervalChart: Drawing {
     ) {
         let middle = (span.lowerBound + span.upperBound) / 2
         let bottom = top + 8 + rowHeight * Double(rows.count)
-        if showsDifferences { canvas.line([(middle, top + 10), (middle, bottom)], .axis) }
-        // A row of differences says itself if it has no better side.
-        let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
-        canvas.text(
-            hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end, style: .muted)
-        canvas.text(hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 14, style: .muted)
+        if showsDifferences {
+            canvas.line([(middle, top + 10), (middle, bottom)], .axis)
+            // A row of differences says itself if it has no better side.
+            let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
+            canvas.text(
+                hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end,
+                style: .muted)
+            canvas.text(hasBetterSide ? "better →" : "higher →", x: middle + 5, y: bottom + 14, style: .muted)
+        } else {
+            drawAxis(scale(ofMeansIn: panel, span), at: bottom + 2, on: &canvas)
+        }
         for row in rows.indices {
             draw(row, panel, in: span, y: top + rowHeight * (Double(row) + 0.5) + 13, on: &canvas)
+        }
+    }
+
+    /// In the units of the tables.
+    private func scale(ofMeansIn panel: Int, _ span: ClosedRange<Double>) -> Scale {
+        let values = points.compactMap { $0[panel] }.flatMap { point in
+            point.ends.map { $0 * point.metric.scale }
+        }
+        return Scale(covering: values, includeZero: false, start: span.lowerBound, end: span.upperBound)
+    }
+
+    private func drawAxis(_ scale: Scale, at y: Double, on canvas: inout Canvas) {
+        canvas.line([(scale.start, y), (scale.end, y)], .axis)
+        // A narrow panel has no room for a number at every tick.
+        let widest = scale.ticks.map { ChartStyle.width(of: scale.label($0)) }.max() ?? 0
+        let spacing = scale.position(scale.lower + scale.step) - scale.start
+        let stride = max(1, Int(((widest + 6) / max(1, spacing)).rounded(.up)))
+        for (index, tick) in scale.ticks.enumerated() {
+            let x = scale.position(tick)
+            canvas.line([(x, y), (x, y + 4)], .axis)
+            guard index.isMultiple(of: stride) else { continue }
+            canvas.text(scale.label(tick), x: x, y: y + 16, anchor: .middle, style: .muted)
         }
     }
 
@@ -128,10 +152,13 @@ struct IntervalChart: Drawing {
         var entries = used.map { Style($0) }.uniqued(by: \.meaning).map {
             LegendEntry(text: $0.meaning, style: $0)
         }
-        if drawn.contains(where: { $0.interval == nil }) {
-            entries.append(LegendEntry(text: "no line: a distribution metric, or not tested"))
+        let bare = drawn.filter { $0.interval == nil }.map(\.metric).uniqued()
+        if !bare.isEmpty {
+            entries.append(
+                LegendEntry(
+                    text: "no interval drawn: " + Phrase.list(bare.map(\.shortTitle), atMost: 3, of: "metric")
+                ))
         }
-
         let left = 34.0
         var x = left
         var y = 10.0
@@ -153,12 +180,11 @@ struct IntervalChart: Drawing {
     ) {
         canvas.line([(span.lowerBound, y), (span.upperBound, y)], .grid)
         guard let point = points[row][panel] else { return }
-        let ends = (showsDifferences ? points[row] : points.map { $0[panel] }).flatMap { $0?.ends ?? [] }
-        let margins = points[row].compactMap { $0?.margin }
-        let highest = (showsDifferences ? ends.map(abs) + margins : ends).max() ?? 0
-        let lowest = showsDifferences ? -highest : ends.min() ?? 0
+        let axis = showsDifferences ? nil : scale(ofMeansIn: panel, span)
+        let reach = points[row].compactMap(\.self).flatMap { $0.ends + [$0.margin ?? 0] }.map(abs).max() ?? 0
         func x(_ value: Double) -> Double {
-            let fraction = highest > lowest ? (value - lowest) / (highest - lowest) : 0.5
+            if let axis { return axis.position(value * point.metric.scale) }
+            let fraction = reach > 0 ? 0.5 + point.metric.sign * value / reach / 2 : 0.5
             return span.lowerBound + fraction * (span.upperBound - span.lowerBound)
         }
         if let margin = point.margin {
@@ -167,7 +193,7 @@ struct IntervalChart: Drawing {
                 colour: Style(.equivalent).colour, opacity: 0.15)
         }
         let style = Style(point.verdict)
-        let centre = x(point.metric.sign * point.value)
+        let centre = x(point.value)
         canvas.line(point.ends.map { (x($0), y) }, .curve(style.colour))
         canvas.marker(shape: style.shape, colour: style.colour, x: centre, y: y, radius: 4)
         // The text of a difference stays clear of the line at zero.
