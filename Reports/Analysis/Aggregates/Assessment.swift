@@ -70,7 +70,15 @@ package struct Assessment: Sendable, Codable, Equatable {
     package var words: String {
         guard isIdentical != true else { return "identical videos" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
-        return (notTested == nil ? verdict.words : "not tested") + unlike
+        guard notTested == nil else { return "not tested" + unlike }
+        let reason = jointInterval != nil && isUndecidedDespiteInterval ? " after the correction" : ""
+        return verdict.words + reason + unlike
+    }
+
+    /// Whether its interval, which is not corrected, suggests a difference that the verdict does not confirm.
+    var isUndecidedDespiteInterval: Bool {
+        guard isTested, verdict == .notEnoughData, let interval else { return false }
+        return interval.lower > 0 || interval.upper < 0
     }
 
     /// The baseline against the model, with the same margin.

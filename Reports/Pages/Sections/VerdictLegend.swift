@@ -52,7 +52,10 @@ struct VerdictLegend {
         guard assessments.contains(where: { $0.verdict == .notEnoughData && $0.notTested == nil }) else {
             return nil
         }
-        return "Not enough data: neither a difference nor equivalence was shown."
+        let meaning = "Not enough data: neither a difference nor equivalence was shown."
+        guard assessments.contains(where: \.isUndecidedDespiteInterval) else { return meaning }
+        return meaning + " An interval may still exclude zero: it is for one comparison alone, "
+            + "while the verdict needs a p value that is corrected for all of them."
     }
 
     private var reasons: [String] {
