@@ -65,7 +65,9 @@ struct CaveatText {
         case .smallSet:
             return
                 "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."
-        case .ceiling(let value): return "With so few samples, \(metrics) cannot exceed \(value)."
+        case .ceiling(let value):
+            return
+                "\(metrics) cannot exceed \(value) here, because it is computed on groups of that many samples."
         case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
         case .inferenceOnly: return Self.inference
         }

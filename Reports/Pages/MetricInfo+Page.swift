@@ -65,6 +65,12 @@ extension Direction {
 }
 
 extension [MetricInfo] {
+    /// In an order that does not depend on the user's, so that a further metric at the front of a plan changes no picture.
+    var usualFirst: [MetricInfo] {
+        func rank(_ metric: MetricInfo) -> Int { MetricInfo.usualIDs.firstIndex(of: metric.id) ?? .max }
+        return sorted { (rank($0), $0.id) < (rank($1), $1.id) }
+    }
+
     /// Names the metrics that are multiplied by 100, or the others if they are fewer; nil if none is.
     var scaling: String? {
         let metrics = uniqued(by: \.title)

@@ -53,7 +53,7 @@ def check_page(page: pathlib.Path, width: int, height: int) -> None:
     driver = browser(width, height)
     wait = waiting(driver, 60)
     driver.get(page.as_uri())
-    faults = driver.find_element(By.XPATH, "//li[strong[. = 'Faulty videos:']]")
+    faults = driver.find_element(By.XPATH, "//*[strong[starts-with(., 'Events in 2 of 3 videos')]]")
     assert "b (freeze in frames 9–15), c (cut at frame 11)" in faults.text, faults.text
     assert driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), "the page fits the screen"
     notice = driver.find_element(By.XPATH, "//li[strong[starts-with(., '2 of 3 videos of mine have a')]]")

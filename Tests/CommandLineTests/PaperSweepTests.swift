@@ -130,15 +130,28 @@ struct PaperSweepTests {
             let text = try String(
                 contentsOfFile: workspace.path("runs/paper/table-\(number).md"), encoding: .utf8)
             #expect(all.output.hasSuffix("/table-*.md\n"))
-            // A wide table is split into parts with the same rows.
-            let firstPart = try #require(text.components(separatedBy: "\n\n").first { $0.hasPrefix("|") })
-            return firstPart.split(separator: "\n").filter {
+            let table = try #require(text.components(separatedBy: "\n\n").first { $0.hasPrefix("|") })
+            return table.split(separator: "\n").filter {
                 $0.hasPrefix("| ConsistI2V") && !$0.contains("published")
             }
         }
         #expect(try [1, 2, 3, 5].map { try ourRows($0).count } == [1, 1, 4, 1])
         #expect(try ourRows(5)[0].contains("text-to-video"))
         #expect(try !ourRows(1)[0].contains("text-to-video"))
+
+        let page = try String(contentsOfFile: workspace.path("runs/paper/report.md"), encoding: .utf8)
+        #expect(page.matches(of: #/## Table (\d)/#).map(\.1) == ["1", "2", "3", "5"])
+        for reason in ["altered copy of the dataset", "steps 1 instead of 50"] {
+            #expect(page.ranges(of: reason).count == 1, "\(page)")
+        }
+        #expect(page.contains("tables/paper-table-8.md"))
+        for link in page.matches(of: #/\]\(([^)#]+)/#) {
+            #expect(
+                FileManager.default.fileExists(atPath: workspace.path("runs/paper/\(link.1)")), "\(link.1)")
+        }
+        #expect(
+            !FileManager.default.fileExists(
+                atPath: workspace.path("runs/paper/table-5-text-to-video/tables/paper-table-1.md")))
 
         let again = try Tool.run(["reproduce", "runs/paper:3", "--execute"], in: workspace.folder)
         #expect(again.status == 0, "\(again.errors)")

@@ -42,7 +42,8 @@ struct TerminalTableTests {
         #expect(!result.output.contains("‡"))
 
         let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
-        let finding = try #require(report.firstMatch(of: #/- \*\*No difference[^.]*/#)).0.filter(\.isLetter)
+        let finding = try #require(report.firstMatch(of: #/- \*\*FrameInit: not tested\.[^.]*/#)).0.filter(
+            \.isLetter)
         #expect(result.output.filter(\.isLetter).contains(finding), "\(result.output)")
 
         let folders = try FileManager.default.contentsOfDirectory(atPath: workspace.path("out/videos"))

@@ -5,16 +5,18 @@ import Testing
 /// A sentence or a mark says no more than its numbers show.
 @Suite struct ClaimScopeTests {
     /// With this noise, only margins of a point or more can be reached.
-    @Test func equivalenceInFewMetricsNamesThemAndComesLast() throws {
+    @Test func equivalenceInFewMetricsNamesThemAndLeavesTheRestOpen() throws {
         func findings(_ metrics: [String]) throws -> [Finding] {
             try PlantedScores.page(PlantedScores.content(metrics: metrics, noise: 1)).findings
         }
         let few = try findings(["imaging_quality", "motion_smoothness", "background_consistency"])
-        #expect(few.map(\.kind) == [.undecided, .partlyEquivalent])
-        #expect(few.last?.claims.map(\.metrics) == [["imaging_quality"]])
+        #expect(few.map(\.kind) == [.undecided])
+        #expect(few[0].claims.filter { $0.kind == .equivalent }.map(\.metrics) == [["imaging_quality"]])
         let most = try findings(["imaging_quality", "aesthetic_quality", "motion_smoothness"])
-        #expect(most.map(\.kind) == [.equivalent])
-        #expect(most[0].plain.contains("not shown for MOTION_SMOOTHNESS"))
+        #expect(most.flatMap(\.claims).map(\.kind) == [.equivalent, .equivalent, .undecided])
+        #expect(
+            most[0].plain.contains(
+                "AESTHETIC_QUALITY are equivalent across the models. The rest is undecided; about "))
     }
 
     @Test(arguments: [-1.7, 0.5]) func aWinnerThatLosesInMostCategoriesIsQualified(elsewhere: Double) throws {
@@ -56,7 +58,7 @@ import Testing
         }
         let page = try PlantedScores.page(content)
         let isSmall = samples < 400
-        #expect(page.tableText.contains("IS cannot exceed 6.") == isSmall)
+        #expect(page.tableText.contains("IS cannot exceed 6 here") == isSmall)
         #expect(page.tableText.contains("FID can favour") == isSmall)
         #expect(page.marks(inRow: 1) == [nil, .undecided])
         #expect(
@@ -75,7 +77,7 @@ import Testing
         let both = try report(["temporal_flickering", "isim_first"])
         #expect(
             FirstPage(both).findings[0].plain
-                == "The models differ in frame rate (8 and 6 fps). This may explain a difference in TEMPORAL_FLICKERING."
+                == "Not scored alike. The models differ in frame rate (8 and 6 fps), which can affect TEMPORAL_FLICKERING."
         )
         #expect(both.comparisons.all.map { $0.differences?.count } == [1, nil])
         #expect(FirstPage(both).tableText.contains("fps"))

@@ -58,7 +58,7 @@ import Testing
         #expect(falsePages <= 25)
     }
 
-    @Test func anEffectLeadsThePage() throws {
+    @Test func anEffectIsStated() throws {
         let found = try (0..<10).count { seed in
             let winner = Self.designs[seed % 5][1].id
             let content = planted(Self.designs[seed % 5], metrics: Self.threeMetrics, seed: seed) {
@@ -66,7 +66,7 @@ import Testing
                 system.id == winner && metric == 0 ? 0.8 : 0
             }
             return try page(content).claims.contains {
-                $0.finding == 1 && $0.kind == .better && $0.variants.contains(winner)
+                $0.finding != nil && $0.kind == .better && $0.variants.contains(winner)
             }
         }
         #expect(found >= 9)
@@ -83,14 +83,14 @@ import Testing
     }
 
     @Test func harmIsHeadedAsHarmAndNamesWhatWasOff() throws {
-        let first = try page(ablation([0, -2, 0])).findings[0]
+        let first = try page(ablation([0, -2, 0])).findings[1]
         #expect(first.plain.hasPrefix("T.Cond does harm. Without it (with FrameInit already off),"))
         #expect(first.claims.map(\.variants) == [[Self.chain[2].id]])
     }
 
     @Test func aGainAndALossAreOneFinding() throws {
-        let last = try #require(try page(ablation([2, 5, 8], [-3, 0, 0])).findings.last)
-        #expect(last.claims.map(\.variants) == [[Self.chain[0].id], [Self.chain[1].id]])
+        let frameInit = try #require(try page(ablation([2, 5, 8], [-3, 0, 0])).findings.first)
+        #expect(frameInit.claims.map(\.variants) == [[Self.chain[0].id], [Self.chain[1].id]])
 
         let models = planted(Self.pair, metrics: ["a", "b"]) { system, metric, _ in
             system.id == "new" ? [4, -3][metric] : 0
@@ -165,7 +165,7 @@ import Testing
         let finding = try page(content).findings[0]
         #expect(
             finding.claims.map(\.kind) == [.better, .format, .lessChange, .control, .oneSample, .weights])
-        for fact in ["16×16 against 64×64", "72 %", "(s3)", "custom weights"] {
+        for fact in ["16×16 against 64×64", "change less between frames", "(s3)", "custom weights"] {
             #expect(finding.plain.contains(fact))
         }
     }

@@ -62,7 +62,7 @@ struct ColumnPairTests {
         // What is unknown counts as equal.
         #expect(try gate(new, run("old")).outcome == .passed)
         let joined = try Report(#require(try ReportContent.joined([new, old])))
-        #expect(joined.allFindings.contains { $0.hasPrefix("The models differ in ") })
+        #expect(joined.allFindings.contains { $0.hasPrefix("Not scored alike. The models differ in ") })
     }
 
     @Test func barsDifferFromFivePercentOfTheFrame() throws {

@@ -33,12 +33,11 @@ import Testing
         let paragraphs = report.allFindings.map { $0.replacing(#/\.0+\b/#, with: "") }
         #expect(paragraphs.count == 3)
         #expect(
-            paragraphs[2].hasPrefix(
-                "Not enough data to tell whether FrameInit makes a difference on average."))
+            paragraphs[0].hasPrefix("FrameInit: no effect shown. QUALITY is undecided; about "))
         #expect(
-            paragraphs.prefix(2) == [
+            paragraphs.suffix(2) == [
+                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). It was removed with FrameInit already off.",
                 "S.Cond matters most. Without it, QUALITY (88 → 65) is significantly worse.",
-                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). Tested: T.Cond with FrameInit already off.",
             ])
     }
 
@@ -55,8 +54,8 @@ import Testing
         #expect(report.comparisons.contrasts.allSatisfy { $0.assessment.verdict == .notEnoughData })
         #expect(
             report.findingsText.replacing(#/\.[0-9]+/#, with: "")
-                == "No difference was tested: 6 samples cannot show a significant difference; at least 8 are needed. "
-                + "Clearest gap, possibly chance: QUALITY 88 → 65 without S.Cond."
+                == "FrameInit: not tested. 6 samples cannot show a significant difference; at least 8 are needed. "
+                + "T.Cond: not tested. S.Cond: not tested. Without S.Cond, QUALITY falls (88 → 65), but that may be chance."
         )
         let table = try #require(report.table(titled: "Effect of removing"))
         #expect(table.cellTexts.allSatisfy { $0[2].hasSuffix("not tested") })

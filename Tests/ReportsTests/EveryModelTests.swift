@@ -23,7 +23,9 @@ import Testing
         }
         let page = try WrittenPage(content)
         #expect(page.files["assets/first-page.svg"]?.contains(#/>[^<]*rival[^<]*</text>/#) == true)
-        #expect(page.tables[1][0].contains { $0.contains("rival") }, "\(page.text)")
+        #expect(
+            page.tables.contains { $0[0][0] == "Category" && $0[0].joined().contains("rival") },
+            "\(page.text)")
     }
 
     /// Each backbone has samples of its own.

@@ -109,7 +109,7 @@ struct FactorGuessTests {
         #expect(folders.content.systems.map(\.id) == names)
         #expect(FirstPage(folders).marks() == FirstPage(generated).marks())
         #expect(folders.allFindings == generated.allFindings)
-        #expect(folders.allFindings.first?.hasPrefix("S.Cond matters most") == true)
+        #expect(folders.allFindings.dropFirst(2).first?.hasPrefix("S.Cond matters most") == true)
         #expect(FirstPage(folders).claims.map(\.test) == FirstPage(generated).claims.map(\.test))
         #expect(
             folders.comparisons.effects.map(\.assessment) == generated.comparisons.effects.map(\.assessment))

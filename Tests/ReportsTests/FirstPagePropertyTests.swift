@@ -71,15 +71,18 @@ import Testing
         let report = try simulation.report(seed)
         let page = try WrittenPage(report)
         #expect(page.lines.count <= 100)
-        #expect(page.wordsBeforeTable <= 120, "\(page.text)")
-        #expect(page.findings.count <= 3)
+        // A line for each factor and each pair of them, and few besides.
+        let factors = max(1, report.design.factors.count)
+        #expect(page.findings.count <= factors * (factors + 1) / 2 + 4, "\(page.text)")
+        for line in page.findings { #expect(line.split(separator: " ").count <= 100, "\(line)") }
         #expect(
             page.findings.isEmpty == (report.content.systems.count == 1 && page.findings.isEmpty),
             "\(page.text)")
-        #expect(page.tables.count == (page.text.contains("## By category") ? 2 : 1))
+        #expect(
+            page.tables.count == 1 + ["## By category", "## Main effects"].count { page.text.contains($0) })
         let built = FirstPage(report)
         for finding in built.findings
-        where [.effect, .condition, .interaction, .category, .equivalent, .partlyEquivalent].contains(
+        where [.effect, .condition, .interaction, .category, .equivalent].contains(
             finding.kind)
         {
             #expect(finding.claims.contains { $0.test != nil }, "\(finding.plain)")

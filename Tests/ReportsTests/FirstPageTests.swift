@@ -42,8 +42,9 @@ import Testing
         let page = try WrittenPage(content)
         #expect(
             page.findings.map(rounded) == [
+                "FrameInit makes no practical difference to QUALITY (within ±1 % on average). That is not shown for FID.",
+                "T.Cond makes no practical difference to QUALITY (within ±1 % on average). It was removed with FrameInit already off. That is not shown for FID.",
                 "S.Cond matters most. Without it (with FrameInit and T.Cond already off), QUALITY (90 → 70) is significantly worse.",
-                "FrameInit and T.Cond make no practical difference to QUALITY (within ±1 % on average). That is not shown for FID. Tested: T.Cond with FrameInit already off.",
             ])
         let table = page.tables[0]
         #expect(
@@ -59,7 +60,7 @@ import Testing
         ]
         let positions = try parts.map { try #require(page.text.range(of: $0), "\($0)").lowerBound }
         #expect(positions == positions.sorted())
-        #expect(page.text.contains("this may be noise"))
+        #expect(page.text.contains("this may be chance"))
         #expect(page.files["assets/first-page.svg"]?.contains("S.Cond") == true)
         #expect(page.files["details.md"]?.contains("## By category") == true)
     }
@@ -76,17 +77,17 @@ import Testing
         #expect(page.text.contains("\n- Note 1.\n- Note 2.\n- Note 3.\n- The details have 1 more note.\n"))
     }
 
-    @Test func anInteractionReplacesTheAverage() throws {
+    @Test func anInteractionQualifiesTheAverage() throws {
         let page = try WrittenPage(
             ablation(Ablation.factorialRows) { toggles, _ in
                 toggles.spatialConditioning ? 0 : toggles.temporalConditioning ? 0.2 : 0.3
             })
-        #expect(page.findings[0].hasPrefix("S.Cond matters most."))
+        #expect(page.findings[2].hasPrefix("S.Cond matters most."))
         #expect(
-            page.findings.map(rounded).contains(
-                "T.Cond helps QUALITY only when S.Cond is off. Removing it, on average: 70 → 60 with S.Cond off, 90 → 90 with S.Cond on."
+            page.findings.map { rounded($0).replacing(#/[-+]0 /#, with: "0 ") }.contains(
+                "T.Cond helps QUALITY only when S.Cond is off. The effect is +10 with S.Cond off, and 0 with S.Cond on."
             ))
-        #expect(!page.text.contains("**T.Cond helps.**"))
+        #expect(page.findings[1].hasPrefix("T.Cond helps on average."))
     }
 
     @Test func aLargeUncertainEffectWithoutAnotherComponentIsNamed() throws {
@@ -100,7 +101,7 @@ import Testing
         let findings = try WrittenPage(content).findings.map(rounded)
         #expect(
             findings.joined().contains(
-                #/possibly chance: QUALITY 90 → 80 without .\.Cond \(with .*\.Cond already off\)/#),
+                #/Without .\.Cond \(with .*\.Cond already off\), QUALITY falls \(90 → 80\)/#),
             "\(findings)"
         )
     }
@@ -122,10 +123,10 @@ import Testing
             ablation(samples: 24) { toggles, sample in
                 !toggles.spatialConditioning && sample % 3 == 1 ? 0.3 : 0
             })
-        let finding = try #require(page.findings.first { $0.contains("category") })
+        let finding = try #require(page.lines.first { $0.hasPrefix("**Removing") })
         #expect(
             rounded(finding)
-                == "Removing S.Cond costs QUALITY especially in the category kind-1: -30 against -10 overall, a significant difference."
+                == "**Removing S.Cond hurts QUALITY especially in the category kind-1:** -30 there, against -10 over all categories."
         )
         #expect(page.tables[1][1].prefix(2) == ["kind-1", "8"])
         #expect(page.tables[1][1].last?.hasSuffix("◆") == true)
@@ -137,9 +138,9 @@ import Testing
                 if toggles.spatialConditioning { return 0 }
                 return sample % 8 == 1 ? 0.22 : 0.05
             })
-        try #require(page.findings.count > 1)
-        #expect(page.findings[0].hasPrefix("S.Cond matters most."))
-        #expect(page.findings[1].contains("especially in the category kind-1"))
+        try #require(page.findings.count == 3)
+        #expect(page.findings[2].hasPrefix("S.Cond matters most."))
+        #expect(page.afterFindings.contains("especially in the category kind-1"))
     }
 
     @Test func failuresAndAStaticWinnerBeatEquivalence() throws {
@@ -166,7 +167,7 @@ import Testing
         let page = try WrittenPage(content)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
         #expect(page.findings[1].hasPrefix("new is significantly better than old in SUBJECT_CONSISTENCY"))
-        #expect(page.findings[1].contains("“new” changes 2 % as much as “old”"))
+        #expect(page.findings[1].contains("change less between frames"))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {
@@ -234,14 +235,10 @@ import Testing
             return SweepDocument.Suite(
                 "set-\(index)", ReportPages(try Report(content, bootstrap: .init(resamples: 50))))
         }
-        let page = try WrittenPage { url in
-            try ReportFolder.update(url, replacing: []) {
-                try SweepDocument(title: "Sweep", suites).write(to: $0)
-            }
-        }
+        let page = try WrittenPage(SweepDocument(title: "Sweep", suites))
         #expect(page.lines.count <= 100)
-        #expect(page.wordsBeforeTable <= 120)
-        #expect(page.findings[0].hasPrefix("set-27: S.Cond matters most."))
+        #expect(page.findings.count == 4)
+        #expect(page.findings[3].hasPrefix("set-27: S.Cond matters most."))
         #expect(page.tables[0].contains { $0[0].hasPrefix("set-27: ") })
         #expect(page.files["details.md"]?.contains("set-29") == true)
     }

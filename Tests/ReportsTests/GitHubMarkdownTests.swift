@@ -57,7 +57,7 @@ struct GitHubMarkdownTests {
     @Test func everyTableOfAReportRendersWithAllItsRows() throws {
         for named in try Report(SampleContent.small).document.tablesByName {
             let parts = named.document.blocks.flatMap { block -> [Table] in
-                if case .table(let table) = block { table.split() } else { [] }
+                if case .table(let table) = block { [table.turnedToFit] } else { [] }
             }
             let page = try html(named.document.blocks)
             let rows: Int = parts.reduce(0) { $0 + $1.rows.count }

@@ -63,7 +63,9 @@ import Testing
         let text = try [page, folder.appendingPathComponent("details.md")]
             .map { try String(contentsOf: $0, encoding: .utf8) }.joined()
         let links = text.components(separatedBy: "](").dropFirst().map { $0.prefix { !")#".contains($0) } }
-        #expect(links.count == 6 + SampleContent.metrics.count + 3)
+        let details = try String(contentsOf: folder.appendingPathComponent("details.md"), encoding: .utf8)
+        let sections = details.ranges(of: "\n## ").count
+        #expect(links.count == 6 + SampleContent.metrics.count + 3 + sections)
         for link in links where !link.hasSuffix(".png") {
             let file = folder.appendingPathComponent(String(link)).path
             #expect(FileManager.default.fileExists(atPath: file), "\(link)")

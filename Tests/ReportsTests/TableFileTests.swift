@@ -64,9 +64,7 @@ import Testing
 
     @Test func theReportSaysItsWeightsOnce() throws {
         let text = MarkdownRenderer().render(try Report(SampleContent.demo).document)
-        // A finding is quoted on its own, so it repeats them.
-        let rest = text.replacing("Scored with synthetic weights.", with: "")
-        #expect(rest.lowercased().ranges(of: "synthetic weights").count == 1)
+        #expect(text.lowercased().ranges(of: "synthetic weights").count == 1)
     }
 
     @Test func theLabelNamesWhatHasDemoWeightsWhereOthersDoNot() throws {
@@ -128,20 +126,14 @@ import Testing
         #expect(!names.contains("ablation.md"))
     }
 
-    @Test func aWideTableIsSplitWithoutLosingAColumn() {
+    @Test func aWideTableIsOneTable() {
         let titles = (1...9).map { "Background consistency \($0)" }
         let table = Table(
             Table.Names("t"), title: ["Caption."],
             columns: [.init("Model")] + titles.map { .init($0, .trailing) },
             rows: [["ours"] + (1...9).map { Table.Cell("\($0)") }], note: ["Note."])
-        let parts = table.split()
-        #expect(parts.map(\.columns.count) == [6, 5])
-        #expect(parts.map { $0.columns[0].title } == ["Model", "Model"])
-        #expect(parts.flatMap { $0.columns.dropFirst().map(\.title) } == titles)
-        #expect(parts.flatMap { $0.rows[0].dropFirst() } == Array(table.rows[0].dropFirst()))
-        #expect(parts.map(\.caption.isEmpty) == [false, true])
-        #expect(parts.map(\.note.isEmpty) == [true, false])
-        #expect(table.split(toFit: 2000) == [table])
+        let tables = WrittenPage.tables(in: MarkdownRenderer().render(Document([.table(table)])))
+        #expect(tables.map(\.[0]) == [["Model"] + titles])
     }
 
     @Test func oneAsymmetricIntervalGivesTheWholeTableBrackets() throws {

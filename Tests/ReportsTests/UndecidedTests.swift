@@ -47,7 +47,7 @@ import Testing
                 system.id == "new" && metric == Self.metrics[0] ? difference : 0
             }
         }
-        let advice = #/chance: SUBJECT_CONSISTENCY .* about (\d+) samples would show/#
+        let advice = #/SUBJECT_CONSISTENCY (?:rises|falls) .* about (\d+) samples would confirm/#
         var pilots = 0
         var shown = 0
         for seed in 0..<80 {
@@ -141,7 +141,7 @@ import Testing
             guard system.id == "new" else { return 0 }
             return metric == "clipsim" ? 2 + 15 * sign : 0.4 + sign
         }
-        #expect(try PlantedScores.page(content).findings[0].plain.contains("chance: SUBJECT_CONSISTENCY"))
+        #expect(try PlantedScores.page(content).findings[0].plain.contains("SUBJECT_CONSISTENCY rises"))
     }
 
     /// Differences near the limit of significance, where uncorrected intervals exclude zero.

@@ -59,7 +59,7 @@ enum VerdictContent {
 }
 
 extension Report {
-    /// In all metrics and variants, the most important first.
+    /// In all metrics and variants.
     var allFindings: [String] {
         for case .details("All findings", let blocks) in document.blocks {
             for case .list(let items) in blocks { return items.map { $0.map(\.plain).joined() } }

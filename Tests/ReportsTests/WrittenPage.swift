@@ -13,6 +13,12 @@ struct WrittenPage {
 
     init(_ content: ReportContent) throws { try self.init(Report(content, bootstrap: .init(resamples: 200))) }
 
+    init(_ sweep: SweepDocument) throws {
+        try self.init { url in
+            try ReportFolder.update(url, replacing: []) { try sweep.write(to: $0, formats: [.markdown]) }
+        }
+    }
+
     init(write: (URL) throws -> Void) throws {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: folder) }
@@ -26,8 +32,6 @@ struct WrittenPage {
     var lines: [String] { text.components(separatedBy: "\n") }
 
     private var opening: [String] { Array(lines.prefix { !$0.hasPrefix("|") }) }
-
-    var wordsBeforeTable: Int { opening.joined(separator: " ").split(separator: " ").count }
 
     var findings: [String] {
         opening.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }

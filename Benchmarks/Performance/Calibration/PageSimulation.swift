@@ -2,7 +2,7 @@ import Foundation
 import Reports
 import Statistics
 
-/// Builds whole first pages from simulated scores, and counts their false claims and how often a real effect leads them.
+/// Builds whole first pages from simulated scores, and counts their false claims and how often a finding states a real effect.
 struct PageSimulation {
     let simulation: Simulation
 
@@ -45,7 +45,9 @@ struct PageSimulation {
     }
 
     func run() throws {
-        simulation.printHeader(["design", "scores", "pages", "with a false claim, %", "led by the effect, %"])
+        simulation.printHeader([
+            "design", "scores", "pages", "with a false claim, %", "stating the effect, %",
+        ])
         let pages = simulation.repetitions(134)
         for (name, systems) in Self.designs {
             for scores in Scores.allCases where simulation.includes("\(name), \(scores)") {
@@ -58,11 +60,11 @@ struct PageSimulation {
                             where: \.assertsDifference))
 
                     let winner = systems[draws.random.index(below: systems.count)].id
-                    let leading = try claims(systems, scores, favouring: winner, &draws).filter {
-                        $0.finding == 1
+                    let stated = try claims(systems, scores, favouring: winner, &draws).filter {
+                        $0.finding != nil
                     }
                     found.add(
-                        leading.contains {
+                        stated.contains {
                             $0.kind == .better && $0.metrics == [Self.metrics[0].id]
                                 && $0.variants.contains(winner)
                         })

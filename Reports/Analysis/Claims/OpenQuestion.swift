@@ -10,6 +10,8 @@ struct OpenQuestion {
     let samples: Int?
     /// nil if it cannot be estimated, or if no test set could be that large.
     private(set) var samplesNeeded: Int?
+    /// For a distribution metric: the samples that would show the clearest of the undecided differences, if it is the true one.
+    private(set) var samplesToConfirm: Int?
 
     /// - Parameters:
     ///   - tests: nil for a comparison that was not made.
@@ -27,6 +29,7 @@ struct OpenQuestion {
         if intervals.count == tests.count {
             bound = (intervals + printed).map { max(-$0.lower, $0.upper) }.max()
         }
+        if !isOfMeans { samplesToConfirm = undecided.compactMap(\.samplesToConfirmSets).min() }
         let estimates = undecided.compactMap(\.samplesForAnyVerdict)
         if isOfMeans, estimates.count == undecided.count { samplesNeeded = estimates.max() }
     }

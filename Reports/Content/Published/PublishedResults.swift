@@ -24,6 +24,7 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         public static let i2vBench = "consisti2v_i2v_bench"
         /// Quality on UCF-101 and MSR-VTT, and what people preferred.
         public static let study = "consisti2v_ucf101_msrvtt"
+        package static let textToVideo = "consisti2v_text_to_video"
         /// VBench-I2V's leaderboard, and the suite behind it.
         public static let vbenchI2V = "vbench_i2v_leaderboard"
         public static let vbenchSuite = "vbench-i2v"

@@ -1,46 +1,11 @@
 extension Table {
     /// The width of a README on GitHub, in pixels.
-    package static let pageWidth = 830.0
+    private static let pageWidth = 830.0
 
-    /// Splits the table into parts that each fit a page, with the key columns repeated. The parts are as few, and then as
-    /// even, as possible. Only the first has the caption, and only the last has the note.
-    package func split(toFit width: Double = Table.pageWidth) -> [Table] {
-        guard !isPlain else { return [self] }
-        guard !turnsToFit else {
-            return [narrowestWidth > width && transposed.narrowestWidth < narrowestWidth ? transposed : self]
-        }
-        let widths = columns.indices.map(narrowestWidth(of:))
-        let keyCount = keyColumns ?? columns.prefix { $0.alignment == .leading }.count
-        let keys = Array(columns.indices.prefix(keyCount))
-        let others = columns.indices.dropFirst(keyCount)
-        func groups(within room: Double) -> [[Int]] {
-            var groups: [[Int]] = []
-            for column in others {
-                if let last = groups.last, (last + [column]).reduce(0, { $0 + widths[$1] }) <= room {
-                    groups[groups.count - 1].append(column)
-                } else {
-                    groups.append([column])
-                }
-            }
-            return groups
-        }
-        var room = width - keys.reduce(1) { $0 + widths[$1] }
-        let count = groups(within: room).count
-        // Splitting does not help if the key columns fill the page by themselves.
-        guard count > 1, others.allSatisfy({ widths[$0] <= room }) else { return [self] }
-        while room > 0, groups(within: room - 10).count == count { room -= 10 }
-        return groups(within: room).enumerated().map { number, group in
-            var part = self
-            part.columns = (keys + group).map { columns[$0] }
-            part.rows = rows.map { row in (keys + group).map { row[$0] } }
-            if number > 0 {
-                part.title = []
-                part.explanation = []
-                part.weightsNote = ""
-            }
-            if number < count - 1 { part.note = [] }
-            return part
-        }
+    /// With rows and columns exchanged, if it may be turned and then fits a page better. GitHub scrolls what is still too wide.
+    package var turnedToFit: Table {
+        guard turnsToFit, !isPlain, narrowestWidth > Self.pageWidth else { return self }
+        return transposed.narrowestWidth < narrowestWidth ? transposed : self
     }
 
     /// With a row for each column but the first, whose cells become the titles.

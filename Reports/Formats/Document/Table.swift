@@ -138,7 +138,7 @@ public struct Table: Sendable, Equatable {
     var csvAdditions: CSVAdditions?
     /// Replace the rows in the CSV file, which has no marks and keeps the verdicts of ``Comparisons``.
     var csvRows: [[Cell]]?
-    /// Whether Markdown exchanges rows and columns, instead of splitting the table, if it is too wide.
+    /// Whether Markdown exchanges rows and columns if the table is too wide.
     var turnsToFit = false
     /// Whether it is printed as in a paper, and never split.
     var isPlain = false
@@ -155,7 +155,7 @@ public struct Table: Sendable, Equatable {
     /// The caption without its first sentence.
     var details: [Span] { explanation + (weightsNote.isEmpty ? [] : [.text(weightsNote)]) }
     package var caption: [Span] { title + details }
-    /// How many columns are repeated if the table is split; nil for the left-aligned ones that it begins with.
+    /// How many columns name a row; nil for the left-aligned ones that it begins with.
     var keyColumns: Int?
     /// The data and weights behind each row. They are an extra column in CSV files, which have no caption.
     var rowSources: [String]?

@@ -85,8 +85,11 @@ extension ReportFolder {
             try write(renderer.render(document), as: renderer.fileName, in: .html)
         }
         if formats.contains(.markdown) {
-            // Links cannot lead into a folded section on GitHub.
-            try write(MarkdownRenderer().render(Document(document.unfolded)), as: markdownName, in: .markdown)
+            let renderer = MarkdownRenderer()
+            let isDetails = markdownName == MarkdownRenderer.detailsFileName
+            let text =
+                isDetails ? renderer.renderDetails(document) : renderer.render(Document(document.unfolded))
+            try write(text, as: markdownName, in: .markdown)
         }
     }
 }

@@ -5,13 +5,28 @@ package struct MarkdownRenderer: DocumentRenderer {
     package let fileName = "report.md"
     /// Everything that the first page leaves out.
     package static let detailsFileName = "details.md"
-    private let splitsTables: Bool
+    private let turnsTables: Bool
 
-    /// - Parameter splitsTables: whether tables that are wider than a page on GitHub are printed in parts.
-    package init(splitsTables: Bool = true) { self.splitsTables = splitsTables }
+    /// - Parameter turnsTables: whether a wide table of variants gets a row for each metric instead.
+    package init(turnsTables: Bool = true) { self.turnsTables = turnsTables }
 
     package func render(_ document: Document) -> String {
         document.blocks.map(block).joined(separator: "\n\n") + "\n"
+    }
+
+    /// `details.md`, which lists its sections below its title.
+    func renderDetails(_ document: Document) -> String {
+        // Links cannot lead into a folded section on GitHub.
+        var blocks = document.unfolded
+        var headings: [String] = []
+        for case .heading(2, let text) in blocks { headings.append(text) }
+        let links = headings.uniqued().map {
+            [Span.reference($0, to: Self.detailsFileName + Block.anchor($0))]
+        }
+        blocks.insert(
+            .paragraph([.strong("Contents:"), " "] + links.joined(separator: [" · "])),
+            at: min(1, blocks.count))
+        return render(Document(blocks))
     }
 
     /// One file for each name of a table, such as `tables/summary.md`.
@@ -27,7 +42,7 @@ package struct MarkdownRenderer: DocumentRenderer {
         case .notice(let spans): "> [!IMPORTANT]\n> " + line(spans)
         case .list(let items): items.map { "- " + line($0) }.joined(separator: "\n")
         case .table(let table):
-            (splitsTables ? table.split() : [table]).map(self.table).joined(separator: "\n\n")
+            self.table(turnsTables ? table.turnedToFit : table)
         case .figure(let path, let alternative, let caption):
             "![\(MarkdownText.escaped(alternative, also: "[]"))](\(MarkdownText.destination(path)))"
                 + (caption.isEmpty ? "" : "\n\n" + line(caption))

@@ -72,7 +72,8 @@ enum MarkdownText {
         let plain = scheme.isEmpty ? plainInPaths : plainInAddresses
         // A section of another page of the report. A gallery has thousands of paths, and a regular expression is slow.
         let section =
-            path.containsASCII(anyOf: "#") ? path.firstMatch(of: #/\.(?:md|html)(#[a-z-]+)$/#)?.1 ?? "" : ""
+            path.containsASCII(anyOf: "#")
+            ? path.firstMatch(of: #/\.(?:md|html)(#[a-z0-9_-]+)$/#)?.1 ?? "" : ""
         let rest = String(path.dropFirst(scheme.count).dropLast(section.count))
         return scheme + (rest.addingPercentEncoding(withAllowedCharacters: plain) ?? "") + section
     }

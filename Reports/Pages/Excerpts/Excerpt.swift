@@ -22,6 +22,8 @@ package struct ExcerptOptions: Sendable {
     package var latex = LaTeXForms()
     /// nil for the least that it needs.
     package var width: PageWidth?
+    /// As in `MarkdownRenderer`.
+    package var turnsTables = true
 
     package init(name: String) { self.name = name }
 

@@ -42,7 +42,9 @@ package struct TableExcerpt: Excerpt {
             return ExcerptFiles(
                 try HTMLRenderer(title: options.name).render(document(options)), format, options)
         case .markdown, .svg:
-            return ExcerptFiles(MarkdownRenderer().render(document(options)), .markdown, options)
+            return ExcerptFiles(
+                MarkdownRenderer(turnsTables: options.turnsTables).render(document(options)), .markdown,
+                options)
         }
     }
 

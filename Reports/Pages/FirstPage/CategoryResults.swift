@@ -32,12 +32,12 @@ struct CategoryResults {
         }
     }
 
-    private let suite: PageSuite
+    let suite: PageSuite
     private var columns: [Column] = []
 
     /// With fewer samples, a category cannot be told from the rest.
     private static let fewestSamples = 3
-    private static let mostRows = 8
+    static let mostRows = 24
     private static let mostColumns = 6
     /// Further columns only go to further models.
     private static let usualChanges = 4
@@ -132,15 +132,6 @@ struct CategoryResults {
         Summary(column.samples.filter { $0.category != category }.map(\.value))?.mean ?? 0
     }
 
-    /// If most of an effect remains without the category, the category is a detail of that effect and ranks below it.
-    private func sizeAsFinding(of category: String, in column: Column) -> Double {
-        let own = size(of: category, in: column)
-        guard column.change != nil, let overall = column.mean(in: nil), overall != 0,
-            mean(outside: category, in: column) / overall > 0.5
-        else { return own }
-        return min(own, column.metric.size(of: overall, from: suite.mean(column.system, column.metric) ?? 0))
-    }
-
     /// The distance of a category from the others, in multiples of the metric's automatic margin.
     private func size(of category: String, in column: Column) -> Double {
         let others = mean(outside: category, in: column)
@@ -178,8 +169,9 @@ struct CategoryResults {
             let isLoss = metric.sign * mean < 0
             var verb = isLoss ? "lowers" : "raises"
             if metric.measuresQuality {
-                let loss = change.step?.component == nil ? "loses" : "costs"
-                verb = isLoss ? loss : "gains"
+                let loss = change.step?.component == nil ? "loses" : "hurts"
+                let gain = change.step?.component == nil ? "gains" : "improves"
+                verb = isLoss ? loss : gain
             }
             title =
                 abs(mean) > abs(overall) || mean * overall < 0
@@ -187,21 +179,21 @@ struct CategoryResults {
                 : "\(subject) changes \(name) less in the category \(place):"
         }
         return Finding(
-            kind: .category, size: sizeAsFinding(of: category, in: column), title: title,
+            kind: .category, title: title,
             text:
-                "\(text(mean, in: column)) against \(text(overall, in: column)) overall, a significant difference.",
+                "\(text(mean, in: column)) there, against \(text(overall, in: column)) over all categories.",
             metric: metric, claims: [claim(about: category, in: column)])
     }
 
     /// The column that orders the table and chooses the videos.
     ///
-    /// - Parameter metric: that of the page's first finding.
+    /// - Parameter metric: that of the largest effect.
     func leadingColumn(preferring metric: MetricInfo?) -> Column? {
         if let distinctColumn { return distinctColumn }
         // A rate is 0 or 1 for a single video, which says little about a small category.
+        let available = columns.map(\.metric).uniqued().usualFirst
         let wanted =
-            columns.first { $0.metric == metric }?.metric
-            ?? (columns.first { $0.metric.isRate != true } ?? columns.first)?.metric
+            available.first { $0 == metric } ?? available.first { $0.isRate != true } ?? available.first
         let candidates = columns.filter { $0.metric == wanted }
         let planned = candidates.filter { $0.change?.step != nil }
         return (planned.isEmpty ? candidates : planned).max { overallSize($0) < overallSize($1) }
@@ -228,6 +220,7 @@ extension CategoryResults {
         let alike = columns.filter {
             isOfOneModel || $0.metric == leading.metric && suite.haveSameBlock($0.system, leading.system)
         }
+        if isOfOneModel { return alike }
         guard let first = leading.change else {
             let others = alike.filter { $0.metric != leading.metric || $0.system != leading.system }
             let omitted = others.dropFirst(Self.mostColumns - 1)
@@ -243,21 +236,65 @@ extension CategoryResults {
         return alike.filter { $0.change.map(fitting.contains) == true }
     }
 
+    /// The categories from the worst to the best.
+    private func order(in column: Column) -> [String] {
+        let means = Dictionary(grouping: column.samples, by: \.category).mapValues { samples in
+            column.metric.sign * (Summary(samples.map(\.value))?.mean ?? 0)
+        }
+        return column.samples.map(\.category).uniqued().sorted {
+            means[$0, default: 0] < means[$1, default: 0]
+        }
+    }
+
+    /// Too many categories lose their middle, so that there is one gap.
+    private struct Rows {
+        var first: [String]
+        var omitted = 0
+        var last: [String] = []
+
+        init(_ ordered: [String]) {
+            first = ordered
+            guard ordered.count > mostRows else { return }
+            first = Array(ordered.prefix(mostRows / 2))
+            last = ordered.suffix(mostRows / 2)
+            omitted = ordered.count - mostRows
+        }
+
+        var gap: String { "… " + CountText.text(omitted, "more category", "more categories") }
+    }
+
+    /// The means of all variants in the rows of the table; nil without categories.
+    func chart(led leading: Column) -> CategoryChart? {
+        let categories = Rows(order(in: leading))
+        guard categories.first.count > 1 else { return nil }
+        let metric = leading.metric
+        let systems = suite.systems.filter { suite.mean($0.id, metric) != nil }
+        func row(_ category: String?) -> CategoryChart.Row {
+            let means = systems.map { suite.context.grid[$0.id, metric, category]?.mean }
+            return CategoryChart.Row(
+                title: category.map(suite.context.report.selection.title) ?? "All",
+                values: means.map { mean in mean.map { $0 * metric.scale } }, isTotal: category == nil)
+        }
+
+        var rows = categories.first.map(row)
+        if categories.omitted > 0 { rows.append(CategoryChart.Row(title: categories.gap, values: [])) }
+        rows += categories.last.map(row) + [row(nil)]
+        return CategoryChart(
+            title: metric.title + " by category", subtitle: "means over videos" + suite.chartLabel,
+            axisTitle: metric.titleWithUnit, description: metric.title + " by category",
+            series: systems.map { suite.labels[$0.id] }, rows: rows, variants: systems.map(\.id))
+    }
+
     /// Empty without categories, or without scores of single videos.
     ///
     /// - Parameter details: the address of the tables of all metrics and categories.
     func blocks(led leading: Column, details: String) -> [Block] {
-        let groups = leading.samples.grouped(by: \.category)
-        guard groups.count > 1 else { return [] }
+        let ordered = order(in: leading)
+        guard ordered.count > 1 else { return [] }
         let metric = leading.metric
-        let counts = Dictionary(uniqueKeysWithValues: groups.map { ($0[0].category, $0.count) })
-        let means = Dictionary(
-            uniqueKeysWithValues: groups.map { ($0[0].category, Summary($0.map(\.value))?.mean ?? 0) })
-        let ordered = groups.map(\.[0].category).sorted {
-            metric.sign * (means[$0] ?? 0) < metric.sign * (means[$1] ?? 0)
-        }
-        let ends = leading.distinct.prefix(2) + ordered.suffix(Self.mostRows / 3) + ordered
-        let rows = ordered.filter(Set(ends.uniqued().prefix(Self.mostRows)).contains)
+        let counts = Dictionary(grouping: leading.samples, by: \.category).mapValues(\.count)
+        let categories = Rows(ordered)
+
         let shown = shownColumns(beside: leading)
         let changes = shown.compactMap(\.change)
         let baselines = changes.map(\.baseline)
@@ -276,40 +313,91 @@ extension CategoryResults {
                         suffix: isDistinct ? "\u{A0}" + Self.mark : "")
                 }
         }
-        let isMarked = shown.contains { $0.distinct.contains(where: rows.contains) }
-        let notes = [
-            "N: samples.", isMarked ? "\(Self.mark) Significantly different from the other categories." : nil,
-            rows.count < ordered.count ? "\(ordered.count - rows.count) more categories, and" : "There are",
-        ]
+        var rows = categories.first.map(row)
+        if categories.omitted > 0 { rows.append([Table.Cell(categories.gap), "…"] + all.map { _ in "…" }) }
+        rows += categories.last.map(row)
+
+        var note: [Span] = []
+        if shown.flatMap(\.distinct).contains(where: (categories.first + categories.last).contains) {
+            note.append(.text("\(Self.mark) Significantly different from the other categories. "))
+        }
+        note += ["The ", .reference("details", to: details), " have every metric by category."]
         let table = Table(
-            Table.Names("main-categories"), title: [],
+            Table.Names("main-categories"), title: [.text(subject(leading, base: base))],
             columns: Table.texts("Category")
-                + Table.numbers(["N"] + all.map { title(of: $0, beside: changes) }),
-            rows: rows.map(row) + [row(nil)],
-            groupStarts: [rows.count],
-            note: [
-                .text(
-                    notes.compactMap(\.self).joined(separator: " ")
-                        + " tables for all metrics\(rows.count < ordered.count ? ", are" : "") in the "),
-                .reference("details", to: details), ".",
-            ])
-        let conclusion = conclusion(leading, ordered: ordered)
-        return [.paragraph([.text("\(subject(leading, base: base)) \(conclusion)")]), .table(table)]
+                + Table.numbers(["Samples"] + all.map { title(of: $0, beside: changes) }),
+            rows: rows + [row(nil)], groupStarts: [rows.count], note: note)
+
+        guard isOfOneModel else {
+            return [
+                .paragraph(finding?.spans ?? [.text(conclusion(leading, ordered: ordered))]), .table(table),
+            ]
+        }
+        let distinct = shown.filter { !$0.distinct.isEmpty }.map { column in
+            "\(suite.name(column.metric)) in \(Phrase.list(column.distinct.map { Phrase.abridged($0) }))"
+        }
+        var verdict = "The rankings below may be chance: \(doubt)"
+        if !distinct.isEmpty {
+            verdict =
+                "Significantly different from the other categories: \(distinct.joined(separator: "; ")). The other rankings below may be chance."
+        }
+        return [.paragraph([.text(verdict)]), .list(shown.map(extremes)), .table(table)]
+    }
+
+    /// Where one model is strongest and weakest in a metric.
+    private func extremes(in column: Column) -> [Span] {
+        let title = Span.strong(suite.name(column.metric).withCapital + ":")
+        let ties = order(in: column).grouped { text(column.mean(in: $0), in: column) }
+        guard ties.count > 1 else {
+            return [title, .text(" \(text(column.mean(in: nil), in: column)) in every category.")]
+        }
+        func place(_ tied: [String]) -> String {
+            let names =
+                tied.count > 2
+                ? "\(tied.count) tied categories" : Phrase.list(tied.map { Phrase.abridged($0) })
+            return "in \(names) (\(text(column.mean(in: tied[0]), in: column)))"
+        }
+
+        let top = place(ties[ties.count - 1])
+        let bottom = place(ties[0])
+        return [
+            title,
+            .text(
+                column.metric.measuresQuality
+                    ? " best \(top), worst \(bottom)." : " highest \(top), lowest \(bottom)."),
+        ]
+    }
+
+    /// Why the table has no mark.
+    private var doubt: String {
+        if columns.contains(where: { !$0.pValues.isEmpty }) {
+            return "no category differs significantly from the others."
+        }
+        if suite.content.stopping != nil {
+            return "categories are not tested after stopping early."
+        }
+        return "the categories have too few samples for a test."
     }
 
     private func title(of column: Column, beside changes: [PageSuite.Change]) -> String {
-        if isOfOneModel { return column.metric.shortTitle + column.metric.direction.arrow }
+        if isOfOneModel {
+            return Phrase.abridged(column.metric.title, to: 40) + column.metric.direction.arrow
+        }
         return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.system]
     }
 
     private func subject(_ leading: Column, base: Column?) -> String {
         let name = suite.name(leading.metric).withCapital
         guard leading.change != nil else {
-            return isOfOneModel ? "Means by category." : "\(name) by category."
+            return isOfOneModel
+                ? "Means by category, sorted by \(suite.name(leading.metric))." : "\(name) by category."
         }
         guard let base else { return "Differences in \(suite.name(leading.metric))." }
-        let others =
-            suite.reference == .previous ? "its change with each removal" : "how far the others are from it"
+        var others = "each other variant's difference from it"
+        if leading.change?.step?.component != nil { others = "its change when one component is removed" }
+        if suite.reference == .previous {
+            others = "its change as the components are removed one after another"
+        }
         return "\(name) of \(suite.labels[base.system]), and \(others)."
     }
 
@@ -318,16 +406,7 @@ extension CategoryResults {
         let extreme =
             suite.largestChange(in: leading, startsSentence: true)
             ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
-        let start = "\(extreme) in the category \(Phrase.abridged(category))"
-        if leading.distinct.contains(category) {
-            return "\(start), which differs significantly from the other categories."
-        }
-        guard leading.distinct.isEmpty else {
-            return "\(start), but only the marked differences are significant."
-        }
-        return leading.pValues.isEmpty
-            ? "\(start), but this may be noise: the categories could not be tested."
-            : "\(start), but this may be noise: no category differs significantly from the others."
+        return "\(extreme) in the category \(Phrase.abridged(category)), but this may be chance: \(doubt)"
     }
 }
 

@@ -10,19 +10,32 @@ struct EffectFindings {
         guard suite.design.variants.count > 1 else { return }
         let factors = suite.testedFactors
         let interactions = suite.isBlock ? [] : suite.interactionFindings
-        var idle: [Factor] = []
+        var hasEffects = !interactions.isEmpty
         for factor in factors {
-            let effects = factor.kind == .component ? removal(of: factor) : winners(along: factor)
-            let dependent = interactions.filter { $0.factor == factor }
-            if effects.isEmpty, dependent.isEmpty { idle.append(factor) }
-
             // A statement about the factor alone would mislead where its effect has a condition.
-            let conditional = dependent.filter { $0.kind == .condition }.flatMap(\.leads).map(\.metric.id)
-            findings += effects.filter { !$0.leads.map(\.metric.id).allSatisfy(conditional.contains) }
+            let conditions = interactions.filter { $0.factor == factor && $0.kind == .condition }
+            let conditional = Set(conditions.flatMap(\.leads).map(\.metric.id))
+
+            var effects: [Finding]
+            if factor.kind == .component {
+                effects = removal(of: factor, hasCondition: !conditions.isEmpty)
+            } else {
+                effects = winners(along: factor)
+                effects.removeAll { conditional.isSuperset(of: $0.leads.map(\.metric.id)) }
+            }
+            hasEffects = hasEffects || !effects.isEmpty
+            findings += effects
+
+            if let identical = suite.identicalVideos(along: factor) { findings.append(identical) }
+            if effects.isEmpty, conditions.isEmpty, let absence = suite.absence(of: factor) {
+                findings.append(absence)
+            }
         }
+        findings += suite.confoundedComponents
+
         // Several changes together can make a difference that none of them makes alone.
-        if idle == factors, factors.count > 1 { findings = winners(along: .systems) }
-        findings += interactions + factors.compactMap(suite.identicalVideos) + suite.absences(of: idle)
+        if !hasEffects, factors.count > 1 { findings += winners(along: .systems) }
+        findings += interactions + suite.absenceOfInteractions(besides: interactions.count)
     }
 
     private func finding(_ title: String, _ text: String, _ leads: [Lead], _ factor: Factor) -> Finding {
@@ -48,12 +61,13 @@ extension EffectFindings {
         var leads: [Lead]
     }
 
-    private func removal(of factor: Factor) -> [Finding] {
+    private func removal(of factor: Factor, hasCondition: Bool) -> [Finding] {
         let steps = suite.design.steps.filter { $0.factor == factor.name }
         let average = VariantContrast(steps)
         let pairs = steps.map { VariantContrast([$0]) }
         // The first pair starts from the full model. Their average can be significant when no pair is.
-        let candidates = (pairs.filter(suite.shows) + pairs + [average]).uniqued()
+        var candidates = (pairs.filter(suite.shows) + pairs + [average]).uniqued()
+        if suite.isFactorial { candidates.insert(average, at: 0) }
         let clauses = [Verdict.worse, .better, .lower, .higher].compactMap { verdict in
             candidates.map { clause($0, verdict) }.first { !$0.leads.isEmpty }
         }
@@ -66,14 +80,20 @@ extension EffectFindings {
         var verb = harms ? "does harm" : "matters"
         if verdicts.contains(.worse) { verb = harms ? "helps, but also does harm" : "helps" }
         if isAboutMotion { verb = "changes the amount of motion" }
+        if suite.isFactorial, clauses.allSatisfy(\.removal.isPair) {
+            verb += " in some combinations"
+        } else if hasCondition {
+            verb += " on average"
+        }
         if largest != nil { verb = "matters most" }
 
         let sentences = clauses.grouped(by: \.removal).map { alike in
             let removal = alike[0].removal
-            let context =
-                removal.isPair
-                ? suite.context(of: removal.baselines[0], besides: factor)
-                : " (on average over all combinations)"
+            if suite.isFactorial, !removal.isPair {
+                return
+                    "Averaged over all combinations, it significantly \(alike.map(mainEffects).joined(separator: ", and "))."
+            }
+            let context = suite.context(of: removal, along: factor)
             let rest = alike.dropFirst().map { ($0.verdict == .better ? ", but " : ", and ") + words($0) }
             return "Without it\(context), \(words(alike[0]))\(rest.joined())."
         }
@@ -90,6 +110,23 @@ extension EffectFindings {
         return Clause(
             removal: removal, verdict: verdict,
             leads: leads.filter { ($0.test.verdict == .better) == hasDirection })
+    }
+
+    /// `improves CLIPSIM (+0.8)`, with the numbers of the table of main effects.
+    private func mainEffects(_ clause: Clause) -> String {
+        // The verdict is that of the variants without the component.
+        let verb =
+            switch clause.verdict {
+            case .worse: "improves"
+            case .better: "worsens"
+            case .lower: "raises"
+            default: "lowers"
+            }
+        let texts = clause.leads.map(\.metric).map { metric in
+            let effect = suite.test(clause.removal.reversed, metric)?.difference
+            return "\(suite.name(metric)) (\(NumberFormat.signed(effect, of: metric)))"
+        }
+        return "\(verb) \(Phrase.list(texts, atMost: 2, of: "metric"))"
     }
 
     private func words(_ clause: Clause) -> String {

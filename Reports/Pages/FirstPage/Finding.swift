@@ -1,17 +1,19 @@
-import Foundation
-
-/// One statement about a run. Findings compete for the top of the first page.
+/// One statement about a run: a line of the first page.
 package struct Finding {
     package enum Kind: String {
+        /// Whether the paper's numbers were reproduced.
+        case reproduction
         /// Videos are still to be scored.
         case unfinished
         /// How far a run with a stopping rule has gone.
         case stopping
         /// The models were not scored in the same way.
         case unlike
-        /// Videos failed or are missing. The size is their fraction.
+        /// Videos failed or are missing.
         case failures
-        /// Videos have freezes, glitches or the like. The size is their fraction in the model with the most.
+        /// A model's videos are blank, frozen or copies of the reference.
+        case defect
+        /// Videos have freezes, glitches or the like.
         case events
         /// A factor or a model makes a significant difference.
         case effect
@@ -35,8 +37,20 @@ package struct Finding {
         /// Nothing rules out that a lead comes from blurry or static videos.
         case uncheckedLead
         case undecided
-        /// Equivalent in at most half of the metrics.
-        case partlyEquivalent
+        /// No further interaction of a factorial design is significant.
+        case noInteraction
+    }
+
+    /// The parts of the outline, in their order.
+    enum Part: CaseIterable {
+        /// What invalidates the numbers.
+        case problems
+        case reproduction
+        /// A line for each component, setting or choice of model, whatever its tests have shown.
+        case answers
+        case interactions
+        case remarks
+        case categories
     }
 
     package var kind: Kind
@@ -45,9 +59,9 @@ package struct Finding {
     /// Printed in bold.
     var title: String
     var text: String
-    /// A further sentence, which is left out where there is no room.
+    /// A further sentence, in which test sets with the same finding may differ.
     var remark = ""
-    /// What the chart, the categories and the videos should show if this finding leads the page.
+    /// What the chart, the categories and the videos should show if this is the largest effect.
     var metric: MetricInfo?
     var factor: Factor?
     /// nil on the page of a single suite.
@@ -56,9 +70,6 @@ package struct Finding {
     package var claims: [Claim] = []
     /// The differences behind its claims.
     var leads: [Lead] = []
-
-    /// The most findings on a page.
-    private static let limit = 3
 
     var spans: [Span] {
         let place = suite.map { [Span.text(Phrase.abridged($0, to: 24) + ": ")] } ?? []
@@ -70,70 +81,42 @@ package struct Finding {
 
     package var plain: String { spans.map(\.plain).joined() }
 
-    /// How much a finding should change the reader's decision.
-    ///
-    /// What invalidates the numbers comes first. Effects follow by their size, from 40 at the margin to 80 at 32 times that.
-    /// Statements that nothing was found are last.
-    private var importance: Double {
-        let effect = 40 + 8 * min(6, log2(max(1, size)))
-        return switch kind {
-        case .unfinished: 200
-        case .unlike: 150
-        case .failures: 70 + 300 * min(0.2, size)
-        case .events: 30 + 50 * size.squareRoot()
-        case .effect, .condition: effect
-        case .category: effect - 2
-        case .interaction: effect - 10
-        case .preference: 75
-        case .stopping: 100
-        case .saving: 65
-        case .identical: 70
-        case .stillness: 38
-        case .motion: 36
-        case .equivalent: 20
-        case .uncheckedLead: 15
-        case .undecided: 10
-        case .partlyEquivalent: 5
+    func placed(in suite: String?) -> Finding {
+        var finding = self
+        finding.suite = suite
+        return finding
+    }
+
+    var part: Part {
+        switch kind {
+        case .unfinished, .stopping, .unlike, .failures, .defect: .problems
+        case .reproduction: .reproduction
+        case .effect, .motion, .identical, .equivalent, .undecided: .answers
+        case .condition, .interaction, .noInteraction: .interactions
+        case .preference, .saving, .events, .stillness, .uncheckedLead: .remarks
+        case .category: .categories
         }
     }
 
-    /// The most important first. Further findings of one kind lose some weight, so that three similar effects do not
-    /// displace a finding of another kind.
-    static func ranked(_ findings: [Finding]) -> [Finding] {
-        var rest = findings
-        var ranked: [Finding] = []
-        func weight(_ finding: Finding) -> Double {
-            let importance = finding.importance
-            let similar = ranked.count { $0.kind == finding.kind }
-            // However many there are, they stay above the findings that nothing differs.
-            return importance > 25 ? max(25, importance - 8 * Double(similar)) : importance - Double(similar)
+    /// In the order of the outline and of the factors, which does not depend on the results. A caveat stays only with the first
+    /// finding that has it.
+    static func outline(_ findings: [Finding], factors: [Factor]) -> [Finding] {
+        func position(_ finding: Finding) -> Int {
+            if finding.factor == .systems { return -1 }
+            return factors.firstIndex { $0.name == finding.factor?.name } ?? factors.count
         }
-        while let next = rest.indices.max(by: { weight(rest[$0]) < weight(rest[$1]) }) {
-            ranked.append(rest.remove(at: next))
+        var ordered = Part.allCases.flatMap { part in
+            findings.filter { $0.part == part }.sorted { position($0) < position($1) }
         }
-        return ranked
-    }
 
-    /// The first of ranked findings that fit into a number of words. Caveats do not count, so that they displace no effect.
-    static func top(of ranked: [Finding], words: Int) -> [Finding] {
-        var chosen: [Finding] = []
-        // The dash of a list item counts as a word.
-        func length(_ findings: [Finding]) -> Int {
-            findings.reduce(0) {
-                $0 + 1 + Phrase.wordCount("\($1.suite ?? "") \($1.title) \($1.text) \($1.remark)")
+        var said: Set<String> = []
+        for line in ordered.indices {
+            for (index, claim) in ordered[line].claims.enumerated() {
+                guard let text = claim.text, !said.insert(text).inserted else { continue }
+                ordered[line].claims[index].text = nil
             }
         }
-        for var finding in ranked.prefix(limit) {
-            finding.remark = ""
-            guard length(chosen + [finding]) <= words || chosen.isEmpty else { break }
-            chosen.append(finding)
-        }
-        for index in chosen.indices {
-            var longer = chosen
-            longer[index].remark = ranked[index].remark
-            if length(longer) <= words { chosen = longer }
-        }
-        return chosen
+        return ordered
     }
 }
 
@@ -156,8 +139,14 @@ extension Finding {
 
     private var isSuperlative: Bool { claims.contains { $0.kind == .best || $0.kind == .largestEffect } }
 
+    /// The metrics that it calls equivalent, and those that it calls undecided.
+    private var outcomes: [Claim.Kind: [String]] {
+        Dictionary(grouping: claims, by: \.kind).mapValues { $0.flatMap(\.metrics) }
+    }
+
     private func agrees(with other: Finding) -> Bool {
         guard suite != other.suite, kind == other.kind else { return false }
+        if kind == .undecided, !claims.isEmpty { return title == other.title && outcomes == other.outcomes }
         guard !leads.isEmpty else { return title == other.title && text == other.text }
         let contradicts = leads.contains { lead in
             other.leads.contains { $0.metric.id == lead.metric.id && $0.winner != lead.winner }
@@ -197,11 +186,16 @@ extension Finding {
 }
 
 extension PageSuite {
-    /// Everything that this suite offers, except for its categories.
+    /// Its findings in the order of a page.
+    var outline: [Finding] {
+        Finding.outline(findings + [[self].faultyVideos].compactMap(\.self), factors: design.factors)
+    }
+
+    /// All but those about categories and faulty videos.
     var findings: [Finding] {
         var effects = comparableParts.flatMap { EffectFindings($0).findings }
         for index in effects.indices { effects[index].claims += caveats(about: effects[index].leads) }
-        return circumstances(beside: effects) + effects + doubts(beside: effects) + preference + saving
+        return problems + effects + doubts(beside: effects) + preference + saving
     }
 
     private var saving: [Finding] {
@@ -230,7 +224,7 @@ extension PageSuite {
         guard !winners.isEmpty else {
             return [
                 Finding(
-                    kind: .equivalent, title: "Raters clearly prefer no \(context.noun)",
+                    kind: .preference, title: "Raters clearly prefer no \(context.noun)",
                     text: "in a blind study.")
             ]
         }

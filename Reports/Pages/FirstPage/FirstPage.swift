@@ -1,5 +1,13 @@
-/// The first page of a report, for one suite or all suites of a sweep: up to three findings, the main table, one chart, the
-/// categories, the videos and the set-up. Its length does not grow with the run.
+/// The first page of a report, for one suite or all suites of a sweep.
+///
+/// The kind of experiment decides its outline, and the tests decide only its words. After any problem that invalidates the numbers:
+///
+/// - A reproduction of the paper has the paper's tables.
+/// - An ablation has a line for each component, the table and the effects.
+/// - Several models or settings have a line for each factor, the table and a chart.
+/// - One model has the table.
+///
+/// The categories, typical videos and the set-up follow.
 package struct FirstPage {
     /// Where the page's links lead.
     struct Links {
@@ -11,6 +19,12 @@ package struct FirstPage {
         var suite: (String) -> String = { $0 }
         /// Links to further files.
         var files: [Span] = []
+        /// A file of a suite's report, by the name of the suite and the path in its folder.
+        var file: (String?, String) -> String = { $1 }
+        /// A table with published values, by the names of its suite and of the table.
+        var publishedTable: (String?, String) -> String = { "tables/\($1).md" }
+        /// Whether `table-N.md` are in the page's folder.
+        var hasPaperTables = false
 
         static let detailsAnchor = "#details"
         static let categoriesAnchor = "#by-category"
@@ -29,18 +43,23 @@ package struct FirstPage {
         }
     }
 
+    /// Of all suites together, as the terminal and `--table main` have it.
     package let table: MainTable
-    /// Those that the page has room for.
+    /// In the order of the outline.
     package let findings: [Finding]
-    private let title: String
-    private let ranked: [Finding]
-    private let categories: [CategoryResults]
-    private let design: Design
+    /// nil unless the plan fills tables of the paper.
+    package let reproduction: PaperReproduction?
+    /// One for each group of suites with the same metrics and variants, unless the paper's tables show them.
+    let tables: [MainTable]
+    /// In the order of the plan.
+    let suites: [PageSuite]
+    /// Of the suites of `tables`.
+    let categories: [CategoryResults]
+    let title: String
+    let design: Design
     /// Suites that have not been run yet.
-    private let missing: [String]
-    private let command: String?
-
-    private static let wordsBeforeTable = 120
+    let missing: [String]
+    let command: String?
 
     package init(_ report: Report) { self.init(ReportContext(report)) }
 
@@ -53,36 +72,49 @@ package struct FirstPage {
     ///   - names: of their suites in a sweep, without labels.
     init(
         title: String, _ sources: [MainTable.Source], design: Design, names: [String] = [],
-        missing: [String] = [], command: String? = nil
+        missing: [String] = [], command: String? = nil, reproduction: PaperReproduction? = nil
     ) {
         self.command = command
-        self.title = Phrase.start(of: title, words: 14)
+        self.title = reproduction == nil ? Phrase.start(of: title, words: 14) : PaperReproduction.title
         self.design = design
         self.missing = missing
-        let table = MainTable(sources, design: design)
-        self.table = table
-        categories = table.suites.map(CategoryResults.init)
-        let upToDate = table.suites.upToDate.map(\.name)
-        let offered = zip(table.suites, categories).filter { upToDate.contains($0.0.name) }.flatMap {
-            suite, categories in
-            (suite.findings + [categories.finding].compactMap(\.self)).map { finding in
-                var finding = finding
-                finding.suite = suite.name
-                return finding
-            }
+        self.reproduction = reproduction
+        table = MainTable(sources, design: design)
+
+        func isOfPaper(_ context: ReportContext) -> Bool { reproduction?.covers(context) == true }
+        let groups = sources.grouped { source -> [AnyHashable] in
+            let context = source.context
+            return [
+                Set(context.pageMetrics.map(\.id)), Set(context.content.systems.map(\.id)),
+                isOfPaper(context),
+            ]
         }
-        // The page has one table of categories, so it can show the numbers of only one such finding.
-        var hasCategory = false
-        let status = [Self.status(of: table.suites, names: names, missing: missing)].compactMap(\.self)
-        ranked =
-            status
-            + Finding.ranked(Finding.merged(offered)).filter { finding in
-                defer { hasCategory = hasCategory || finding.kind == .category }
-                return finding.kind != .category || !hasCategory
-            }
-        let opening = "# \(self.title) " + Self.introduction(table.suites).map(\.plain).joined()
-        findings = Finding.top(of: ranked, words: Self.wordsBeforeTable - Phrase.wordCount(opening))
+        let all = groups.count == 1 ? [table] : groups.map { MainTable($0, design: $0[0].context.design) }
+        tables = all.filter { !isOfPaper($0.suites[0].context) }
+        suites = sources.compactMap { source in all.flatMap(\.suites).first { $0.name == source.name } }
+        categories = suites.upToDate.filter { !isOfPaper($0.context) }.map(CategoryResults.init)
+
+        var lines: [Finding] = []
+        for suite in suites {
+            // The paper's table says why its rows cannot be tested.
+            let hasAnswers =
+                suites.upToDate.contains { $0.name == suite.name }
+                && (!isOfPaper(suite.context) || suite.hasTests)
+            lines += (hasAnswers ? suite.findings : suite.problems).map { $0.placed(in: suite.name) }
+        }
+        lines = Finding.merged(lines)
+        lines += categories.compactMap { $0.finding?.placed(in: $0.suite.name) }
+        let overall = [Self.status(of: suites, names: names, missing: missing), reproduction?.finding]
+            .compactMap(\.self)
+        findings = Finding.outline(
+            overall + lines + [suites.upToDate.faultyVideos].compactMap(\.self), factors: design.factors)
     }
+
+    /// Of each factorial ablation.
+    package var mainEffects: [MainEffects] { suites.upToDate.compactMap(MainEffects.init) }
+
+    /// Whether the page has a caveat among its first lines, or in the title of a metric.
+    static func isStatedElsewhere(_ caveat: Caveat) -> Bool { caveat.invalidates || caveat.kind == .noise }
 
     /// Those of the findings, then those that only a mark shows.
     package var claims: [Claim] {
@@ -94,26 +126,25 @@ package struct FirstPage {
             }
         }
         let stated = Set(findings.flatMap(\.claims))
-        return all + (table.claims + categories.flatMap(\.claims)).uniqued().filter { !stated.contains($0) }
+        let marked = tables.flatMap(\.claims) + mainEffects.flatMap(\.claims) + categories.flatMap(\.claims)
+        return all + marked.uniqued().filter { !stated.contains($0) }
     }
 
     /// The main table on its own, as Markdown, with N and the label of the weights.
-    package var tableText: String { MarkdownRenderer(splitsTables: false).render(tableDocument) }
+    package var tableText: String { MarkdownRenderer().render(tableDocument) }
 
     var tableDocument: Document {
-        var document = Document([tableBlock(details: nil), .paragraph(Self.introduction(table.suites))])
+        var document = Document([
+            table.measures.isEmpty ? Self.noValues : .table(table.standalone),
+            .paragraph(Self.introduction(table.suites)),
+        ])
         document.source = Self.introduction(table.suites)
         // The rows of several suites have their statuses.
         let status = table.suites.count == 1 ? table.suites[0].status : nil
         return document.marked(status)
     }
 
-    private func tableBlock(details: String?) -> Block {
-        guard !table.measures.isEmpty else {
-            return .paragraph(["No metric has a value; the details give the reasons."])
-        }
-        return .table(table.table(details: details))
-    }
+    static let noValues = Block.paragraph(["No metric has a value; the details give the reasons."])
 
     /// What `--table` calls the main table.
     package static let tableName = "main"
@@ -145,117 +176,8 @@ package struct FirstPage {
         return first
     }
 
-    /// The position of the suite that the chart, the categories and the videos are about.
-    private var featured: Int {
-        let leading = ranked.first { $0.kind == .category } ?? ranked.first { $0.metric != nil }
-        let suites = table.suites
-        return leading.flatMap { finding in suites.firstIndex { $0.name == finding.suite } }
-            ?? suites.indices.filter { suites[$0].status != .outdated }.max {
-                suites[$0].variants.count < suites[$1].variants.count
-            } ?? 0
-    }
-
-    private var featuredFindings: [Finding] { ranked.filter { $0.suite == table.suites[featured].name } }
-
-    private func leadingColumn(of suite: Int) -> CategoryResults.Column? {
-        let metrics = ranked.filter { $0.suite == table.suites[suite].name }.compactMap(\.metric)
-        return categories[suite].leadingColumn(
-            preferring: metrics.first(where: table.suites[suite].context.videoMetrics.contains))
-    }
-
-    /// nil on the page of a single suite.
-    var featuredSuite: String? { table.suites[featured].name }
-
-    var chart: Chart? { table.suites[featured].chart(for: featuredFindings) }
-
-    package var sideBySide: SideBySide? { table.suites[featured].sideBySide(by: leadingColumn(of: featured)) }
-
-    /// An animated picture of videos.
-    struct Animation {
-        var path: String
-        var videos: SideBySide
-    }
-
-    func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
-        var blocks: [Block] = [.heading(1, title), .paragraph(Self.introduction(table.suites))]
-        if !findings.isEmpty { blocks.append(.list(findings.map(\.spans))) }
-        blocks.append(tableBlock(details: links.details))
-        blocks += totals
-        if let chart { blocks.append(.figure(path: chart.path, alternative: chart.description, caption: [])) }
-        blocks += categoryBlocks(links)
-        if let animation {
-            blocks += [
-                .heading(2, heading("Videos", of: featured)),
-                .figure(
-                    path: animation.path,
-                    alternative: "Videos side by side: " + animation.videos.columns.joined(separator: "; "),
-                    caption: [.text(animation.videos.caption)]),
-            ]
-        }
-        return Document(
-            blocks + SetUp(table.suites, design: design, missing: missing, command: command).blocks(links))
-    }
-
-    func markdown(chart: Chart?, animation: Animation?, links: Links) -> String {
-        MarkdownRenderer(splitsTables: false).render(
-            document(chart: chart, animation: animation, links: links))
-    }
-
-    /// The total scores of VBench's leaderboards, for the variants of the main table.
-    private var totals: [Block] {
-        let sentences = table.suites.flatMap { suite -> [[Span]] in
-            let report = suite.context.report
-            var totals = report.shownTotals.map {
-                Total(name: "VBench-I2V", system: $0.system, value: $0.total?.value)
-            }
-            totals += report.vbenchScores.map {
-                Total(name: $0.mode.title, system: $0.system, value: $0.total?.value)
-            }
-            let shown = totals.filter { suite.variants.contains($0.system) && $0.value != nil }
-            return shown.grouped(by: \.name).map { alike in
-                let values = alike.map {
-                    (suite.variants.count > 1 ? suite.labels[$0.system] + " " : "")
-                        + NumberFormat.fixed($0.value, decimals: 2, scale: 100)
-                }
-                let place = suite.name.map { " (\($0))" } ?? ""
-                let gap = report.lacksVBenchVideos ? ", from fewer videos than VBench expects" : ""
-                return [
-                    .strong("\(alike[0].name) total\(place):"),
-                    .text(" \(values.joined(separator: "; "))\(gap). "),
-                ]
-            }
-        }
-        guard !sentences.isEmpty else { return [] }
-        return [
-            .paragraph(
-                sentences.flatMap(\.self) + ["The details say whether it compares with the leaderboard."])
-        ]
-    }
-
-    private struct Total {
-        var name: String
-        var system: String
-        var value: Double?
-    }
-
-    private func heading(_ text: String, of suite: Int) -> String {
-        text + (table.suites[suite].name.map { " (\(Phrase.abridged($0)))" } ?? "")
-    }
-
-    /// Of the featured suite, or else of the one with the most metrics of single videos.
-    private func categoryBlocks(_ links: Links) -> [Block] {
-        let counts = table.suites.map(\.context.videoMetrics.count)
-        for index in [featured] + counts.indices.sorted(by: { counts[$0] > counts[$1] }) {
-            guard let leading = leadingColumn(of: index) else { continue }
-            let blocks = categories[index].blocks(
-                led: leading, details: links.categories(table.suites[index].name))
-            if !blocks.isEmpty { return [.heading(2, heading("By category", of: index))] + blocks }
-        }
-        return []
-    }
-
     /// N, and a warning about demo or random weights.
-    private static func introduction(_ suites: [PageSuite]) -> [Span] {
+    static func introduction(_ suites: [PageSuite]) -> [Span] {
         let counts = suites.map(\.content.suite.samples).sorted()
         let samples = [counts[0], counts[counts.count - 1]].uniqued().map(String.init).joined(
             separator: " to ")
@@ -265,11 +187,12 @@ package struct FirstPage {
         let used = suites.flatMap(\.content.usedWeights)
         let kinds = Provenance.warnings.filter(used.contains)
         guard !kinds.isEmpty else { return [.text(size + ".")] }
+        let names = kinds.map { $0 == .synthetic && kinds.count > 1 ? "random synthetic weights" : $0.words }
         let start = Set(used.compactMap(\.self)).count > kinds.count ? "Partly made" : "Made"
         let meaning =
             kinds == [.synthetic] ? "such numbers are meaningless." : "do not compare with published numbers."
         return [
-            .text(size + ". "), .strong("\(start) with \(Phrase.list(kinds.map(\.words))):"),
+            .text(size + ". "), .strong("\(start) with \(Phrase.list(names.reversed())):"),
             .text(" " + meaning),
         ]
     }

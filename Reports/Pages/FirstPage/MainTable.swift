@@ -1,6 +1,6 @@
 import Statistics
 
-/// The one table of a page: the metrics and variants that fit, with a verdict in each cell.
+/// The table of a page: its main metrics and variants, with a verdict in each cell.
 package struct MainTable {
     /// The report of one suite.
     struct Source {
@@ -36,9 +36,14 @@ package struct MainTable {
     private let hasOneVariant: Bool
     /// Every cell asks whether its measure is among them, and finding out takes all variants.
     private var untestedMeasures: Set<Measure> = []
+    /// Sentences that stand above it, and that its legend does not repeat.
+    private var statedTexts: Set<String> = []
+    /// False below a heading that names its only suite.
+    private var namesSuites = true
 
     /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
     private static let width = 890.0
+    static let equivalence = "equivalent (shown to be too small to matter)"
     private static let mostMeasures = 20
     private static let mostSystems = 16
     /// Shown if there are more than `mostSystems`.
@@ -101,25 +106,23 @@ package struct MainTable {
             source.context.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
         }
         let byPriority = Self.byPriority(candidates, sources)
-        func table(measures count: Int, _ layout: Layout) -> MainTable {
-            let measures = candidates.joined().filter(byPriority.prefix(count).contains)
-            let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
-            return MainTable(sources, measures, systems, labels, layout)
-        }
         let count = selection.metrics == nil ? min(byPriority.count, Self.mostMeasures) : byPriority.count
-        let named = table(measures: count, .named)
-        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(named.systems) ? [.named] : []
-        if labels.keysIdentify(named.systems) { layouts.append(.levels) }
+        let measures = candidates.joined().filter(byPriority.prefix(count).contains)
+        let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
+
+        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(systems) ? [.named] : []
+        if labels.keysIdentify(systems) { layouts.append(.levels) }
         if selection.needsNames { layouts = [.named] }
         // A table reads better tall than wide.
-        layouts.insert(.variantRows, at: named.systems.count > max(5, count) ? 0 : layouts.count)
-        let complete = layouts.lazy.map { table(measures: count, $0) }.first(where: \.fits)
-        guard selection.metrics == nil else {
-            self = complete ?? table(measures: count, layouts[0])
-            return
+        layouts.insert(.variantRows, at: systems.count > max(5, count) ? 0 : layouts.count)
+
+        // GitHub scrolls a table that fits in no layout.
+        var narrowest = MainTable(sources, measures, systems, labels, layouts[0])
+        for layout in layouts.dropFirst() where !narrowest.fits {
+            let other = MainTable(sources, measures, systems, labels, layout)
+            if other.grid.narrowestWidth < narrowest.grid.narrowestWidth { narrowest = other }
         }
-        let narrowed = (1..<max(1, count)).reversed().lazy.map { table(measures: $0, .variantRows) }
-        self = complete ?? narrowed.first(where: \.fits) ?? table(measures: 1, .variantRows)
+        self = narrowest
     }
 
     /// The suites take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
@@ -250,7 +253,8 @@ extension MainTable {
         let name = layout == .variantRows ? metric.shortTitle : Phrase.abridged(metric.title, to: 40)
         let unit = metric.unit == "1" ? "" : " (\(metric.unit))"
         let suite = measure.suite.map { Phrase.abridged($0, to: 24) + ": " } ?? ""
-        return suite + name + unit + metric.direction.arrow + (isUntested(measure) ? " °" : "")
+        return (namesSuites ? suite : "") + name + unit + metric.direction.arrow
+            + (isUntested(measure) ? " °" : "")
             + (isNoise(measure) ? " (mostly noise)" : "")
     }
 
@@ -295,20 +299,49 @@ extension MainTable {
         return table
     }
 
-    /// - Parameter details: the address of the page that has the other metrics and variants; nil outside of a report.
-    func table(details: String?) -> Table {
-        var table = grid.explained(nil)
+    /// With its caveats, for use outside of a report.
+    var standalone: Table {
         let caveats = caveats { caveat in
             switch caveat.kind {
             // The titles of the test sets and of the metrics say these.
             case .status, .noise: true
-            // On the page, findings name the other differences.
-            case .unlike(let difference): details != nil && difference.kind != .bars
             default: false
             }
         }
-        let sentences =
-            legend(hasVariantRows: layout == .variantRows) + boldLegend(of: table) + [directions] + caveats
+        return table(legend: legend(hasVariantRows: layout == .variantRows), caveats: caveats, details: nil)
+    }
+
+    /// The page states the caveats of all its tables together.
+    ///
+    /// - Parameter details: the address of the page that has the other metrics and variants.
+    func onPage(details: String, below findings: [Finding]) -> Table {
+        var table = self
+        table.statedTexts = Set(findings.map { $0.text.withCapital })
+        table.namesSuites = suites.count > 1
+        return table.table(
+            legend: table.legend(hasVariantRows: layout == .variantRows), caveats: [], details: details)
+    }
+
+    /// Why a large difference is undecided beside a small one that is significant; nil if none is.
+    var reasonForPuzzlingMark: String? {
+        for suite in suites {
+            let reason = suite.reasonForPuzzlingMark(quotesDifferences: false) { metric in
+                suite.variants.compactMap { suite.change(to: $0, in: metric)?.contrast }
+            }
+            if let reason { return (suites.count > 1 ? "\(suite.name ?? ""): " : "") + reason }
+        }
+        return nil
+    }
+
+    private func table(legend: [String], caveats: [String], details: String?) -> Table {
+        var table = grid.explained(nil)
+        var bold = boldLegend(of: table)
+        let unranked = measures.filter { measure in !systems.contains { cell(measure, $0).emphasis == .best }
+        }
+        if !bold.isEmpty, !unranked.isEmpty, suites.count == 1 {
+            bold = ["\(bold[0].dropLast()) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
+        }
+        let sentences = legend + bold + directions + caveats
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
             table.note += [
@@ -324,16 +357,20 @@ extension MainTable {
 // MARK: - Legend
 
 extension MainTable {
-    private var directions: String {
+    private var directions: [String] {
         let metrics = measures.map(\.metric)
         let higher = metrics.filter { $0.direction == .higher }
         let arrows = [
             higher.contains(where: \.measuresQuality) ? "↑ higher is better" : nil,
-            higher.contains(where: \.measuresMotion) ? "a higher dynamic degree only means more motion" : nil,
             metrics.contains { $0.direction == .lower } ? "↓ lower is better" : nil,
-            metrics.scaling,
         ].compactMap(\.self)
-        return arrows.isEmpty ? "" : arrows.joined(separator: "; ").withCapital + "."
+
+        var sentences = arrows.isEmpty ? [] : [arrows.joined(separator: ", ") + "."]
+        if higher.contains(where: \.measuresMotion) {
+            sentences.append("For dynamic degree, ↑ only means more motion.")
+        }
+        if let scaling = metrics.scaling { sentences.append(scaling.withCapital + ".") }
+        return sentences
     }
 
     /// `17 more metrics and 42 more variants are`; nil if the table has all.
@@ -359,14 +396,7 @@ extension MainTable {
     ///
     /// - Parameter isStated: whether the reader is told a caveat in another place.
     package func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        let found = suites.map { suite -> SuiteSentences in
-            let metrics =
-                suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
-            let scope = ResultGrid.Scope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
-            return SuiteSentences(
-                name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
-        }
-        return CaveatText.merged(found)
+        suites.caveats(except: isStated)
     }
 
     func boldLegend(of table: Table) -> [String] {
@@ -385,11 +415,13 @@ extension MainTable {
         let isSelected = suites[0].context.report.selection.variants != nil
         let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
         let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
+        let isOneMargin = margin.hasPrefix("±")
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
             .movesMore: "moves significantly more", .movesLess: "moves significantly less",
             .different: "significantly different",
-            .equivalent: "equivalent within \(margin)", .identical: "identical videos",
+            .equivalent: isOneMargin ? "equivalent within \(margin)" : Self.equivalence,
+            .identical: "identical videos",
             .undecided: "undecided",
         ]
         let explained = Mark.allCases.filter(used.contains).compactMap { mark in
@@ -399,7 +431,7 @@ extension MainTable {
             let text =
                 switch alike[0].reference {
                 case .previous: isSelected ? "the variant with one more component" : previous
-                case .baseline(let id): alike[0].labels[id]
+                case .baseline(let id): alike[0].labels[id] + headingOfLevels(id)
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
@@ -423,9 +455,19 @@ extension MainTable {
                 .uniqued { [isNoise($0), report(of: $0).aggregates.hasSeveralCuts(in: $0.metric)] }.map {
                     markedSuites[$0.source].reasonForNoTest(in: $0.metric)
                 }.uniqued()
-            sentences.append("°\u{A0}Not tested: \(reasons.joined(separator: ". Also, ")).")
+            let isStated = reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
+            sentences.append(
+                "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
         }
         return sentences
+    }
+
+    /// ` (✓ ✓ ✓)` where only that heads a variant's column, or else nothing.
+    private func headingOfLevels(_ id: String) -> String {
+        guard layout == .levels, labels.isAblation, let levels = labels.keys.first?.texts[id] else {
+            return ""
+        }
+        return " (\(levels))"
     }
 
     private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
@@ -444,6 +486,19 @@ extension MainTable {
         return
             "\(Mark.otherSamples.rawValue)\u{A0}The two values cover different samples. On the shared ones, "
             + "\(Phrase.list(texts, atMost: 2, of: "comparison"))."
+    }
+}
+
+extension [PageSuite] {
+    func caveats(except isStated: (Caveat) -> Bool) -> [String] {
+        let found = map { suite -> SuiteSentences in
+            let metrics =
+                suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
+            let scope = ResultGrid.Scope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
+            return SuiteSentences(
+                name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
+        }
+        return CaveatText.merged(found)
     }
 }
 

@@ -2,17 +2,6 @@ import Statistics
 
 // Findings about factors that were not shown to make a difference.
 extension PageSuite {
-    private struct Absence {
-        var factor: Factor
-        /// By the id of the metric.
-        var equivalences: [String: Claim]
-        var testedMetrics: Int
-
-        var isTested: Bool { testedMetrics > 0 }
-        /// Otherwise the main news is that too much is undecided.
-        var isMostlyEquivalent: Bool { 2 * equivalences.count > testedMetrics }
-    }
-
     private func isIdentical(_ pair: VariantContrast) -> Bool {
         metrics.lazy.compactMap { test(pair, $0) }.first?.isIdentical == true
     }
@@ -26,6 +15,7 @@ extension PageSuite {
         let subject = Phrase.list(ids.map { labels[$0] }, atMost: 3, of: context.rowNoun)
         var finding = Finding(
             kind: .identical, title: "\(subject) have identical videos,", text: "so nothing was compared.")
+        finding.factor = factor
         if factor.kind != .model {
             finding.title = "\(name(of: factor)) had no effect\(identical == all ? "" : " in some variants"):"
             finding.text = "\(subject) have identical videos."
@@ -40,49 +30,21 @@ extension PageSuite {
         (factor == .systems ? design.variants.count : factor.levels.count) <= Self.mostPairedLevels
     }
 
-    /// Equivalence is not transitive, so it takes every pair of levels.
-    private func absence(of factor: Factor) -> Absence? {
-        let some = pairs(along: factor).filter { !isIdentical($0) }
-        guard !some.isEmpty else { return nil }
-        let tested = metrics.count { metric in some.contains { test($0, metric)?.isTested == true } }
-        var absence = Absence(factor: factor, equivalences: [:], testedMetrics: tested)
-        guard canPairAllLevels(of: factor) else { return absence }
-
-        let all = pairs(along: factor, isComplete: true)
-        let covered = VariantContrast(variants: all.flatMap(\.variants), baselines: all.flatMap(\.baselines))
-        for metric in metrics where all.allSatisfy({ test($0, metric)?.verdict == .equivalent }) {
-            absence.equivalences[metric.id] = Claim(
-                .equivalent, covered, in: metric, tests: all.compactMap { test($0, metric) })
+    /// The comparisons that decide whether a factor matters. Equivalence is not transitive, so that takes every pair of levels.
+    /// In a factorial design, it takes the main effect.
+    private func decidingContrasts(of factor: Factor) -> [VariantContrast] {
+        if isFactorial, factor.kind == .component {
+            let average = VariantContrast(design.steps.filter { $0.factor == factor.name })
+            if metrics.contains(where: { test(average, $0) != nil }) { return [average] }
         }
-        return absence
+        return pairs(along: factor, isComplete: canPairAllLevels(of: factor))
     }
 
-    func absences(of factors: [Factor]) -> [Finding] {
-        let all = factors.compactMap(absence)
-        let equivalent = all.filter { !$0.equivalences.isEmpty }
-        var findings = equivalent.grouped { Set($0.equivalences.keys) }.map(equivalence)
-
-        let open = all.filter { $0.isTested && !$0.isMostlyEquivalent }.map(\.factor)
-        if !open.isEmpty { findings.append(undecided(along: open)) }
-
-        let untested = all.filter { !$0.isTested }.map(\.factor)
-        if !untested.isEmpty, let metric = metrics.first(where: { $0.direction != .neither }) ?? metrics.first
-        {
-            let scope = hasTests || isBlock ? " for \(Phrase.list(untested.map(name(of:))))" : ""
-            findings.append(
-                Finding(
-                    kind: .undecided, title: "No difference was tested\(scope):",
-                    text: reasonForNoTest(in: metric) + ".", remark: clearestGap(along: untested) ?? ""))
-        }
-        return findings
-    }
-
-    /// One for each metric in which some comparison along these factors is undecided.
-    func openQuestions(along factors: [Factor]) -> [OpenQuestion] {
-        let all = factors.flatMap { pairs(along: $0, isComplete: canPairAllLevels(of: $0)) }
-        let compared = all.filter { !isIdentical($0) }
+    /// One for each metric in which some comparison along the factor is undecided.
+    func openQuestions(along factor: Factor) -> [OpenQuestion] {
+        let compared = decidingContrasts(of: factor).filter { !isIdentical($0) }
         // The pairs that were left out may differ by more than these.
-        let omitted: [Assessment?] = factors.allSatisfy(canPairAllLevels) ? [] : [nil]
+        let omitted: [Assessment?] = canPairAllLevels(of: factor) ? [] : [nil]
         let ofMeans = context.videoMetrics
         return metrics.compactMap { metric in
             let printed = compared.filter(\.isPair).compactMap { pair in
@@ -91,91 +53,141 @@ extension PageSuite {
             }
             return OpenQuestion(
                 compared.map { test($0, metric) } + omitted, printed: printed.compactMap(\.interval),
-                in: metric,
-                isOfMeans: ofMeans.contains(metric))
+                in: metric, isOfMeans: ofMeans.contains(metric))
         }
     }
 
-    private func undecided(along factors: [Factor]) -> Finding {
-        let questions = openQuestions(along: factors)
-        let quoted = questions.prefix(2)
-        var sentences = [
-            "to tell whether \(Phrase.list(factors.map(name(of:)), last: "or")) makes a difference on average."
-        ]
-        let bounds = quoted.compactMap { question in
-            question.boundText.map { "\($0) in \(name(question.metric))" }
+    /// A line for each component that was only removed together with others.
+    var confoundedComponents: [Finding] {
+        guard !isBlock else { return [] }
+        let tested = testedFactors
+        let components = design.factors.filter { $0.kind == .component && $0.levels.count > 1 }
+        return components.filter { !tested.contains($0) }.map { factor in
+            Finding(
+                kind: .undecided, title: "\(name(of: factor)): not measured on its own.",
+                text: "No two variants differ only in it.", factor: factor)
         }
-        if !bounds.isEmpty { sentences.append("Differences above \(Phrase.list(bounds)) are ruled out.") }
+    }
 
-        let estimated = questions.filter { $0.samplesNeeded != nil }
-        if let most = estimated.compactMap(\.samplesNeeded).max() {
-            let others = questions.count - estimated.count
-            let scope = others == 0 ? "" : " \(names(estimated.map(\.metric)))"
-            sentences.append("About \(most) samples would decide\(scope), or fewer if differences are large.")
-        }
+    /// The line of a factor without a significant effect; nil if its videos are identical, or if nothing was scored.
+    func absence(of factor: Factor) -> Finding? {
+        let distinct = pairs(along: factor).filter { !isIdentical($0) }
+        guard !distinct.isEmpty, !metrics.isEmpty else { return nil }
+        let isTested = metrics.contains { metric in distinct.contains { test($0, metric)?.isTested == true } }
 
-        let all = factors.flatMap { pairs(along: $0) }
-        let claims = questions.map { question in
-            Claim(
-                kind: .undecided, metrics: [question.metric.id], variants: all.flatMap(\.variants).uniqued(),
-                baselines: all.flatMap(\.baselines).uniqued(), samples: question.samples,
-                bound: question.bound,
-                samplesNeeded: question.samplesNeeded)
+        var finding = isTested ? noEffect(of: factor) : notTested(factor)
+        finding.factor = factor
+        // One estimate of the samples is enough for the line of a component.
+        let hasEstimate = factor.kind == .component && finding.claims.contains { $0.samplesNeeded != nil }
+        finding.remark = clearestGap(along: factor, withEstimate: !hasEstimate) ?? ""
+        return finding
+    }
+
+    private func subject(_ factor: Factor) -> String {
+        factor.kind == .model ? name(of: factor).withCapital : name(of: factor)
+    }
+
+    private func notTested(_ factor: Factor) -> Finding {
+        let reason = reasonForNoTest(in: metrics.first { $0.direction != .neither } ?? metrics[0])
+        let factors = testedFactors
+        if factors.count == 1, factor.kind != .component, !isBlock {
+            return Finding(kind: .undecided, title: "No difference was tested:", text: reason + ".")
         }
+        let isReasonSaid = !hasTests && factor != factors.first
         return Finding(
-            kind: .undecided, title: "Not enough data", text: sentences.joined(separator: " "),
-            remark: clearestGap(along: factors) ?? "", claims: claims)
+            kind: .undecided, title: "\(subject(factor)): not tested.",
+            text: isReasonSaid ? "" : reason.withCapital + ".")
     }
 
-    /// - Parameter absences: of factors that are equivalent in the same metrics.
-    private func equivalence(of absences: [Absence]) -> Finding {
-        let common = metrics.filter { absences[0].equivalences[$0.id] != nil }
-        let factors = absences.map(\.factor)
-        let subject = Phrase.list(factors.map(name(of:)), atMost: 3, of: "factor")
-        let removals = factors.filter { $0.kind == .component }.compactMap { factor -> String? in
-            let tested = pairs(along: factor)
-            guard tested.count == 1 else { return nil }
-            return otherLevels(of: tested[0].baselines[0], besides: factor).map {
-                "\(factor.name) with \($0)"
-            }
+    private func noEffect(of factor: Factor) -> Finding {
+        let contrasts = decidingContrasts(of: factor)
+        let covered = VariantContrast(
+            variants: contrasts.flatMap(\.variants), baselines: contrasts.flatMap(\.baselines))
+        let equivalent = metrics.filter { metric in
+            canPairAllLevels(of: factor) && contrasts.allSatisfy { test($0, metric)?.verdict == .equivalent }
         }
-        let scope = removals.isEmpty ? "" : " Tested: \(removals.joined(separator: "; "))."
-        let claims = absences.flatMap { absence in common.compactMap { absence.equivalences[$0.id] } }
+        let questions = openQuestions(along: factor)
+
+        var claims = equivalent.map { metric in
+            Claim(.equivalent, covered, in: metric, tests: contrasts.compactMap { test($0, metric) })
+        }
         // The samples that a variant lacks may be its worst.
-        let fewest = claims.compactMap(\.samples).min() ?? 0
+        let fewest = claims.compactMap(\.samples).min() ?? content.suite.samples
         let lacksSamples = content.stopping == nil && fewest < content.suite.samples
         let samples = lacksSamples ? " over \(CountText.text(fewest, "shared sample"))" : ""
-        let others = metrics.filter { !common.contains($0) }
-        let rest = others.isEmpty ? "" : " That is not shown for \(names(others))."
+        let isOneRemoval = factor.kind == .component && contrasts.count == 1
 
-        let isBroad = absences.allSatisfy(\.isMostlyEquivalent)
-        let verb = factors.count == 1 ? "makes" : "make"
-        return Finding(
-            kind: isBroad ? .equivalent : .partlyEquivalent,
-            title:
-                "\(factors[0].kind == .model ? subject.withCapital : subject) \(verb) no practical difference to \(names(common))",
-            text: "(within \(margin(of: common)) on average\(samples))." + rest + scope,
-            remark: isBroad ? clearestGap(along: factors) ?? "" : "", claims: claims)
+        if questions.isEmpty, !equivalent.isEmpty {
+            var text = "(within \(margin(of: equivalent)) on average\(samples))."
+            if isOneRemoval, covered.isPair,
+                let levels = otherLevels(of: covered.baselines[0], besides: factor)
+            {
+                text += " It was removed with \(levels)."
+            }
+            let others = metrics.filter { !equivalent.contains($0) }
+            if !others.isEmpty { text += " That is not shown for \(names(others))." }
+            return Finding(
+                kind: .equivalent,
+                title: "\(subject(factor)) makes no practical difference to \(names(equivalent))", text: text,
+                claims: claims)
+        }
+
+        claims += questions.map { question in
+            Claim(
+                kind: .undecided, metrics: [question.metric.id], variants: covered.variants.uniqued(),
+                baselines: covered.baselines.uniqued(), samples: question.samples, bound: question.bound,
+                samplesNeeded: question.samplesNeeded)
+        }
+        let setting = isOneRemoval ? context(of: covered, along: factor) : ""
+        var text =
+            "\(metrics.count == 1 ? name(metrics[0]).withCapital : "Every metric") is undecided\(setting)"
+        if !equivalent.isEmpty {
+            let verb = equivalent.count == 1 ? "is" : "are"
+            let sides = factor.kind == .component ? "with and without it" : "across the \(context.noun)s"
+            text =
+                "\(names(equivalent).withCapital) \(verb) equivalent \(sides)\(setting)\(samples). The rest is undecided"
+        }
+        text += estimate(for: questions) + "."
+        let bounds = questions.prefix(2).compactMap { question in
+            question.boundText.map { "\($0) in \(name(question.metric))" }
+        }
+        if equivalent.isEmpty, !bounds.isEmpty {
+            text += " Differences above \(Phrase.list(bounds)) are ruled out."
+        }
+
+        let isChoiceOfModel = factor.kind == .model && !isBlock
+        let title =
+            isChoiceOfModel
+            ? "No difference between the \(context.noun)s was shown." : "\(subject(factor)): no effect shown."
+        return Finding(kind: .undecided, title: title, text: text, claims: claims)
+    }
+
+    /// `; about 300 samples would decide`, or nothing.
+    private func estimate(for questions: [OpenQuestion]) -> String {
+        guard let most = questions.compactMap(\.samplesNeeded).max() else { return "" }
+        let estimated = questions.filter { $0.samplesNeeded != nil }.map(\.metric)
+        let advice = "; about \(most) samples would decide"
+        guard estimated.count < questions.count else { return advice }
+        let unknown = questions.filter { $0.samplesNeeded == nil }.map(\.metric)
+        return estimated.count > 2
+            ? "\(advice) all but \(Phrase.names(unknown))" : "\(advice) \(names(estimated))"
     }
 
     /// Where to look first among the differences without a verdict; nil if all are small.
     ///
     /// Gaps are compared by their t value. By their size, the noisiest metric would nearly always have the largest.
-    private func clearestGap(along factors: [Factor]) -> String? {
+    private func clearestGap(along factor: Factor, withEstimate: Bool) -> String? {
         struct Gap {
-            var factor: Factor
             var pair: VariantContrast
             var metric: MetricInfo
             var test: Assessment
         }
         let quotable = metrics.filter { !context.report.isNoise($0) }
         var gaps: [Gap] = []
-        for factor in factors {
-            for pair in pairs(along: factor) where shows(pair) {
-                for metric in quotable {
-                    guard let test = test(pair, metric), test.verdict == .notEnoughData else { continue }
-                    gaps.append(Gap(factor: factor, pair: pair, metric: metric, test: test))
-                }
+        for pair in pairs(along: factor) where shows(pair) {
+            for metric in quotable {
+                guard let test = test(pair, metric), test.verdict == .notEnoughData else { continue }
+                gaps.append(Gap(pair: pair, metric: metric, test: test))
             }
         }
         func rank(_ gap: Gap) -> [Double] { [gap.test.clarity, gap.metric.size(of: gap.test)] }
@@ -184,16 +196,29 @@ extension PageSuite {
             gap.metric.size(of: gap.test) > 0.5
         else { return nil }
 
-        let ends = (gap.pair.baselines + gap.pair.variants).map { name(of: $0, along: gap.factor) }
-        let cause =
-            gap.factor.kind == .component ? "without \(gap.factor.name)" : "from \(ends[0]) to \(ends[1])"
+        let ends = (gap.pair.baselines + gap.pair.variants).map { name(of: $0, along: factor) }
+        var cause = factor.kind == .component ? "Without \(factor.name)" : "From \(ends[0]) to \(ends[1])"
+        if pairs(along: factor).count > 1 { cause += context(of: gap.pair, along: factor) }
+
+        // A factorial design quotes a single pair only if its main effect would hide much of the gap.
+        if let average = decidingContrasts(of: factor).first, !average.isPair,
+            let effect = test(average.reversed, gap.metric),
+            abs(gap.test.difference) < 1.5 * abs(effect.difference)
+        {
+            let value = NumberFormat.signed(effect.difference, of: gap.metric)
+            return "Its main effect on \(name(gap.metric)) is \(value), but that may be chance."
+        }
         let outlier =
             gap.test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
-        let needed =
-            context.videoMetrics.contains(gap.metric)
-            ? gap.test.samplesToConfirm : gap.test.samplesToConfirmSets
-        let advice = needed.map { " If it is real, about \($0) samples would show it." } ?? ""
-        return "Clearest gap, possibly chance: \(name(gap.metric)) \(values(gap.pair, gap.metric)) \(cause)"
-            + "\(context(of: gap.pair.baselines[0], besides: gap.factor))\(outlier).\(advice)"
+        let advice = withEstimate ? confirmation(of: gap.test, in: gap.metric) : ""
+        return
+            "\(cause), \(name(gap.metric)) \(gap.test.difference < 0 ? "falls" : "rises") (\(values(gap.pair, gap.metric)))\(outlier), "
+            + "but that may be chance.\(advice)"
+    }
+
+    /// A sentence with a space before it; empty if the samples cannot be estimated.
+    func confirmation(of test: Assessment, in metric: MetricInfo) -> String {
+        let needed = context.videoMetrics.contains(metric) ? test.samplesToConfirm : test.samplesToConfirmSets
+        return needed.map { " If it is real, about \($0) samples would confirm it." } ?? ""
     }
 }

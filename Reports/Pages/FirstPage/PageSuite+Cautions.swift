@@ -2,9 +2,8 @@ import Statistics
 
 // Findings that qualify the numbers: what failed, what was not scored alike, and leads that static videos may explain.
 extension PageSuite {
-    func circumstances(beside effects: [Finding]) -> [Finding] {
-        [unfinished, stoppingFinding, unlike(beside: effects), failures, shortage, events]
-            .compactMap(\.self)
+    var problems: [Finding] {
+        [unfinished, stoppingFinding, defects, unlike, failures, shortage].compactMap(\.self)
     }
 
     /// The number of videos that the run should have.
@@ -58,34 +57,34 @@ extension PageSuite {
                 : "")
     }
 
-    private func unlike(beside effects: [Finding]) -> Finding? {
-        let namesFormat = effects.max { $0.size < $1.size }?.claims.contains { $0.kind == .format } == true
-        let said: [BasisDifference.Kind] = namesFormat ? [.size, .bars, .rate] : []
-        let all = context.report.unlike
-        let kinds = all.flatMap(\.differences).map(\.kind).uniqued().filter { !said.contains($0) }
-        guard let kind = kinds.first else { return nil }
+    /// The sentences of some of the caveats that invalidate the numbers.
+    private func warnings(where isWanted: (Caveat.Kind) -> Bool) -> [String] {
+        context.caveatSentences { !$0.invalidates || !isWanted($0.kind) }
+    }
 
-        let affected = all.filter { $0.differences.contains { $0.kind == kind } }
-        let values = BasisDifference.values(of: affected.flatMap(\.differences).filter { $0.kind == kind })
-        let others = kinds.dropFirst().map(\.title)
-        return Finding(
-            kind: .unlike,
-            title: "The \(context.noun)s differ in \(kind.title)\(values.map { " (\($0))" } ?? "").",
-            text: "This may explain a difference in \(names(affected.map(\.metric).uniqued(by: \.id)))."
-                + (others.isEmpty ? "" : " They also differ in \(Phrase.list(others))."))
+    private func problem(_ kind: Finding.Kind, _ title: String, _ sentences: [String]) -> Finding? {
+        sentences.isEmpty ? nil : Finding(kind: kind, title: title, text: sentences.joined(separator: " "))
+    }
+
+    private var defects: Finding? {
+        problem(.defect, "Some scores mislead.", warnings { if case .defect = $0 { true } else { false } })
+    }
+
+    private var unlike: Finding? {
+        let sentences = warnings { kind in
+            switch kind {
+            // These have findings of their own.
+            case .status, .defect, .failed: false
+            default: true
+            }
+        }
+        return problem(.unlike, "Not scored alike.", sentences)
     }
 
     private var failures: Finding? {
         let videos = failedVideos
-        guard !videos.isEmpty else {
-            let sets = content.metrics.filter { metric in
-                content.setGaps.contains { $0.isFailure && $0.metric == metric.id }
-            }
-            return sets.isEmpty
-                ? nil
-                : Finding(
-                    kind: .failures, title: "\(names(sets).withCapital) could not be computed.", text: "")
-        }
+        let gaps = warnings { $0 == .failed }
+        guard !videos.isEmpty else { return problem(.failures, "Some metrics could not be computed.", gaps) }
         let failed = Set(videos.map(\.system))
         let owners = content.systems.filter { failed.contains($0.id) }
         let owner = owners.count == 1 && content.systems.count > 1 ? ", all of \(labels[owners[0].id])" : ""
@@ -93,8 +92,9 @@ extension PageSuite {
         let metrics = content.metrics.filter { stages.contains($0.id) }
         let place = metrics.count == stages.count ? " in \(names(metrics))" : ""
         return Finding(
-            kind: .failures, size: Double(videos.count) / Double(max(1, expectedVideos)),
-            title: "\(fraction(videos.count)) failed\(place)\(owner).", text: "The means leave them out.")
+            kind: .failures,
+            title: "\(fraction(videos.count)) failed\(place)\(owner).",
+            text: (["The means leave them out."] + gaps).joined(separator: " "))
     }
 
     /// Models that lack many samples for another reason than failures.
@@ -110,39 +110,66 @@ extension PageSuite {
             text: "and cannot be ranked with the others.")
     }
 
-    /// Of the models with events, the most affected first.
-    var eventCounts: [EventSummary.Count] {
-        let models = Set(design.variants.map(\.id))
-        return (context.report.events?.counts ?? []).filter {
-            models.contains($0.variant) && $0.affected ?? 0 > 0
-        }
-        .sorted { ($0.affected ?? 0) * $1.inspected > ($1.affected ?? 0) * $0.inspected }
+}
+
+extension [PageSuite] {
+    private struct Faults {
+        var suite: PageSuite
+        var variant: String
+        var affected: Int
+        var inspected: Int
     }
 
-    private var events: Finding? {
-        guard let most = eventCounts.first, let affected = most.affected else { return nil }
-        let found = (context.report.events?.found ?? []).filter { $0.video.system == most.variant }
-        let kinds = found.grouped(by: \.kind).sorted { $0.count > $1.count }.map(\.[0].kind)
-        guard let example = found.first(where: { $0.kind == kinds.first }) else { return nil }
+    /// One line for all test sets and variants; nil if no video looks faulty.
+    var faultyVideos: Finding? {
+        let all = flatMap { suite -> [Faults] in
+            let counts = suite.context.report.events?.counts ?? []
+            // A model whose videos are nearly all blank or frozen has a line at the top.
+            let defective = suite.context.grid.caveats().flatMap { caveat -> [String] in
+                if case .defect = caveat.kind, caveat.invalidates { caveat.variants } else { [] }
+            }
+            return counts.filter {
+                suite.design.variant($0.variant) != nil && !defective.contains($0.variant)
+            }.map {
+                Faults(suite: suite, variant: $0.variant, affected: $0.affected ?? 0, inspected: $0.inspected)
+            }
+        }
+        let faulty = all.filter { $0.affected > 0 }
+        guard let worst = faulty.max(by: { $0.affected * $1.inspected < $1.affected * $0.inspected }) else {
+            return nil
+        }
+        let suite = worst.suite
+        let found = (suite.context.report.events?.found ?? []).filter { $0.video.system == worst.variant }
+        let byKind = found.grouped(by: \.kind).sorted { $0.count > $1.count }
+        guard let example = byKind.first?.first else { return nil }
 
-        let isAlone = design.variants.count == 1
-        // Among many models, one has a few events by chance.
-        let fraction = Double(isAlone ? affected : affected - 1) / Double(most.inspected)
-        let owner = isAlone ? "" : " of \(labels[most.variant])"
-        let faults = Phrase.list(kinds.map(\.phrase), last: affected == 1 ? "and" : "or")
-        let place = "\(Phrase.abridged(content.name(of: example.video))) at frame \(example.frame)"
-        let owners =
-            eventCounts.count == 2
-            ? "\(labels[eventCounts[1].variant]) has" : "Together, the other \(context.noun)s have"
-        let others = eventCounts.dropFirst().reduce(0) { $0 + ($1.affected ?? 0) }
-        return Finding(
-            kind: .events, size: fraction,
-            title:
-                "\(affected) of \(CountText.text(most.inspected, "video"))\(owner) \(affected == 1 ? "has" : "have") \(faults)",
+        var subject = "\(worst.affected) of \(CountText.text(worst.inspected, "video"))"
+        if suite.design.variants.count > 1 { subject += " of \(suite.labels[worst.variant])" }
+        let faults = Phrase.list(byKind.map(\.[0].kind.phrase), last: worst.affected == 1 ? "and" : "or")
+        let place =
+            "\(Phrase.abridged(suite.content.name(of: example.video), to: 60)) at frame \(example.frame)"
+        var finding = Finding(
+            kind: .events, title: "\(subject) \(worst.affected == 1 ? "has" : "have") \(faults)",
             text: found.count == 1 ? "(\(place))." : "(for example, \(place)).",
-            remark: others > 0
-                ? "\(owners) \(CountText.text(others, "faulty video"))."
-                : "Faulty videos still count in the means.")
+            remark: "Faulty videos still count in the means.")
+        guard faulty.count > 1 else {
+            finding.suite = suite.name
+            return finding
+        }
+
+        let affected = all.map(\.affected).reduce(0, +)
+        let inspected = all.map(\.inspected).reduce(0, +)
+        let testSet = suite.name.map { " in \($0)" } ?? ""
+        if affected == inspected {
+            let events = flatMap { $0.context.report.events?.found ?? [] }
+            finding.title = "All videos look faulty."
+            finding.text =
+                "An automatic check found that each has \(Phrase.list(events.map(\.kind.phrase).uniqued(), last: "or"))."
+        } else {
+            finding.text = "Worst\(testSet): \(finding.title)."
+            finding.title = "\(affected) of \(inspected) videos look faulty."
+        }
+        return finding
     }
 }
 
@@ -181,9 +208,10 @@ extension PageSuite {
         let unofficial = leads.map(\.metric).filter {
             ($0.weights ?? .official) != .official && !$0.id.hasSuffix("@external")
         }
+        let named = unofficial.filter { Provenance.warning([$0.weights]) == nil }
         let beaten = leads.filter { isBeatenByControl([$0.winner], in: $0.metric) }.map(\.metric).uniqued()
 
-        return [
+        var facts = [
             fact(.format) { lead in
                 ColumnPair.formatText(lead.winner, lead.loser, in: content, affecting: lead.metric).map {
                     "The videos differ (\($0)), which may explain this."
@@ -201,14 +229,23 @@ extension PageSuite {
             fact(.fewCategories, oppositeCategories),
             fact(.weights) { lead in
                 guard unofficial.contains(lead.metric) else { return nil }
-                let kinds = unofficial.compactMap(\.weights).uniqued()
+                let kinds = named.compactMap(\.weights).uniqued()
                 let weights = "\(Phrase.list(kinds.map(\.rawValue))) weights"
-                guard leads.contains(where: { $0.metric.weights == .official }) else {
-                    return "Scored with \(weights)."
-                }
-                return "\(names(unofficial.uniqued()).withCapital): scored with \(weights)."
+                guard named.count < leads.count else { return "Scored with \(weights)." }
+                return "\(names(named.uniqued()).withCapital): scored with \(weights)."
             },
         ].compactMap(\.self)
+
+        // `report.json` keeps these facts with their finding, although the page says them further up.
+        let formats: [BasisDifference.Kind] = [.size, .bars, .rate]
+        let isFormatSaid = context.grid.caveats().contains { caveat in
+            if case .unlike(let difference) = caveat.kind { formats.contains(difference.kind) } else { false }
+        }
+        for (index, claim) in facts.enumerated() {
+            let isSaid = claim.kind == .weights && named.isEmpty || claim.kind == .format && isFormatSaid
+            if isSaid { facts[index].text = nil }
+        }
+        return facts
     }
 
     /// The significant loss of motion that may explain a lead, seen from the side that moves more.
@@ -237,12 +274,14 @@ extension PageSuite {
             test(lead.contrast, metric)?.excludesChange(withSign: -1) == true
         }
         guard !movesAsMuch,
-            let ratio = VideoDefect.pixelChangeRatio(of: lead.winner, against: lead.loser, in: content)
+            VideoDefect.pixelChangeRatio(of: lead.winner, against: lead.loser, in: content) != nil
         else { return nil }
-        let percent = NumberFormat.fixed(ratio, decimals: 0, scale: 100)
+        var subject = "The pixels of “\(labels[lead.winner])”"
+        if let component = design.step(from: lead.winner, to: lead.loser)?.component {
+            subject = "With \(component), the pixels"
+        }
         return
-            "Between frames, “\(labels[lead.winner])” changes \(percent) % as much as “\(labels[lead.loser])”: "
-            + "it has less motion or fewer artefacts."
+            "\(subject) change less between frames, which may explain part of the gain in \(name(lead.metric))."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.
@@ -339,8 +378,8 @@ extension PageSuite {
             title:
                 "\(isAlone ? "\(labels[most]) moves" : "All \(context.noun)s move") less than the real clips",
             text:
-                "(dynamic degree \(isAlone ? "" : "up to ")\(value(most, metric)) against \(value(real.id, metric))), "
-                + "which flatters consistency.",
+                "(dynamic degree \(isAlone ? "" : "at most ")\(value(most, metric)); real clips \(value(real.id, metric))). "
+                + "Less motion makes consistency scores look better.",
             claims: [
                 Claim(
                     kind: .lessMotion, metrics: [metric.id], variants: design.variants.map(\.id),

@@ -21,6 +21,14 @@ extension PageSuite {
         return isCovered ? planned : planned + [.systems]
     }
 
+    /// Whether all combinations of several components were run.
+    var isFactorial: Bool {
+        guard !isBlock else { return false }
+        let components = design.factors.count { $0.kind == .component && $0.levels.count > 1 }
+        let isComplete = labels.isAblation && design.variants.count == 1 << components
+        return components > 1 && (isComplete || !design.factorials.isEmpty)
+    }
+
     func level(of id: String, in factor: Factor) -> String? {
         factor == .systems ? id : design.level(of: id, in: factor)
     }
@@ -91,6 +99,12 @@ extension PageSuite {
     /// ` (with FrameInit already off)`, or nothing.
     func context(of variant: String, besides factor: Factor) -> String {
         otherLevels(of: variant, besides: factor).map { " (with \($0))" } ?? ""
+    }
+
+    /// The same for a comparison, which may be an average.
+    func context(of contrast: VariantContrast, along factor: Factor) -> String {
+        contrast.isPair
+            ? context(of: contrast.baselines[0], besides: factor) : " (averaged over all combinations)"
     }
 
     /// Components that are on go without saying.

@@ -17,15 +17,51 @@ extension PageSuite {
         var isGain: Bool { exclusive?.contrast == interaction.effects[strong] }
     }
 
+    /// A line for each pair of factors that interact, then for the three components of a factorial design.
     var interactionFindings: [Finding] {
-        design.interactions.flatMap { directions in
+        twoWayInteractions + design.factorials.compactMap(threeWayInteraction)
+    }
+
+    /// Ends the interactions of a factorial design; empty if none was tested, or if all were found.
+    func absenceOfInteractions(besides found: Int) -> [Finding] {
+        guard isFactorial, found < design.interactions.count else { return [] }
+        let isTested = design.interactions.contains { directions in
+            metrics.contains { test(directions[0].contrast, $0)?.isTested == true }
+        }
+        guard isTested else { return [] }
+        return [
+            Finding(
+                kind: .noInteraction, title: "No \(found > 0 ? "other " : "")interaction is significant.",
+                text: "")
+        ]
+    }
+
+    private func threeWayInteraction(in factorial: Factorial) -> Finding? {
+        guard let components = factorial.combinations.last else { return nil }
+        let contrast = factorial.contrast(of: components)
+        let differences = metrics.compactMap { Lead(contrast, in: $0, test: test(contrast, $0)) }
+        guard !differences.isEmpty else { return nil }
+        let owner = design.factorials.count > 1 ? " of \(factorial.title)" : ""
+        return Finding(
+            kind: .interaction, title: "All three components\(owner) interact",
+            text:
+                "significantly in \(names(differences.map(\.metric))): the interaction of two depends on the third.",
+            claims: differences.map(claim(ofInteraction:)))
+    }
+
+    private func claim(ofInteraction difference: Lead) -> Claim {
+        Claim(.interaction, difference.contrast, in: difference.metric, tests: [difference.test])
+    }
+
+    private var twoWayInteractions: [Finding] {
+        design.interactions.compactMap { directions in
             let readings = metrics.compactMap { metric in
                 let both = directions.filter { $0.factor.kind != .model }.compactMap { reading($0, metric) }
                 let exclusive = both.filter { $0.exclusive != nil }
                 // The factor with the larger effect is the condition of the other.
                 return (exclusive.isEmpty ? both : exclusive).min { $0.size < $1.size }
             }
-            return readings.sorted { $0.size > $1.size }.grouped { title($0, metric: "") }.map(finding)
+            return readings.isEmpty ? nil : finding(readings.sorted { $0.size > $1.size })
         }
     }
 
@@ -55,7 +91,7 @@ extension PageSuite {
         let condition = reading.interaction.condition
         guard reading.exclusive != nil else {
             return
-                "The effect of \(name(of: factor)) on \(metric) depends significantly on \(name(of: condition))."
+                "Interaction: the effect of \(name(of: factor)) on \(metric) depends on \(name(of: condition))."
         }
         // The last level of a component is “off”.
         let helps = reading.isGain != (factor.kind == .component)
@@ -67,30 +103,33 @@ extension PageSuite {
         return "\(subject) \(helps ? "helps" : "harms") \(metric) only \(clause)."
     }
 
-    private func finding(_ alike: [Reading]) -> Finding {
-        let first = alike[0]
+    private func finding(_ readings: [Reading]) -> Finding {
+        let first = readings[0]
         let metric = first.difference.metric
         let interaction = first.interaction
         let texts = [first.strong, 1 - first.strong].map { position in
             let level = labels.level(interaction.condition.ends[position], of: interaction.condition)
-            return "\(values(interaction.effects[position], metric)) with \(level)"
+            // Like a main effect, that of a component is what it adds.
+            let step = interaction.effects[position]
+            let effect = test(interaction.factor.kind == .component ? step.reversed : step, metric)
+            return "\(NumberFormat.signed(effect?.difference, of: metric)) with \(level)"
         }
         let ends = interaction.factor.ends.map { Phrase.abridged($0) }
-        let action = interaction.factor.kind == .component ? "Removing it" : "From \(ends[0]) to \(ends[1])"
-        let rest = alike.dropFirst().map(\.difference.metric)
+        let action =
+            interaction.factor.kind == .component
+            ? "The effect" : "The effect of going from \(ends[0]) to \(ends[1])"
+        let rest = readings.dropFirst().map(\.difference.metric)
 
         var finding = Finding(
             kind: first.exclusive == nil ? .interaction : .condition,
             size: first.exclusive?.size ?? 2 * first.difference.size,
             title: title(first, metric: name(metric)),
             text:
-                "\(action)\(interaction.effects[0].isPair ? "" : ", on average"): \(texts[0]), \(texts[1]).",
-            remark: rest.isEmpty ? "" : "The same holds for \(names(rest)).", metric: metric,
+                "\(action) is \(texts[0]), and \(texts[1]).",
+            remark: rest.isEmpty ? "" : "The two also interact in \(names(rest)).", metric: metric,
             factor: interaction.factor)
-        finding.leads = alike.compactMap(\.exclusive)
-        finding.claims =
-            alike.map(\.difference).map { Claim(.interaction, $0.contrast, in: $0.metric, tests: [$0.test]) }
-            + finding.leads.map(\.claim)
+        finding.leads = [first.exclusive].compactMap(\.self)
+        finding.claims = readings.map { claim(ofInteraction: $0.difference) } + finding.leads.map(\.claim)
         return finding
     }
 }

@@ -7,20 +7,24 @@ extension PageSuite {
     private static let mostChartRows = 10
     static let chartPath = "assets/first-page.svg"
 
+    /// The end of a subtitle. A chart may be seen without its page.
+    var chartLabel: String {
+        (name.map { " · " + $0 } ?? "") + ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
+    }
+
     /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
     ///
-    /// - Parameter findings: the ranked ones of this suite, which choose the metric and the factor.
+    /// - Parameter findings: those of this suite, the largest effect first. They choose the metric and the factor.
     func chart(for findings: [Finding]) -> Chart? {
-        let featured = (findings.compactMap(\.metric) + metrics).uniqued().filter {
+        let featured = (findings.compactMap(\.metric) + metrics.usualFirst).uniqued().filter {
             !context.report.isNoise($0)
         }
-        let weights = ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
-        let label = (name.map { " · " + $0 } ?? "") + weights
+        let label = chartLabel
         // A curve or a front would join values of different samples.
         let hasBlocks = reference == .withinBlock
         let ordered = hasBlocks ? [] : design.variedSettings.filter(\.isOrdered)
         if let tradeOff = context.costTradeOff, tradeOff.hasEveryModel, !hasBlocks,
-            findings.first?.kind == .saving || ordered.isEmpty && !labels.isAblation,
+            findings.contains(where: { $0.kind == .saving }) || ordered.isEmpty && !labels.isAblation,
             let metric = featured.first(where: tradeOff.metrics.contains)
         {
             return tradeOff.chart(of: metric, path: Self.chartPath)
@@ -37,32 +41,46 @@ extension PageSuite {
             chart.description = "Drift over time"
             return chart
         }
-        guard let chart = effectsChart(label) ?? meansChart(featured, label) else { return nil }
+        guard let chart = effectsChart ?? meansChart(featured, label) else { return nil }
         return Chart(chart, path: Self.chartPath)
     }
 
-    private func effectsChart(_ label: String) -> IntervalChart? {
+    private var effectsChart: IntervalChart? {
+        if labels.isAblation, let effects = MainEffects(self) {
+            return chart(
+                titled: "Main effect of each component", of: effects.contrasts, panels: effects.components)
+        }
         guard reference != .best, let first = metrics.first else { return nil }
         let all = changes(in: first)
         let planned = all.filter { $0.step != nil }
         let changes = selection(of: all, preferring: planned.isEmpty ? all : planned, room: Self.mostPanels)
         // The chart of the means has room for more models.
         guard changes.count <= Self.mostPanels else { return nil }
-        let rows = metrics.filter { metric in changes.contains { test($0, metric)?.isTested == true } }
-            .prefix(Self.mostChartRows)
-        guard !rows.isEmpty else { return nil }
         let isRemoval = changes.allSatisfy { $0.step?.component != nil }
-        let level = NumberFormat.short(100 - 100 * Comparison.level)
         let baselines = changes.map(\.baseline).uniqued()
         let differences = baselines.count == 1 ? "Difference from \(labels[baselines[0]])" : "Differences"
+        return chart(
+            titled: isRemoval ? "Effect of removing each component" : differences,
+            of: changes.map(\.contrast),
+            panels: changes.map { title(of: $0, beside: changes) })
+    }
+
+    private func chart(titled title: String, of contrasts: [VariantContrast], panels: [String])
+        -> IntervalChart?
+    {
+        let rows = metrics.filter { metric in contrasts.contains { test($0, metric)?.isTested == true } }
+            .prefix(Self.mostChartRows)
+        guard !rows.isEmpty else { return nil }
+        let level = NumberFormat.short(100 - 100 * Comparison.level)
         return IntervalChart(
-            title: isRemoval ? "Effect of removing each component" : differences,
+            title: title,
             subtitle:
-                "intervals that hold together at \(level) %; shaded: the margin; each row has its own scale"
-                + label,
-            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (→ higher)" },
-            panels: changes.map { title(of: $0, beside: changes) },
-            points: rows.map { metric in changes.map { test($0, metric).map { point(of: $0, in: metric) } } },
+                "lines: simultaneous \(level) % intervals; shaded: too small to matter; each row has its own scale"
+                + chartLabel,
+            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right is higher)" },
+            panels: panels,
+            points: rows.map { metric in contrasts.map { test($0, metric).map { point(of: $0, in: metric) } }
+            },
             showsDifferences: true)
     }
 
@@ -82,7 +100,9 @@ extension PageSuite {
         let panels = metrics.filter(featured.prefix(Self.mostPanels).contains)
         guard !panels.isEmpty else { return nil }
         return IntervalChart(
-            title: "Means", subtitle: "with \(context.report.confidence) confidence intervals" + label,
+            title:
+                "\(Phrase.list(panels.map(name), atMost: 2, of: "metric").withCapital) by \(context.rowNoun)",
+            subtitle: "means with \(context.report.confidence) confidence intervals" + label,
             rows: systems.map { labels[$0.id] }, panels: panels.map(\.titleWithArrow),
             points: systems.map { system in
                 panels.map { metric in
@@ -143,7 +163,12 @@ package struct SideBySide: Sendable, Equatable {
 extension PageSuite {
     private static let mostVideos = 6
 
-    /// A typical sample and the one with the largest change; nil without videos.
+    private static let mostVideoRows = 3
+    /// More would leave no room for the names of their categories.
+    private static let mostSampleColumns = 4
+
+    /// Typical samples of different categories. An ablation, or a test set without categories, shows one typical sample and the
+    /// one with the largest change. nil without videos.
     ///
     /// - Parameter leading: the values that order the samples.
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
@@ -171,13 +196,44 @@ extension PageSuite {
         let samples = complete.isEmpty ? ordered : complete
         guard !samples.isEmpty else { return nil }
         let remark = Provenance.warning(systems.map(\.weights))?.words ?? ""
-        guard columns.count > 1 else {
-            return singleModel(videos[first] ?? [:], samples: samples, by: leading?.metric, remark: remark)
+        let faulty = content.timelines.filter {
+            columns.contains($0.video.system) && $0.events?.isEmpty == false
         }
+        let faultyNames = Set(faulty.map(\.video.sample))
+        let sound =
+            samples.allSatisfy(faultyNames.contains) ? samples : samples.filter { !faultyNames.contains($0) }
+        let candidates = sound.compactMap { videos[first]?[$0] }
+        let typical = medians(
+            of: candidates, atMost: columns.count > 1 ? Self.mostVideoRows : Self.mostSampleColumns)
+
+        if typical.count > 1, !labels.isAblation || columns.count == 1 {
+            let total = content.suite.categories.count
+            let scope =
+                typical.count < total
+                ? "\(typical.count) of the \(total) categories" : "the \(total) categories"
+            var caption = "One sample each from \(scope)."
+            if let leading {
+                let value = (leading.change == nil ? "" : "difference in ") + name(leading.metric)
+                caption = "Typical samples from \(scope): each has the median \(value) of its category."
+            }
+            let titles = typical.map { Phrase.abridged($0.category) }
+            guard columns.count > 1 else {
+                return SideBySide(
+                    columns: titles, rows: [SideBySide.Row(title: "", videos: typical)], remark: remark,
+                    caption: caption)
+            }
+            let rows = zip(titles, typical).map { title, video in
+                SideBySide.Row(title: title, videos: columns.map { videos[$0]?[video.sample] })
+            }
+            return SideBySide(
+                columns: columns.map { labels[$0] }, rows: rows, remark: remark, caption: caption)
+        }
+        guard columns.count > 1 else { return singleModel(candidates, by: leading?.metric, remark: remark) }
+
         var extreme = isGain ? "largest gain" : "largest loss"
         if leading?.metric.measuresQuality == false { extreme = isGain ? "largest rise" : "largest fall" }
         if leading?.change == nil { extreme = leading?.metric.measuresQuality == false ? "lowest" : "worst" }
-        let chosen = [samples[samples.count / 2], samples[0]].uniqued()
+        let chosen = [sound[sound.count / 2], samples[0]].uniqued()
         let rows = zip(chosen, ["typical", extreme]).map { sample, role in
             SideBySide.Row(
                 title: Phrase.abridged(sample, to: 60) + (leading == nil ? "" : " (\(role))"),
@@ -196,29 +252,32 @@ extension PageSuite {
             caption: caption ?? "\(CountText.text(rows.count, "sample")) of every \(context.noun).")
     }
 
-    /// Videos with events, then others from the worst to the best.
-    private func singleModel(
-        _ videos: [String: ReportContent.VideoKey], samples: [String], by metric: MetricInfo?, remark: String
-    ) -> SideBySide {
-        struct Tile {
-            var video: ReportContent.VideoKey
-            var role: String?
+    /// The median video of each of some categories, which are spread over the test set.
+    ///
+    /// - Parameter ordered: from the worst to the best.
+    private func medians(of ordered: [ReportContent.VideoKey], atMost count: Int) -> [ReportContent
+        .VideoKey]
+    {
+        let members = Dictionary(grouping: ordered, by: \.category)
+        let categories = content.suite.categories.compactMap { members[$0.name] }
+        let shown = min(count, categories.count)
+        return (0..<shown).map { position in
+            let videos = categories[position * categories.count / shown]
+            return videos[videos.count / 2]
         }
-        let system = videos.values.first?.system
-        let faulty = content.timelines.filter { $0.video.system == system && $0.events?.isEmpty == false }
-            .sorted { $0.video < $1.video }.map { Tile(video: $0.video, role: $0.events?.first?.kind.title) }
-        let ranked = zip([0, samples.count / 2, samples.count - 1], ["worst", "typical", "best"]).compactMap {
-            index, role in
-            videos[samples[index]].map { Tile(video: $0, role: metric == nil ? nil : role) }
+    }
+
+    /// - Parameter ordered: from the worst to the best.
+    private func singleModel(_ ordered: [ReportContent.VideoKey], by metric: MetricInfo?, remark: String)
+        -> SideBySide?
+    {
+        guard !ordered.isEmpty else { return nil }
+        let positions = [ordered.count / 2, 0, ordered.count - 1].uniqued()
+        let titles = zip(positions, ["typical", "worst", "best"]).map { position, role in
+            Phrase.abridged(ordered[position].sample, to: 24) + (metric == nil ? "" : " (\(role))")
         }
-        let tiles = (faulty.prefix(Self.mostVideos - 1) + ranked).uniqued(by: \.video).prefix(Self.mostVideos)
-        let order =
-            metric.map { "\(faulty.isEmpty ? "They" : "The others") are chosen by \(name($0))." } ?? ""
         return SideBySide(
-            columns: tiles.map {
-                Phrase.abridged($0.video.sample, to: 24) + ($0.role.map { " (\($0))" } ?? "")
-            },
-            rows: [SideBySide.Row(title: "", videos: tiles.map(\.video))], remark: remark,
-            caption: ((faulty.isEmpty ? "" : "Videos that look faulty come first. ") + order))
+            columns: titles, rows: [SideBySide.Row(title: "", videos: positions.map { ordered[$0] })],
+            remark: remark, caption: metric.map { "They are chosen by \(name($0))." } ?? "")
     }
 }

@@ -3,6 +3,8 @@ struct SetUp {
     let suites: [PageSuite]
     let design: Design
     let missing: [String]
+    /// Whether the page compares all its test sets with the paper, and has named the settings and datasets that differ from it.
+    var isOfPaper = false
     private let command: String
 
     private static let mostEntries = 12
@@ -20,11 +22,14 @@ struct SetUp {
     }
 
     func blocks(_ links: FirstPage.Links) -> [Block] {
-        let settings = SettingsSummary(suites.upToDate.flatMap(\.content.systems), design)
+        let settings =
+            isOfPaper
+            ? SettingsSummary([], Design([]))
+            : SettingsSummary(suites.upToDate.flatMap(\.content.systems), design)
         let facts: KeyValuePairs = [
             "Varied": listed(settings.varied), "Also different": listed(settings.differing),
             "Held fixed": listed(settings.fixed(where: Self.isWorthNaming), separator: ", "),
-            "Videos": videos, "Reference clips": referenceClips, "Faulty videos": events, "Cost": costs,
+            "Videos": videos, "Reference clips": referenceClips, "Cost": costs,
             "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
         ]
@@ -41,7 +46,13 @@ struct SetUp {
 
     /// The usual settings of a sampler, and those that the user gave. The details have all.
     private static func isWorthNaming(_ row: SettingsSummary.Row) -> Bool {
-        ["generator-weights", "sampler", "steps", "text-guidance"].contains(row.name)
+        // The page begins with a warning about such weights.
+        if row.name == VariantSetting.weights,
+            Provenance.warnings.map(\.rawValue).contains(row.values[0].text)
+        {
+            return false
+        }
+        return [VariantSetting.weights, "sampler", "steps", "text-guidance"].contains(row.name)
             || row.values[0].origins.contains { $0 != .standard && $0 != .suite }
     }
 
@@ -89,28 +100,7 @@ struct SetUp {
         let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
         let forms = suites.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
-        return listed(form + (gaps.isEmpty ? ["none failed"] : gaps) + unscored)
-    }
-
-    /// The models with the most events. The first is listed with its videos.
-    private var events: String {
-        let entries = suites.flatMap { suite -> [String] in
-            let counts = suite.eventCounts
-            let videos =
-                suite.context.report.eventNotices.first { $0.system == counts.first?.variant }?.videos ?? ""
-            let texts = counts.prefix(Self.mostNotes).map { count in
-                let owner = suite.design.variants.count > 1 ? " of \(suite.labels[count.variant])" : ""
-                return
-                    "\(count.affected ?? 0) of \(CountText.text(count.inspected, "video"))\(owner)\(place(suite))"
-                    + (count == counts[0] ? ": \(videos)" : "")
-            }
-            return texts
-                + (counts.count > Self.mostNotes
-                    ? [
-                        "\(CountText.text(counts.count - Self.mostNotes, "more \(suite.context.noun)")) in the details"
-                    ] : [])
-        }
-        return listed(entries)
+        return listed(form + (gaps.isEmpty ? ["processed without errors"] : gaps) + unscored)
     }
 
     private var costs: String {
@@ -127,17 +117,16 @@ struct SetUp {
             suites[0].content.suiteCount > 1
             ? "comparisons, metrics and test sets" : "comparisons and metrics"
         return
-            "\(method) by sample and seed, with one error rate of \(NumberFormat.short(100 * Comparison.level)) % for all \(scope)"
+            "\(method) by sample and seed. The chance of any false difference, over all \(scope), is at most "
+            + "\(NumberFormat.short(100 * Comparison.level)) %"
     }
 
     private var notes: [Block] {
         var all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
+        if isOfPaper { all.removeAll { Comparability.isAboutDataset($0) || $0.hasPrefix("Sizes differ") } }
         // These stand below the table.
         all.removeAll(where: suites.flatMap(\.content.referenceAssumptions).contains)
         var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
-        if suites.flatMap(\.content.systems).contains(where: \.lacksConditioning) {
-            texts.insert("Components are switched off at inference, without retraining", at: 0)
-        }
         if all.count > Self.mostNotes {
             texts.append("The details have \(CountText.text(all.count - Self.mostNotes, "more note"))")
         }

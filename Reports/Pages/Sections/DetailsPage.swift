@@ -81,9 +81,9 @@ struct DetailsPage {
         Document(blocks).tables.compactMap(\.names.csv)
     }
 
-    /// In all metrics and variants, the most important first.
+    /// In all metrics and variants.
     private var allFindings: [Block] {
-        let findings = Finding.ranked(PageSuite(whole: context).findings).map(\.spans)
+        let findings = PageSuite(whole: context).outline.map(\.spans)
         let items = findings + context.report.unlikeScores.map { [Span.text($0)] }
         return items.isEmpty ? [] : [.heading(2, "All findings"), .list(items)]
     }

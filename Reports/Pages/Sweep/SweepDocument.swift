@@ -33,6 +33,10 @@ package struct SweepDocument {
     private let title: String
     private let parts: [Part]
     private let missing: [String]
+    /// By the name of a suite: the number of the paper's table that it fills.
+    private let paperTables: [String: Int]
+    /// False for a copy of the report in a folder without `table-N.md`.
+    package var isBesidePaperTables = true
     /// The systems of all suites, each once, and what they differ in.
     private let systems: [System]
     private let design: Design
@@ -40,7 +44,8 @@ package struct SweepDocument {
     /// With more values for a variant, the table gets a row for each suite and variant.
     private static let mostColumns = 8
 
-    package init(title: String, command: String? = nil, _ suites: [Suite]) {
+    package init(title: String, command: String? = nil, _ suites: [Suite], paperTables: [String: Int] = [:]) {
+        self.paperTables = paperTables
         self.title = title
         self.command = command
         parts = suites.compactMap { suite in suite.pages.map { Part(suite: suite.name, pages: $0) } }
@@ -58,11 +63,17 @@ package struct SweepDocument {
     /// nil if no suite has been run yet.
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
-        if hasOneSuite { return parts[0].pages.firstPage }
         let sources = parts.map { MainTable.Source(name: $0.name, context: $0.context) }
+        var entries = zip(parts, sources).compactMap { part, source in
+            paperTables[part.suite].map { PaperReproduction.Entry(table: $0, source: source) }
+        }
+        entries += missing.compactMap { paperTables[$0] }.map { PaperReproduction.Entry(table: $0) }
+        let reproduction = entries.isEmpty ? nil : PaperReproduction(entries)
+
+        if hasOneSuite, reproduction == nil { return parts[0].pages.firstPage }
         return FirstPage(
             title: title, sources, design: design, names: parts.map(\.suite), missing: missing,
-            command: command)
+            command: command, reproduction: reproduction)
     }
 
     /// Writes `report.md`, `details.md` and `report.html`, if they are among the formats. A file that would not change keeps
@@ -79,13 +90,13 @@ package struct SweepDocument {
             FirstPage.Animation(path: "\(featured.folder)/\($0.path)", videos: $0.videos)
         }
         if formats.contains(.markdown) {
-            let renderer = MarkdownRenderer(splitsTables: false)
+            let renderer = MarkdownRenderer()
             let name = MarkdownRenderer.detailsFileName
             let links = links(details: name, page: renderer.fileName, ofSuite: name)
             let text = page.markdown(chart: chart, animation: animation, links: links)
             try folder.writeIfChanged(text, as: renderer.fileName, in: .markdown)
             let details = details { "\(Self.folder(ofSuite: $0))/\(renderer.fileName)" }
-            try folder.writeIfChanged(renderer.render(details), as: name, in: .markdown)
+            try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
         }
         if formats.contains(.html) {
             let renderer = try HTMLRenderer(title: title) { [url = folder.url] in
@@ -113,10 +124,16 @@ package struct SweepDocument {
             details: only.map { "\($0.folder)/\(ofSuite)" } ?? details,
             categories: { "\(part(named: $0).folder)/\(ofSuite)\(FirstPage.Links.categoriesAnchor)" },
             suite: { "\(part(named: $0).folder)/\(page)" },
-            files: only.map { [.reference("Report of \($0.suite)", to: "\($0.folder)/\(page)")] } ?? [])
+            files: only.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] } ?? [],
+            file: { suite, path in "\(part(named: suite).folder)/\(path)" },
+            publishedTable: { suite, table in
+                let isMarkdown = page == MarkdownRenderer().fileName
+                let path = isMarkdown ? "tables/\(table).md" : "\(ofSuite)#comparison-with-published-results"
+                return "\(part(named: suite).folder)/\(path)"
+            }, hasPaperTables: isBesidePaperTables)
     }
 
-    /// All means, all settings, and the first finding of each suite.
+    /// All means, all settings, and the main finding of each suite.
     ///
     /// - Parameter link: the address of a suite's report, by the suite's name.
     package func details(link: (String) -> String) -> Document {
@@ -132,7 +149,7 @@ package struct SweepDocument {
                 context.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
                 part.status.caution,
             ]
-            guard let conclusion = Finding.ranked(PageSuite(whole: context).findings).first?.spans else {
+            guard let conclusion = conclusion(of: context)?.spans else {
                 return [
                     .link(part.name, to: link(part.suite)),
                     .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),
@@ -144,13 +161,19 @@ package struct SweepDocument {
             ] + conclusion
         }
         var document = Document(
-            [.heading(1, title)] + notices + results + settings
+            [.heading(1, title)] + notices + [.heading(2, "Means")] + results + settings
                 + [
                     .heading(2, "Test sets"),
                     .list(entries + missing.map { [.strong($0), ": not run yet."] }),
                 ])
         document.removeWeightsNotes()
         return document
+    }
+
+    /// The first problem, or else the largest effect.
+    private func conclusion(of context: ReportContext) -> Finding? {
+        let findings = PageSuite(whole: context).outline
+        return findings.first { $0.part == .problems } ?? findings.max { $0.size < $1.size }
     }
 
     /// The mean of every variant in every suite and metric; nil without any.

@@ -246,8 +246,11 @@ extension ReportCommand {
         }
 
         try removeLeftovers(of: results[0])
-        let document = SweepDocument(
-            title: only?.title ?? "Results by test set", command: results[0].experiment?.command, suites)
+        var document = SweepDocument(
+            title: only?.title ?? "Results by test set", command: results[0].experiment?.command, suites,
+            paperTables: only?.paperTables ?? [:])
+        document.isBesidePaperTables =
+            folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
         let groups: Set<ReportFolder.Group> = formats.contains(.markdown) ? [.markdown, .charts] : []
         try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
             try document.write(to: files, formats: formats)

@@ -104,8 +104,7 @@ struct ExcerptArguments: ParsableArguments {
     @Option(help: .value("name", "The name of the files and of the LaTeX label."))
     var name: String?
 
-    /// Markdown tables are always in one piece. Scripts may still pass this.
-    @Flag(help: .hidden)
+    @Flag(help: "Keep a row for each variant in a Markdown table that is wider than a page on GitHub.")
     var wide = false
 
     var isSingle: Bool { table != nil || figure != nil }
@@ -143,6 +142,7 @@ struct ExcerptArguments: ParsableArguments {
     func request(formats: [String], bold: Report.Bold) throws -> ExcerptRequest {
         var request = ExcerptRequest(figure == nil ? .table : .figure, figure ?? table ?? "main", name: name)
         request.options.caption = caption
+        request.options.turnsTables = !wide
         request.options.width = try width.map { text in
             guard let width = PageWidth.named(text) else {
                 throw RunnerError.option(

@@ -17,8 +17,8 @@ struct ResultScreen {
     var listsFailures = false
     var perVideo = false
 
-    /// The remarks say these in full.
-    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .events, .unlike]
+    /// The remarks and the legend say these in full.
+    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .events, .unlike, .defect]
 
     var text: String {
         let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }
@@ -32,10 +32,19 @@ struct ResultScreen {
         let results = [SummaryTable(table ?? page.table).text] + once(tables.map(\.totals))
         let parts =
             scores
-            + [once(tables.map(Self.newRemarks)), findings, results].map {
-                $0.joined(separator: "\n")
-            }
+            + [once(tables.map(Self.newRemarks)), findings, page.mainEffects.map(Self.text(of:)), results].map
+        {
+            $0.joined(separator: "\n")
+        }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
+    }
+
+    private static func text(of effects: MainEffects) -> String {
+        var table = ConsoleTable(["metric"], numbers: effects.components)
+        table.rows = effects.rows.map { [$0.metric.id + $0.metric.direction.arrow] + $0.cells }
+        let lines =
+            "\(effects.title): \(MainEffects.definition).".wrapped() + [table.text] + effects.legend.wrapped()
+        return lines.joined(separator: "\n").replacing("\u{A0}", with: " ")
     }
 
     /// The remarks that no warning has made before the videos.

@@ -240,7 +240,7 @@ public struct SweepReport: Sendable {
         let suites = experiment.suites.map {
             SweepDocument.Suite($0.name, reportsBySuite[$0.name].map(ReportPages.init))
         }
-        return SweepDocument(title: experiment.title, suites).page
+        return SweepDocument(title: experiment.title, suites, paperTables: experiment.paperTables).page
     }
 
     /// 0, 2 (some samples or metrics are missing), 69 (no metric of any suite has its weights), 130 (interrupted).

@@ -1,6 +1,8 @@
+import Benchmarks
 import Foundation
 import Reports
 import Store
+import Yams
 
 /// The suites and runs of an experiment, or one of them. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
@@ -181,10 +183,24 @@ extension ExperimentResults {
         suites.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
     }
 
+    /// By the name of a suite: the table of the paper that the recorded plan assigns to it.
+    package var paperTables: [String: Int] {
+        // The plan was checked when it ran. Some earlier versions have not recorded it.
+        guard let plan = experiment?.plan,
+            let listed = (try? YAMLReader.compose(plan, file: "plan"))?["suites"]
+        else { return [:] }
+        let entries = listed.sequence.map { Array($0) } ?? [listed]
+        var tables: [String: Int] = [:]
+        for (suite, entry) in zip(suites, entries) {
+            tables[suite.name] = entry["table"]?.string.flatMap { Int($0) }
+        }
+        return tables
+    }
+
     /// The page for all suites of a sweep.
     package func document(pages: (Run) throws -> ReportPages) rethrows -> SweepDocument {
         SweepDocument(
             title: title, command: experiment?.command,
-            try suites.map { .init($0.name, try $0.run.map(pages)) })
+            try suites.map { .init($0.name, try $0.run.map(pages)) }, paperTables: paperTables)
     }
 }

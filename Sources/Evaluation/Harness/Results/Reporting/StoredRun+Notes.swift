@@ -229,6 +229,10 @@ extension StoredRun {
             let measured = Set(plan.metrics.filter { $0.unavailable == nil }.map(\.id))
             tables += PublishedResults.bundled.relevant(toSuite: plan.suite.id, metrics: measured)
         }
+        // That table is of image-to-video generation, on the same dataset and with the same metrics.
+        if plan.systems.allSatisfy(\.isTextToVideo) {
+            tables.removeAll { $0 == PublishedResults.TableID.study }
+        }
         return tables.isEmpty ? nil : PublishedResults.bundled.selecting(tables)
     }
 }

@@ -1,0 +1,247 @@
+import Foundation
+import Statistics
+
+/// Whether our numbers can be compared with published ones: they need the same weights, samples and protocol.
+package struct Comparability {
+    package enum Obstacle: Hashable {
+        case status(SuiteStatus)
+        case weights(Provenance)
+        case samples(found: Int, published: Int, testSet: String)
+        /// A distribution metric depends on the size of its set, which further seeds change.
+        case setSize(found: Int, published: Int)
+        case missingVideos
+        case otherSamples
+        case alteredDataset
+        case setting(name: String, found: String, published: String?)
+        case frameOptions(String)
+        case otherReferences
+        case flickerOfAllVideos
+    }
+
+    package private(set) var obstacles: [Obstacle] = []
+    /// Whether some weights are under an official name, but have no known hash.
+    private var hasUnverifiedWeights = false
+
+    /// By the id of the test set.
+    private static let publishedSamples = [
+        "ucf-101": 2048, "msr-vtt": 2990, "i2v-bench": 2951, "vbench-i2v": 1118,
+    ]
+
+    /// Those of the authors' code. Their paper gives another α.
+    private static let publishedSettings: [String: [String]] = [
+        "steps": ["50"], "eta": ["0"], "text-guidance": ["7.5"], "image-guidance": ["1"],
+        "guidance-rescale": ["0"],
+        "noise": ["mixed"], "alpha": ["1", "1.5"], "tau": ["850"], "ds": ["0.25"], "dt": ["0.25"],
+        "d0": ["0.25"],
+        "frameinit-filter": ["gaussian"], "frames": ["16"], "frame-stride": ["3"], "fps": ["8"],
+        "preset": ["released", "paper"], "sampler": ["ddim"], "first-frame": ["generate"],
+        "first-frame-steps": ["50"], "first-frame-guidance": ["7.5"],
+    ]
+    private static let publishedSize = "256×256"
+
+    package var isComparable: Bool { obstacles.isEmpty }
+
+    /// Demo and random weights say nothing about the published model, not even roughly.
+    var hasStandInWeights: Bool { Provenance.warnings.contains { obstacles.contains(.weights($0)) } }
+
+    /// Runs store the checks of their datasets only as sentences.
+    static func isAboutDataset(_ note: String) -> Bool {
+        note.contains("not comparable with") && note.contains("published ones")
+    }
+
+    /// Of all values of a table.
+    init(all parts: [Comparability]) {
+        obstacles = parts.flatMap(\.obstacles).uniqued()
+        hasUnverifiedWeights = parts.contains(where: \.hasUnverifiedWeights)
+    }
+
+    /// With a value in the ConsistI2V paper.
+    init(withPaper system: System, in metric: MetricInfo, _ report: Report) {
+        let content = report.content
+        add(weights: [system.weights, metric.weights])
+        addSamples(of: content)
+        if let set = content.set(system.id, metric.id) {
+            if set.videos < content.suite.samples { obstacles.append(.missingVideos) }
+            if set.videos > content.suite.samples, let published = Self.publishedSamples[content.suite.id] {
+                obstacles.append(.setSize(found: set.videos, published: published))
+            }
+            if set.basis.values[.reference] != nil, content.reference?.contains("of the samples") == false {
+                obstacles.append(.otherReferences)
+            }
+        }
+        addScoring(of: system, in: [metric], report)
+        obstacles += Self.changedSettings(of: system)
+    }
+
+    /// With a total on one of VBench's leaderboards, where every model has its own weights and settings.
+    ///
+    /// - Parameter mode: nil for VBench-I2V.
+    init(withLeaderboard mode: VBenchDimension.Mode?, of system: System, _ report: Report) {
+        let content = report.content
+        var ids = VBenchTotals.dimensions.map(\.metric)
+        if let mode {
+            ids = VBenchDimension.all.compactMap { content.metric(for: $0, mode, report.aggregates) }
+        }
+        let metrics = content.metrics.filter { ids.contains($0.id) }
+        add(weights: metrics.map(\.weights) + [Provenance.warning([system.weights])])
+
+        if let mode {
+            let coverage = VBenchCoverage(of: system.id, mode, content, report.aggregates)
+            if coverage == nil { obstacles.append(.otherSamples) }
+            if coverage?.isComplete == false { obstacles.append(.missingVideos) }
+            if ids.contains(where: { $0 == VBenchDimension.flickering.metric(mode) }) {
+                obstacles.append(.flickerOfAllVideos)
+            }
+        } else if content.suite.id == PublishedResults.TableID.vbenchSuite {
+            addSamples(of: content)
+            if system.seeds.count < VBenchCoverage.videosPerPrompt {
+                obstacles.append(
+                    .setting(
+                        name: "videos per sample", found: "\(max(1, system.seeds.count))",
+                        published: "\(VBenchCoverage.videosPerPrompt)"))
+            }
+        } else {
+            obstacles.append(.otherSamples)
+        }
+        addScoring(of: system, in: metrics, report)
+    }
+
+    private mutating func add(weights: [Provenance?]) {
+        obstacles += [Provenance.synthetic, .demo, .custom].filter(weights.contains).map(Obstacle.weights)
+        hasUnverifiedWeights = weights.contains(.unverified)
+    }
+
+    private mutating func addSamples(of content: ReportContent) {
+        let suite = content.suite
+        if let published = Self.publishedSamples[suite.id], suite.samples != published {
+            obstacles.append(.samples(found: suite.samples, published: published, testSet: suite.title))
+        }
+        if content.notes.contains(where: Self.isAboutDataset) { obstacles.append(.alteredDataset) }
+    }
+
+    private mutating func addScoring(of system: System, in metrics: [MetricInfo], _ report: Report) {
+        let content = report.content
+        if let status = content.provenance.suiteStatus, status != .current {
+            obstacles.append(.status(status))
+        }
+
+        let ids = Set(metrics.map(\.id))
+        let lacksScores = content.scores.contains { score in
+            let isMissing = score.status == .failed || score.cause == .plain(.pending)
+            return isMissing && score.video.system == system.id && ids.contains(score.metric)
+        }
+        let isPartial = metrics.contains {
+            report.aggregates.isTrial(system.id, $0.id)
+                || report.aggregates.common[$0.id]?.limits(system.id) == true
+        }
+        if lacksScores || isPartial || content.stopping != nil { obstacles.append(.missingVideos) }
+
+        for metric in metrics {
+            let basis =
+                content.set(system.id, metric.id)?.basis
+                ?? report.aggregates.all(system.id, metric.id).first?.basis
+            // Any but the usual frames are described by the options that chose them.
+            let options = [basis?.values[.frames], basis?.values[.crop]].compactMap(\.self).filter {
+                $0.contains("--")
+            }
+            obstacles += options.map(Obstacle.frameOptions)
+        }
+    }
+
+    /// The size first, then what the user has chosen.
+    static func changedSettings(of system: System) -> [Obstacle] {
+        let settings = system.settings ?? []
+        var found: [Obstacle] = []
+        let sides = ["width", "height"]
+        let size = sides.compactMap { side in settings.first { $0.name == side }?.value }.joined(
+            separator: "×")
+        if !size.isEmpty, size != publishedSize {
+            found.append(.setting(name: "frame size", found: size, published: publishedSize))
+        }
+
+        // The row of a table says which components are off.
+        let known = sides + [VariantSetting.weights] + system.components.map(\.name)
+        let chosenFirst =
+            settings.filter { $0.origin != .standard } + settings.filter { $0.origin == .standard }
+        for setting in chosenFirst where !known.contains(setting.name) {
+            let published = publishedSettings[setting.name]
+            let isUsual = published?.contains(setting.value) ?? (setting.origin ?? .standard == .standard)
+            if !isUsual {
+                found.append(.setting(name: setting.name, found: setting.value, published: published?.first))
+            }
+        }
+        return found
+    }
+}
+
+// MARK: - Words
+
+extension Comparability {
+    private enum Topic: String, CaseIterable { case results, weights, samples, `protocol` }
+
+    private struct Reason {
+        var topic: Topic
+        var text: String
+
+        init(_ topic: Topic, _ text: String) {
+            self.topic = topic
+            self.text = text
+        }
+    }
+
+    private func reasons(about topic: Topic) -> [String] {
+        obstacles.map(Self.reason).filter { $0.topic == topic }.map(\.text).uniqued()
+    }
+
+    /// - Parameters:
+    ///   - source: such as `the paper`.
+    ///   - previous: that of the table above, whose list of settings is not repeated.
+    func line(against source: String, after previous: Comparability? = nil) -> [Span] {
+        guard !isComparable else {
+            let proviso =
+                hasUnverifiedWeights ? " Some weights could not be verified against a known hash." : ""
+            return [
+                .strong("Comparable with \(source):"),
+                .text(
+                    " official weights, all samples, and the protocol as far as it is published." + proviso),
+            ]
+        }
+
+        let sentences = Topic.allCases.compactMap { topic -> String? in
+            var texts = reasons(about: topic)
+            if texts.count > 2, texts == previous?.reasons(about: topic) {
+                texts = ["the same deviations as above"]
+            }
+            return texts.isEmpty ? nil : " \(topic.rawValue.withCapital): \(texts.joined(separator: "; "))."
+        }
+        return [.strong("Not comparable with \(source)."), .text(sentences.joined())]
+    }
+
+    private static func reason(_ obstacle: Obstacle) -> Reason {
+        switch obstacle {
+        case .status(let status): Reason(.results, status.label)
+        case .weights: Reason(.weights, "not the official ones")
+        case .samples(let found, let published, let testSet):
+            Reason(.samples, "\(found) instead of \(published) from \(testSet)")
+        case .setSize(let found, let published):
+            Reason(.samples, "\(found) videos instead of \(published), so use one seed")
+        case .missingVideos: Reason(.samples, "some videos are missing")
+        case .otherSamples: Reason(.samples, "not VBench's")
+        case .alteredDataset: Reason(.protocol, "an incomplete or altered copy of the dataset")
+        case .setting(let name, let found, let published):
+            Reason(
+                .protocol, "\(name) \(Phrase.abridged(found))" + (published.map { " instead of \($0)" } ?? "")
+            )
+        case .frameOptions(let options): Reason(.protocol, "scored with \(options)")
+        case .otherReferences: Reason(.protocol, "other reference videos")
+        case .flickerOfAllVideos: Reason(.protocol, "flickering counts all videos, not only static ones")
+        }
+    }
+}
+
+extension System {
+    /// Whether it makes its own first frames from the prompts.
+    package var isTextToVideo: Bool {
+        settings?.contains { $0.name == "first-frame" && $0.value == "generate" } == true
+    }
+}

@@ -1,0 +1,89 @@
+import Statistics
+
+/// The main effects of a factorial ablation, with the signs of `--table effects`: what each component adds.
+package struct MainEffects {
+    package struct Row {
+        package var metric: MetricInfo
+        /// For each component: its effect with the mark of its verdict.
+        package var cells: [String]
+    }
+
+    package let components: [String]
+    /// For each component: the variants with it against those without it.
+    let contrasts: [VariantContrast]
+    let suite: PageSuite
+    private let metrics: [MetricInfo]
+
+    package static let definition =
+        "the mean of the variants with a component, minus the mean of those without it"
+
+    private static let meanings: KeyValuePairs<MainTable.Mark, String> = [
+        .better: "helps significantly", .worse: "harms significantly", .movesMore: "adds motion",
+        .movesLess: "reduces motion", .different: "has a significant effect",
+        .equivalent: MainTable.equivalence, .undecided: "undecided", .untested: "not tested",
+    ]
+
+    /// nil unless the design is factorial and has values to average.
+    init?(_ suite: PageSuite) {
+        guard suite.isFactorial else { return nil }
+        let contrasts = suite.design.removals.map(\.reversed)
+        self.suite = suite
+        self.contrasts = contrasts
+        components = suite.design.steps.compactMap(\.component).uniqued()
+        metrics = suite.metrics.filter { metric in
+            !suite.context.report.isNoise(metric) && contrasts.contains { suite.test($0, metric) != nil }
+        }
+        if metrics.isEmpty { return nil }
+    }
+
+    package var title: String { "Main effects" + (suite.name.map { " (\($0))" } ?? "") }
+
+    package var rows: [Row] {
+        metrics.map { metric in
+            let cells = contrasts.map { contrast in
+                NumberFormat.signed(suite.test(contrast, metric)?.difference, of: metric)
+                    + mark(contrast, metric).suffix
+            }
+            return Row(metric: metric, cells: cells)
+        }
+    }
+
+    package var legend: String {
+        let used = Set(metrics.flatMap { metric in contrasts.map { mark($0, metric) } })
+        let entries = Self.meanings.filter { used.contains($0.key) }.map {
+            "\($0.key.rawValue)\u{A0}\($0.value)"
+        }
+        return entries.joined(separator: ", ") + "."
+    }
+
+    /// Those behind the marks.
+    var claims: [Claim] {
+        metrics.flatMap { metric in
+            contrasts.compactMap { contrast in
+                suite.test(contrast, metric).flatMap { Claim(contrast, in: metric, test: $0) }
+            }
+        }
+    }
+
+    var blocks: [Block] {
+        let notes = [legend, suite.reasonForPuzzlingMark(quotesDifferences: true) { _ in contrasts }]
+        let table = Table(
+            Table.Names("main-effects"), title: [.text("A main effect is \(Self.definition).")],
+            columns: Table.texts("Metric") + Table.numbers(components),
+            rows: rows.map { row in ([row.metric.titleWithArrow] + row.cells).map { Table.Cell($0) } },
+            note: [.text(notes.compactMap(\.self).joined(separator: " "))])
+        return [.heading(2, title), .table(table)]
+    }
+
+    private func mark(_ contrast: VariantContrast, _ metric: MetricInfo) -> MainTable.Mark {
+        guard let test = suite.test(contrast, metric), test.isTested else { return .untested }
+        return switch test.verdict {
+        case .better: .better
+        case .worse: .worse
+        case .higher: metric.measuresMotion ? .movesMore : .different
+        case .lower: metric.measuresMotion ? .movesLess : .different
+        case .equivalent: .equivalent
+        case .notEnoughData: .undecided
+        }
+    }
+}
