@@ -103,6 +103,15 @@ import Testing
         #expect(try WrittenPage(content).text.contains(reason) == (spread > 0))
     }
 
+    @Test func aModelWithoutATestLeavesTheOthersEquivalent() throws {
+        let content = PlantedScores.content(PlantedScores.pair + [System(id: "short")], samples: 16) {
+            system, _, sample in
+            system.id == "short" && sample > 2 ? nil : 0
+        }
+        let answer = try #require(try PlantedScores.page(content).findings.last)
+        #expect(answer.plain.contains("The tested pairs are equivalent"))
+    }
+
     @Test func anIntervalThatExcludesZeroHasItsReason() throws {
         var cases = 0
         for seed in 0..<6 {

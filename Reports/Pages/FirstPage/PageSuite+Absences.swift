@@ -147,6 +147,8 @@ extension PageSuite {
             text =
                 "\(names(equivalent).withCapital) \(verb) equivalent \(sides)\(setting)\(samples). The rest is undecided"
         }
+        // A blank model, say, has no test, so equivalence cannot be claimed for all.
+        if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested" }
         text += estimate(for: questions) + "."
         let bounds = questions.prefix(2).compactMap { question in
             question.boundText.map { "\($0) in \(name(question.metric))" }
