@@ -114,6 +114,47 @@ struct PreviewTests {
         try writer.write(joined, to: URL(fileURLWithPath: project.path(folder)))
     }
 
+    @Test(.needs(.ffmpeg)) func theCodecAndTheCropDecideAboutAPreview() throws {
+        try project.write("", to: "A/.keep")
+        let codecs = ["plays": "libx264", "opencv": "mpeg4", "chroma": "libx264 -pix_fmt yuv444p"]
+        for (name, codec) in codecs { _ = try preview(of: "A/\(name).mp4", options: "-c:v \(codec)") }
+        func shown() throws -> [String] {
+            try project.text("out/report.html").matches(of: #/"path":"([^"]+)"/#).map { String($0.1) }
+        }
+        try project.run(line: "score A --metrics flicker --out out")
+        #expect(try shown().filter { !$0.hasPrefix("assets/previews/") } == ["../A/plays.mp4"])
+
+        // The image of a figure is about 57 pt wide.
+        try project.run(line: "report out --figure frames --out paper")
+        let printed = try MediaDecoder().image(at: project.path("paper/frames/sample1-row1-frame-0.png"))
+        #expect((230...245).contains(printed.width))
+
+        try project.run(line: "score A --metrics flicker --crop 48x32+0+0 --out out")
+        #expect(
+            try shown().map { try MediaDecoder().image(at: project.path("out/" + $0)).width } == [48, 48, 48])
+    }
+
+    @Test func anInputImageHasTheWindowOfItsReferenceClip() throws {
+        // A grey square between two white margins.
+        let line = (0..<32).flatMap { [UInt8](repeating: (8..<24).contains($0) ? 90 : 255, count: 3) }
+        try project.write(
+            Project.arrayHeader(shape: "4, 16, 32, 3") + (0..<4 * 16).flatMap { _ in line }, to: "real/a.npy")
+        let plan = """
+            suites: [real]
+            systems: [{ system: still, options: { width: 16, height: 16, frames: 4 } }]
+            metrics: [flicker]
+            paper: { folder: paper, figures: [frames] }
+            """
+        try project.write(plan, to: "plan.yaml")
+        try project.run(line: "sweep plan.yaml --out out")
+
+        let inGallery = try #require(
+            try project.text("out/real/report.html").firstMatch(of: #/"input":"([^"]+)"/#))
+        for file in ["out/real/\(inGallery.1)", "paper/frames/sample1-row1-input.png"] {
+            #expect(try Set(MediaDecoder().image(at: project.path(file)).pixels) == [90], "\(file)")
+        }
+    }
+
     @Test func aPreviewIsMadeOnceAndOnlyFromTheScoredFile() throws {
         try score()
         let first = try previews(in: "out")

@@ -197,10 +197,41 @@ struct SelectionTests {
     }
 
     @Test(arguments: [("up", ["s5", "s0", "s11"]), ("down", ["s6", "s11", "s0"])])
-    func samplesAreChosenByTheFirstMetric(metric: String, expected: [String]) {
+    func samplesAreChosenByTheSelectedMetric(metric: String, expected: [String]) {
         let results = SelectedResults(report, Selection(metrics: [metric]))
         let choice = SampleChoice(results, videos: report.content.scores.map(\.video).uniqued())
         #expect(SampleChoice.Role.allCases.map { choice.sample($0)?.name } == expected)
+    }
+
+    @Test func theOrderOfMetricsDoesNotChooseTheSample() throws {
+        let values = ["a": [0.1, 0.2, 0.3, 0.4, 0.5], "b": [0.4, 0.1, 0.5, 0.3, 0.2]]
+        for ids in [["a", "b"], ["b", "a"]] {
+            let metrics = ids.map { VerdictContent.metric($0) }
+            let content = VerdictContent.make([System(id: "m")], metrics: metrics, samples: 5) {
+                values[$1.id]?[$2]
+            }
+            let choice = SampleChoice(
+                SelectedResults(try Report(content)), videos: content.scores.map(\.video).uniqued())
+            #expect(choice.sample(.worst)?.name == "s1")
+            #expect(choice.sample(.typical)?.name == "s3")
+            #expect(choice.sample(.best)?.name == "s2")
+        }
+    }
+
+    @Test func aFigureShowsTheSeedOfItsLabel() throws {
+        var content = Self.content()
+        for index in 0..<3 { content.systems[index].seeds = [0, 1, 2] }
+        let seeds: [String: [UInt64?]] = ["a": [0, 1, 2], "b": [0, 1], "c": [1, 2], "d": [nil]]
+        let videos = seeds.flatMap { system, seeds in
+            seeds.map { ReportContent.VideoKey(sample: "s0", category: "kind-0", system: system, seed: $0) }
+        }
+        let choice = SampleChoice(SelectedResults(try Report(content)), videos: videos)
+        let named = try #require(choice.sample(named: "s0 (seed 2)"))
+        #expect(named.videos.map { $0?.name } == ["s0 (seed 2)", nil, "s0 (seed 2)", "s0"])
+
+        let unnamed = try #require(choice.sample(named: "s0"))
+        #expect(unnamed.name == "s0 (seed 1)")
+        #expect(unnamed.videos.map { $0?.seed } == [1, 1, 1, nil])
     }
 
     @Test func eightSeriesBetween94And99DifferInShapeAndPosition() throws {

@@ -1,13 +1,14 @@
 /// The qualitative figure of a paper: for each sample its prompt, and a row for each variant with the input image and frames.
 ///
-/// The images are files of their own at full resolution, and the texts are set by the document.
+/// The images are files of their own, and the texts are set by the document.
 package struct FrameFigure: Excerpt {
     package struct Image {
-        package var png: [UInt8]
+        /// Encodes it with at most so many pixels across.
+        let png: (_ width: Int) -> [UInt8]
         /// Height divided by width.
         package var shape: Double
 
-        package init(png: [UInt8], width: Int, height: Int) {
+        package init(width: Int, height: Int, png: @escaping (_ width: Int) -> [UInt8]) {
             self.png = png
             shape = Double(height) / Double(width)
         }
@@ -42,25 +43,30 @@ package struct FrameFigure: Excerpt {
     private let samples: [Sample]
     private let title: String
     private let explanation: String
+    /// Whether LaTeX is among its formats, which share the images. Otherwise these keep their full resolution.
+    private let isPrinted: Bool
 
     /// - Parameter explanation: the caption after its first sentence.
-    package init(_ results: SelectedResults, samples: [Sample], explanation: String) {
+    package init(_ results: SelectedResults, samples: [Sample], explanation: String, isPrinted: Bool) {
         let systems = results.parts[0].context.content.systems
         variants = systems.map { systems.count == 1 && $0.title == System.unnamed ? "" : $0.title }
         title =
             "Qualitative results on \(results.parts[0].name)\(results.parts[0].context.content.subsetPhrase)."
         self.samples = samples
         self.explanation = explanation
+        self.isPrinted = isPrinted
     }
 
     package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let caption = options.title(otherwise: title) + " " + explanation
+        let width = options.width ?? (samples.count > 1 ? .full : .column)
+        let grid = Grid(self, width: width)
+        let images = imageFiles(width: isPrinted ? printedPixels(across: grid.tile) : .max, options)
         var files: ExcerptFiles
         if format == .latex {
-            let width = options.width ?? (samples.count > 1 ? .full : .column)
-            let grid = Grid(self, width: width)
             var float = LaTeXRenderer.figure(
-                latex(grid, options), caption: options.latexCaption(title: title, details: explanation),
+                latex(grid, images, options),
+                caption: options.latexCaption(title: title, details: explanation),
                 label: options.name, width: width)
             if grid.height > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer samples or variants"
@@ -76,12 +82,25 @@ package struct FrameFigure: Excerpt {
             files = ExcerptFiles(
                 format == .html ? HTMLRenderer.page(title: options.name, body: body) : body, format, options)
         }
+        files.images = images
+        return files
+    }
 
+    /// The width of an image at 300 ppi. A large figure goes down to 200 ppi, to stay near a million pixels, or 2 MB.
+    private func printedPixels(across points: Double) -> Int {
+        let inches = points / 72.27
+        let shapes = samples.flatMap(\.images).joined().compactMap { $0?.shape }
+        let squareInches = inches * inches * shapes.reduce(0, +)
+        let resolution = min(300, max(200, (1e6 / squareInches).squareRoot()))
+        return Int((inches * resolution).rounded(.up))
+    }
+
+    private func imageFiles(width: Int, _ options: ExcerptOptions) -> [ExcerptFiles.File] {
+        var files: [ExcerptFiles.File] = []
         for (index, sample) in samples.enumerated() {
             for (row, images) in sample.images.enumerated() {
                 for case (let column, let image?) in images.enumerated() {
-                    files.images.append(
-                        ExcerptFiles.File(path: path(index, row, column, options), bytes: image.png))
+                    files.append(.init(path: path(index, row, column, options), bytes: image.png(width)))
                 }
             }
         }
@@ -171,28 +190,29 @@ extension FrameFigure {
         }
     }
 
-    private func latex(_ grid: Grid, _ options: ExcerptOptions) -> String {
-        let anyImage = samples.enumerated().lazy.compactMap { index, sample in
-            sample.images[0].firstIndex { $0 != nil }.map { self.path(index, 0, $0, options) }
-        }.first
+    private func latex(_ grid: Grid, _ images: [ExcerptFiles.File], _ options: ExcerptOptions) -> String {
+        // LaTeX embeds a file once, so rows with the same input image all use its first file.
+        var files: [String: String] = [:]
+        for image in images { files[image.path] = images.first { $0.bytes == image.bytes }?.path }
         let total = (options.width ?? (samples.count > 1 ? .full : .column)).points
         let opening = [
             "% The images lie beside this file, wherever the paper includes it from.",
             "\\def\\framefolder{}\\ifdefined\\CurrentFilePath\\edef\\framefolder{\\CurrentFilePath/}\\fi",
-            "\\IfFileExists{\\framefolder \(anyImage ?? options.name)}{}{\\def\\framefolder{}}%",
+            "\\IfFileExists{\\framefolder \(images.first?.path ?? options.name)}{}{\\def\\framefolder{}}%",
             "\\edef\\frameunit{\\the\\dimexpr\\ifdim\\linewidth<\(Int(total))pt\\linewidth/\(Int(total))\\else 1pt\\fi\\relax}%",
             "\\def\\framecell#1#2{\\parbox{#1\\dimexpr\\frameunit\\relax}{\\centering #2}}%",
             "\\def\\frameimage#1{\\includegraphics[width=\\linewidth]{\\framefolder #1}}%",
             "\\fontsize{\(Int(Grid.fontSize))}{\(Int(Grid.fontSize) + 1)}\\selectfont",
             "\\setlength{\\parskip}{0pt}\\setlength{\\lineskip}{1.2pt}",
         ]
-        return
-            (opening + [grid.bands.map { latex(band: $0, grid, options) }.joined(separator: "\n\\medskip\n")])
-            .joined(separator: "\n")
+        let bands = grid.bands.map { latex(band: $0, grid, files, options) }
+        return (opening + [bands.joined(separator: "\n\\medskip\n")]).joined(separator: "\n")
     }
 
     /// Each line is a row of boxes of fixed widths, so that the images stand in columns.
-    private func latex(band: [Int], _ grid: Grid, _ options: ExcerptOptions) -> String {
+    private func latex(band: [Int], _ grid: Grid, _ files: [String: String], _ options: ExcerptOptions)
+        -> String
+    {
         func box(_ width: Double, _ content: String) -> String {
             "\\framecell{\(Canvas.number((width * 10).rounded(.down) / 10))}{\(content)}"
         }
@@ -223,8 +243,9 @@ extension FrameFigure {
         }
         let rows = variants.indices.map { row in
             line(variants[row]) { index in
-                samples[index].images[row].enumerated().map { column, image in
-                    box(grid.tile, image == nil ? "--" : "\\frameimage{\(path(index, row, column, options))}")
+                samples[index].columns.indices.map { column in
+                    let file = files[path(index, row, column, options)]
+                    return box(grid.tile, file.map { "\\frameimage{\($0)}" } ?? "--")
                 }
             }
         }

@@ -1,3 +1,5 @@
+import Statistics
+
 /// The samples of a frame figure, and how they were chosen.
 package struct SampleChoice {
     /// A word that stands for a sample.
@@ -17,8 +19,8 @@ package struct SampleChoice {
     private let context: ReportContext
     /// By sample, the smallest seed first.
     private let videos: [String: [ReportContent.VideoKey]]
-    /// The first of the metrics that can order the samples.
-    private let metric: MetricInfo?
+    /// Those that can order the samples. The order in which they were listed must not change the choice.
+    private let metrics: [MetricInfo]
 
     /// - Parameter videos: those of the first test set that have a file.
     package init(_ results: SelectedResults, videos: [ReportContent.VideoKey]) {
@@ -26,7 +28,7 @@ package struct SampleChoice {
         self.context = context
         self.videos = Dictionary(
             grouping: videos.filter { context.systemsByID[$0.system] != nil }.sorted(), by: \.sample)
-        metric = context.videoMetrics.first(where: \.measuresQuality)
+        metrics = context.videoMetrics.filter(\.measuresQuality).sorted { $0.id < $1.id }
     }
 
     /// The samples, also with each seed if they have several: `cat (seed 3)`.
@@ -37,19 +39,34 @@ package struct SampleChoice {
         return videos.keys.sorted() + withSeeds.map(\.name).sorted().uniqued()
     }
 
-    /// One of `names`. A variant without the named seed shows its first video.
+    /// One of `names`.
     package func sample(named name: String) -> Sample? {
-        guard
-            let sample = videos[name] == nil
-                ? videos.values.joined().first(where: { $0.name == name })?.sample : name
-        else {
-            return nil
+        let systems = context.content.systems
+        guard let all = videos[name] else {
+            guard let named = videos.values.joined().first(where: { $0.name == name }) else { return nil }
+            let candidates = videos[named.sample, default: []].filter {
+                $0.seed == named.seed || $0.seed == nil
+            }
+            return Sample(name: name, videos: Self.videos(of: systems, among: candidates))
         }
-        let keys = context.content.systems.map { system in
-            let own = videos[sample, default: []].filter { $0.system == system.id }
-            return own.first { $0.name == name } ?? own.first
+        let chosen = Self.videos(of: systems, among: all)
+        let seeded = chosen.compactMap(\.self).filter { $0.seed != nil }.uniqued(by: \.seed)
+        let hasLaterSeed = seeded.count == 1 && seeded[0].seed != all.compactMap(\.seed).min()
+        return Sample(name: hasLaterSeed ? seeded[0].name : name, videos: chosen)
+    }
+
+    /// The videos of one sample that a picture shows side by side: those of the first seed that most systems have.
+    ///
+    /// A system that lacks its video of that seed gets a gap. One that never uses the seed shows its first video.
+    static func videos(of systems: [System], among all: [ReportContent.VideoKey]) -> [ReportContent.VideoKey?]
+    {
+        let grouped = Dictionary(grouping: all, by: \.system)
+        let bySystem = systems.map { grouped[$0.id, default: []].sorted() }
+        let seeds = bySystem.joined().compactMap(\.seed).sorted().grouped(by: \.self)
+        guard let seed = seeds.max(by: { $0.count < $1.count })?.first else { return bySystem.map(\.first) }
+        return zip(systems, bySystem).map { system, own in
+            own.first { $0.seed == seed || !system.seeds.contains(seed) }
         }
-        return Sample(name: name, videos: keys)
     }
 
     /// nil if no sample has a score for all variants.
@@ -62,10 +79,9 @@ package struct SampleChoice {
     }
 
     /// The positions of the variants whose scores order the samples. The order of the rows must not change their sum.
-    private var ratedRows: [Int] {
+    private func ratedRows(in metric: MetricInfo) -> [Int] {
         let systems = context.content.systems
-        let scored = systems.indices.filter { row in metric.flatMap { context.group(systems[row], $0) } != nil
-        }
+        let scored = systems.indices.filter { context.group(systems[$0], metric) != nil }
         let competing = scored.filter { systems[$0].competes }
         return (competing.isEmpty ? scored : competing).sorted { systems[$0].id < systems[$1].id }
     }
@@ -73,7 +89,7 @@ package struct SampleChoice {
     /// Says whose scores those are; empty for a figure with one row.
     private var scope: String {
         let systems = context.content.systems
-        let rated = ratedRows.sorted().map { systems[$0].title }
+        let rated = Set(metrics.flatMap(ratedRows)).sorted().map { systems[$0].title }
         guard systems.count > 1 else { return "" }
         guard rated.count > 1 else { return " for \(Phrase.list(rated))" }
         return ", averaged over "
@@ -81,20 +97,28 @@ package struct SampleChoice {
                 ? "the \(context.noun)s shown" : Phrase.list(rated))
     }
 
-    /// By the mean score of the videos that the figure would show.
+    /// By the mean rank of the videos that the figure would show. Ranks are fractions, because a metric may skip samples.
     private var worstFirst: [Sample] {
-        guard let metric else { return [] }
-        var scores: [ReportContent.VideoKey: Double] = [:]
-        for score in context.content.scores where score.metric == metric.id {
-            scores[score.video] = score.value
+        let samples = videos.keys.sorted().compactMap(sample(named:))
+        var ranks: [[Double]] = samples.map { _ in [] }
+        for metric in metrics {
+            var scores: [ReportContent.VideoKey: Double] = [:]
+            for score in context.content.scores where score.metric == metric.id {
+                scores[score.video] = score.value
+            }
+            let rows = ratedRows(in: metric)
+            let values = samples.map { sample in
+                rows.compactMap { sample.videos[$0] }.compactMap { scores[$0] }
+            }
+            let rated = samples.indices.filter { values[$0].count == rows.count }
+            let sums = rated.map { metric.sign * values[$0].reduce(0, +) }
+            for (index, rank) in zip(rated, Correlation.ranks(sums)) {
+                ranks[index].append(rank / Double(rated.count + 1))
+            }
         }
-        let rows = ratedRows
-        let rated = videos.keys.sorted().compactMap(sample(named:)).compactMap {
-            sample -> (sample: Sample, sum: Double)? in
-            let values = rows.compactMap { sample.videos[$0].flatMap { scores[$0] } }
-            return values.count == rows.count ? (sample, metric.sign * values.reduce(0, +)) : nil
-        }
-        return rated.sorted { $0.sum < $1.sum }.map(\.sample)
+        let means = ranks.map { $0.reduce(0, +) / Double($0.count) }
+        let order = samples.indices.filter { !ranks[$0].isEmpty }.sorted { means[$0] < means[$1] }
+        return order.map { samples[$0] }
     }
 
     /// The sentences of the caption that say how the samples were chosen.
@@ -102,14 +126,17 @@ package struct SampleChoice {
         let roles = samples.compactMap(\.role).uniqued()
         let named = samples.filter { $0.role == nil }
         var sentences: [String] = []
-        if let metric, !roles.isEmpty {
+        if !roles.isEmpty {
             let places = roles.map { $0 == .typical ? "median" : $0.rawValue }
             let subject =
                 "The \(Phrase.list(roles.map(\.rawValue))) sample\(roles.count > 1 ? "s have" : " has")"
 
-            let value = "\(Phrase.list(places)) \(Phrase.name(metric))"
+            let measure = metrics.count == 1 ? Phrase.name(metrics[0]) : "rank in \(metrics.count) metrics"
+            let value = "\(Phrase.list(places)) \(measure)"
             let count = CountText.text(worstFirst.count, "sample")
-            sentences.append("\(subject) the \(value) of \(count)\(scope).".withSingleFullStops)
+            sentences.append(
+                "\(subject) the \(value) \(metrics.count == 1 ? "of" : "among") \(count)\(scope)."
+                    .withSingleFullStops)
         }
         if !named.isEmpty {
             let subject =
@@ -120,12 +147,14 @@ package struct SampleChoice {
             videos[$0.name]?.grouped(by: \.system).contains { $0.count > 1 } == true
         }
         if showsFirstSeed { sentences.append("Videos have the first seed, unless another is named.") }
+        let mixesSeeds = samples.contains { Set($0.videos.compactMap { $0?.seed }).count > 1 }
+        if mixesSeeds { sentences.append("The \(context.noun)s have different seeds.") }
 
-        let rankingWeights = roles.isEmpty ? nil : metric?.weights
+        let rankingWeights = roles.isEmpty ? [] : metrics.map(\.weights)
         let weights = Provenance.warning(context.content.systems.map(\.weights)).map {
             "Made with \($0.words)."
         }
-        let ofRanking = Provenance.warning([rankingWeights]).map { "Scored with \($0.words)." }
+        let ofRanking = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }
         let status = context.content.provenance.suiteStatus?.caution.map { $0.withCapital + "." }
         return (sentences + [weights ?? ofRanking, status].compactMap(\.self)).joined(separator: " ")
     }

@@ -172,8 +172,12 @@ extension PageSuite {
     ///
     /// - Parameter leading: the values that order the samples.
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
-        let videos = Dictionary(grouping: content.timelines.map(\.video), by: \.system)
-            .mapValues { Dictionary($0.map { ($0.sample, $0) }, uniquingKeysWith: min) }
+        var videos: [String: [String: ReportContent.VideoKey]] = [:]
+        for ofSample in content.timelines.map(\.video).grouped(by: \.sample) {
+            for case let video? in SampleChoice.videos(of: systems, among: ofSample) {
+                videos[video.system, default: [:]][video.sample] = video
+            }
+        }
         let available = systems.filter { system in
             videos[system.id] != nil
                 && (!system.competes || haveSameBlock(system.id, leading?.system ?? system.id))

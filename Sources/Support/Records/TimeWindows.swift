@@ -1,4 +1,4 @@
-/// Parts of a video that are scored as if each were a whole video: the points of a drift curve, and the clips of VBench-Long.
+/// Parts of a video that are scored as if each were a whole video: the two ends of a drift, and the clips of VBench-Long.
 package enum TimeWindows {
     /// Adjoining windows of `length` frames from frame 0. If frames remain, one more window holds the last `length` frames and
     /// overlaps its neighbour. A video shorter than `length` is one window.

@@ -37,18 +37,12 @@ package struct VideoGrid {
         tileHeight = max(16, min(Self.largestTile, Int((Double(tileWidth) / aspectRatio).rounded())))
     }
 
-    /// Reads the frames at some rising positions, at the size of a tile.
-    ///
-    /// - Throws: `MediaError`.
-    package func tiles(of path: String, at positions: [Int]) throws -> [RGBImage] {
-        let tiles = try VideoReader.frames(of: path, at: positions) { image in
-            let ratio = min(
-                Double(tileWidth) / Double(image.width), Double(tileHeight) / Double(image.height))
-            return Resize.pilBicubic(
-                image, width: max(1, Int(Double(image.width) * ratio)),
-                height: max(1, Int(Double(image.height) * ratio)))
-        }
-        return positions.compactMap { tiles[$0] }
+    /// The image at the size of a tile.
+    package func tile(_ image: RGBImage) -> RGBImage {
+        let ratio = min(Double(tileWidth) / Double(image.width), Double(tileHeight) / Double(image.height))
+        return Resize.pilBicubic(
+            image, width: max(1, Int(Double(image.width) * ratio)),
+            height: max(1, Int(Double(image.height) * ratio)))
     }
 
     package func render() -> [RGBImage] {

@@ -8,19 +8,21 @@ package enum VideoPreview {
 
     /// Copies the video's stream if browsers can play it, and otherwise encodes all its frames at a small size.
     ///
+    /// - Parameter window: the part of the frames to show; nil for all.
     /// - Parameter frameRate: of an encoded preview. A copied stream keeps its times.
     /// - Throws: `MediaError`.
-    package static func write(of source: String, to path: String, frameRate: FrameRate) throws {
-        if let stream = try PlayableStream(in: source) {
-            try stream.remux(to: path)
-        } else {
-            try encode(source, to: path, frameRate: frameRate)
-        }
-    }
+    package static func write(
+        of source: String, window: FrameCrop.Window? = nil, to path: String, frameRate: FrameRate
+    ) throws {
+        if window == nil, let stream = try PlayableStream(in: source) { return try stream.remux(to: path) }
 
-    private static func encode(_ source: String, to path: String, frameRate: FrameRate) throws {
         let reader = try VideoReader(path: source)
-        guard let first = try reader.next() else { throw MediaError.noFrames(path: source, found: "none") }
+        func nextFrame() throws -> RGBImage? {
+            guard let window else { return try reader.next() }
+            return try reader.next()?.window(
+                x: window.x, y: window.y, width: window.width, height: window.height)
+        }
+        guard let first = try nextFrame() else { throw MediaError.noFrames(path: source, found: "none") }
         let size = Framing.longerSide(atMost: longestSide, width: first.width, height: first.height)
         // 4:2:0 chroma needs even sizes.
         let width = size.width + size.width % 2
@@ -32,7 +34,7 @@ package enum VideoPreview {
         var next: RGBImage? = first
         while let frame = next {
             try sink.append(Resize.pilBilinear(frame, width: width, height: height))
-            next = try reader.next()
+            next = try nextFrame()
         }
         try sink.finish()
     }

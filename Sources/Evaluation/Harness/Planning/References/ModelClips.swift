@@ -18,7 +18,7 @@ struct ModelClips {
     /// nil if it is unknown, or differs from sample to sample.
     private var length: Int?
     /// nil until first frames have been checked.
-    private var fit: ReferenceWindow.Fit?
+    private(set) var fit: ReferenceWindow.Fit?
     /// What each of the checked first frames matches.
     private let matches: [[ReferenceWindow.Fit]]
 

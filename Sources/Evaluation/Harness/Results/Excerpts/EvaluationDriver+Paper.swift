@@ -9,6 +9,13 @@ extension EvaluationDriver {
         stored.suiteCount = run.suiteCount ?? 1
         var joined = try JoinedReport(stored, home: run.home, withPublished: withPublished)
         joined.content.provenance.reference = nil
+        if let request = sweep?.suites.first(where: { $0.name == run.name })?.requests.first {
+            joined.resolvePlan = {
+                try context.withSettings(compute, isScoring: false) {
+                    try request.resolve(request.configuration, context.resolver(mayWrite: false))
+                }
+            }
+        }
         return ExcerptMaker.Suite(run.name, try Report(joined.content)) { joined }
     }
 }

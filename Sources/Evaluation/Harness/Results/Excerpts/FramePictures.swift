@@ -1,22 +1,9 @@
-import Benchmarks
-import Files
-import Foundation
-import Hashing
 import Media
 import Reports
 import Store
 
-/// Reads the input images and the frames of the qualitative figure, at full resolution.
+/// Reads the input images and the frames of the qualitative figure.
 final class FramePictures {
-    private struct Video {
-        var run: StoredRun
-        var home: URL
-        var unit: RunUnit
-        var file: VideoFile
-
-        var path: String { run.store.absolute(file.path) }
-    }
-
     private let joined: JoinedReport
     private(set) var warnings: [String] = []
 
@@ -31,9 +18,18 @@ final class FramePictures {
         }
         let positions = try (request.frames.isEmpty ? FramePosition.standard : request.frames).map(
             FramePosition.init)
+        let source = try PictureSource(joined.runs, folder: joined.runs[0].home)
+
+        // A report has copied only the input images that it shows.
+        let videos = samples.flatMap(\.videos).compactMap(source.video)
+        let lacking = videos.filter { $0.inputHash != nil && source.input(of: $0) == nil }
+        if !lacking.isEmpty, let plan = try joined.resolvePlan?() {
+            try source.copyInputs(of: lacking.map(\.key.sample), from: plan)
+        }
         return FrameFigure(
-            results, samples: try samples.map { try pictures(of: $0, at: positions) },
-            explanation: choice.explanation(of: samples))
+            results, samples: try samples.map { try pictures(of: $0, at: positions, source) },
+            explanation: choice.explanation(of: samples),
+            isPrinted: request.formats.isEmpty || request.formats.contains(.latex))
     }
 
     private func sample(withRole word: String, _ choice: SampleChoice) throws -> SampleChoice.Sample {
@@ -51,10 +47,12 @@ final class FramePictures {
         return sample
     }
 
-    private func pictures(of sample: SampleChoice.Sample, at positions: [FramePosition]) throws
+    private func pictures(
+        of sample: SampleChoice.Sample, at positions: [FramePosition], _ source: PictureSource
+    ) throws
         -> FrameFigure.Sample
     {
-        let videos = sample.videos.map { $0.flatMap(video) }
+        let videos = sample.videos.map(source.video)
         let present = videos.compactMap(\.self)
         if present.count < videos.count { warnings.append("some variants have no video of “\(sample.name)”") }
 
@@ -70,32 +68,23 @@ final class FramePictures {
             try video.map { try frames(of: $0, at: positions) } ?? positions.map { _ in nil }
         }
 
-        let inputs = videos.map { $0.flatMap(inputImage) }
+        let inputs = try videos.map { try $0.flatMap(source.input)?.image() }
         if inputs.contains(where: { $0 != nil }) {
             titles.insert("Input", at: 0)
-            images = zip(inputs, images).map { [$0] + $1 }
+            images = zip(inputs, images).map { input, frames in [input.map(Self.image)] + frames }
         }
-        let prompts = present.compactMap { $0.run.inputs(of: $0.unit).values.prompt }.uniqued()
+        if zip(videos, inputs).contains(where: { video, input in video?.inputHash != nil && input == nil }) {
+            warnings.append(
+                "the input image of “\(sample.name)” is not shown: the results have no copy of it")
+        }
+        let prompts = present.compactMap(\.prompt).uniqued()
         if prompts.count > 1 {
             warnings.append("the videos of “\(sample.name)” have different prompts; the first is shown")
         }
         return FrameFigure.Sample(sample, prompt: prompts.first, columns: titles, images: images)
     }
 
-    private func video(_ key: ReportContent.VideoKey) -> Video? {
-        for (run, home) in joined.runs {
-            guard let unit = run.units.first(where: { $0.sample == key.sample && run.key($0) == key }),
-                let file = unit.file
-            else {
-                continue
-            }
-            return Video(run: run, home: home, unit: unit, file: file)
-        }
-        return nil
-    }
-
-    /// As they were scored, that is after any crop.
-    private func frames(of video: Video, at positions: [FramePosition]) throws -> [FrameFigure.Image?] {
+    private func frames(of video: ShownVideo, at positions: [FramePosition]) throws -> [FrameFigure.Image?] {
         let numbers = positions.map { $0.number(inVideoOf: video.file.frames) }
         let last = numbers.max() ?? 0
         guard last < video.file.frames else {
@@ -104,44 +93,20 @@ final class FramePictures {
                 found: "\(last)",
                 advice: "`last` and percentages such as 50% suit videos of any length.")
         }
-        guard (try? FileHash.of(video.path)) == video.file.sha256 else {
+        guard video.isUnchanged else {
             throw RunnerError.option(
                 "figure", expected: "the video that was scored",
                 found: "\(video.path), which is missing or has changed",
                 advice: "Run the experiment again, or choose another sample.")
         }
-
-        return try GuardedDecoder(video.run.store).decode(video.path, content: video.file.sha256) {
-            let images = try VideoReader.frames(of: video.path, at: numbers) { frame in
-                Self.image(try frame.cropped(to: video.run.appliedCrop(of: video.unit), of: video.path))
-            }
-            return numbers.map { images[$0] }
-        }
-    }
-
-    /// The report's copy, or the user's file if it is unchanged. nil for a video without an input image.
-    private func inputImage(of video: Video) -> FrameFigure.Image? {
-        guard let hash = video.run.inputs(of: video.unit).values.image,
-            let record = video.run.samples.first(where: { $0.id == video.unit.sample })
-        else { return nil }
-        let copy =
-            record.imageHash == hash
-            ? GalleryFiles.name(record).map { video.home.appendingPathComponent($0).path } : nil
-        if let image = copy.flatMap({ try? MediaDecoder().image(at: $0) }) { return Self.image(image) }
-
-        let file = record.sample.image.map(video.run.store.absolute)
-        if let file, FileHash.identifying(imageAt: file) == hash,
-            let image = try? MediaDecoder().image(at: file)
-        {
-            return Self.image(image)
-        }
-        warnings.append(
-            "the input image of “\(record.id)” is not shown: the results have no copy of it, and its file was not found"
-        )
-        return nil
+        return try video.frames(at: numbers).map(Self.image)
     }
 
     private static func image(_ frame: RGBImage) -> FrameFigure.Image {
-        FrameFigure.Image(png: PNGWriter.encode(frame), width: frame.width, height: frame.height)
+        FrameFigure.Image(width: frame.width, height: frame.height) { width in
+            guard width < frame.width else { return PNGWriter.encode(frame) }
+            let height = max(1, (width * frame.height + frame.width / 2) / frame.width)
+            return PNGWriter.encode(Resize.pilBicubic(frame, width: width, height: height))
+        }
     }
 }

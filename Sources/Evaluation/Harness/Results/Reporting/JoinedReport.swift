@@ -11,6 +11,8 @@ package struct JoinedReport {
     let runs: [(report: StoredRun, home: URL)]
     /// What the report says; a study that lies elsewhere can be added.
     package var content: ReportContent
+    /// Reads the test set again; nil unless the command has a plan.
+    var resolvePlan: (() throws -> ResolvedPlan)?
 
     /// The report of a single run.
     package init(_ run: StoredRun, home: URL, withPublished: Bool = false, withPeople: Bool = true) throws {

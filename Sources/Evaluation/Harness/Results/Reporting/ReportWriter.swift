@@ -41,18 +41,16 @@ package struct ReportWriter {
     /// - Throws: `ReportError`, `RunnerError.unwritable`, `MediaError.unwritable`.
     @discardableResult
     package func write(_ joined: JoinedReport, to url: URL, inputs: Inputs? = nil) throws -> ReportPages {
-        for part in ["", "assets", "assets/inputs", PreviewFiles.subfolder, StatisticsFiles.folder] {
+        for part in ["", "assets", PictureSource.inputFolder, PreviewFiles.subfolder, StatisticsFiles.folder]
+        {
             PartialFile.removeAbandoned(in: url.appendingPathComponent(part).path)
         }
         var runs = joined.runs
         for index in runs.indices {
             if let warning = try runs[index].report.forgetOverwrittenFiles() { note("warning: \(warning)") }
         }
-        let galleries = try runs.map {
-            GalleryFiles(
-                report: $0.report, decoder: try GuardedDecoder($0.report.store), folder: url, bundles: bundles
-            )
-        }
+        let pictures = try PictureSource(runs, folder: url, inputs: inputs)
+        let galleries = runs.map { GalleryFiles(report: $0.report, source: pictures, bundles: bundles) }
 
         // Writing some formats of the same results again leaves the folder up to date.
         let shown =
@@ -71,20 +69,18 @@ package struct ReportWriter {
             var report = try Report(bundles ? content.withoutPaths : content)
             report.bold = bold
             if hasPages {
-                report.worstCasePictures = try WorstCasePictures(runs: runs, folder: url).write(
+                report.worstCasePictures = try WorstCasePictures(source: pictures).write(
                     report.worstVideos, note: note)
                 for path in report.worstCasePictures.values { folder.keep(path, in: .worstFrames) }
             }
 
             let pages = ReportPages(report)
             let animated = formats.contains(.markdown) ? pages.firstPage.sideBySide : nil
-            if let animated, let inputs {
-                try galleries[0].writeInputs(inputs.plan, of: animated.samples)
-            }
+            if let animated, let inputs { try pictures.copyInputs(of: animated.samples, from: inputs.plan) }
             // The animation reads the gallery's previews.
-            let gallery = try gallery(galleries, homes: runs.map(\.home), for: pages)
+            let gallery = try gallery(galleries, for: pages)
             if let animated {
-                pages.animationPath = try SideBySidePicture(runs: runs, folder: url).write(animated)
+                pages.animationPath = try SideBySidePicture(source: pictures).write(animated)
                 if let path = pages.animationPath { folder.keep(path, in: .animation) }
             }
             try writeExports(of: report, galleries, to: folder)
@@ -107,49 +103,45 @@ package struct ReportWriter {
         .Picture]
     {
         if let inputs {
-            try Self.copyInputImages(inputs, to: files)
+            try Self.copyInputImages(inputs, to: files.source)
         } else if !PostponedReport.owesContactSheets(of: files.report, in: home) {
             return try files.earlierPictures(home: home)
         }
-        let sheets = ContactSheets(report: files.report, home: home, inputs: inputs, decoder: files.decoder)
-        return try sheets.write(to: files.folder)
+        return try ContactSheets(source: files.source, isLate: inputs == nil).write()
     }
 
     /// Copies the input images of the gallery and the contact sheets.
-    private static func copyInputImages(_ inputs: Inputs, to files: GalleryFiles) throws {
-        let sheets = ContactSheets(
-            report: files.report, home: files.folder, inputs: inputs, decoder: files.decoder)
-        try files.writeInputs(inputs.plan)
-        try files.writeInputs(inputs.plan, of: sheets.shownSamples)
+    private static func copyInputImages(_ inputs: Inputs, to source: PictureSource) throws {
+        let first = inputs.plan.members.prefix(GalleryFiles.sampleLimit).map(\.id)
+        try source.copyInputs(of: first + ContactSheets(source: source).shownSamples, from: inputs.plan)
     }
 
     /// Copies the input images for a report that is written later. The database has only their hashes, and some are not
     /// files at all, but drawn or cut out of clips.
     static func keep(_ inputs: Inputs, of run: StoredRun, for pages: ReportPages, in url: URL) throws {
-        let files = GalleryFiles(report: run, decoder: try GuardedDecoder(run.store), folder: url)
-        try copyInputImages(inputs, to: files)
+        let source = try PictureSource([(run, url)], folder: url)
+        try copyInputImages(inputs, to: source)
         // Choosing the animated samples takes the tests of the first page, and the gallery of a small run has all anyway.
         if run.samples.count > GalleryFiles.sampleLimit, let animated = pages.firstPage.sideBySide {
-            try files.writeInputs(inputs.plan, of: animated.samples)
+            try source.copyInputs(of: animated.samples, from: inputs.plan)
         }
     }
 
-    private func gallery(_ galleries: [GalleryFiles], homes: [URL], for pages: ReportPages) throws -> Gallery?
-    {
+    private func gallery(_ galleries: [GalleryFiles], for pages: ReportPages) throws -> Gallery? {
         guard formats.contains(.html) else { return nil }
         var gallery = Gallery(items: [])
-        for (files, home) in zip(galleries, homes) {
+        for files in galleries {
             let previews = PreviewFiles(
-                of: files.report, in: files.folder, budget: bundles ? .unlimited : previewBudget,
+                of: files.report, from: files.source, budget: bundles ? .unlimited : previewBudget,
                 preferred: pages.firstPage.sideBySide?.samples ?? [])
-            let failures = try previews.write(reusing: home, files.decoder)
+            let failures = try previews.write()
             if let first = failures.first {
                 let count = CountText.text(failures.count, "video")
                 note("warning: report.html has no preview of \(count). The first reason: \(Reason(first))")
             }
-            gallery.add(try files.gallery(home: home, previews: previews))
+            gallery.add(try files.gallery(previews))
             gallery.omittedPreviews += previews.omitted
-            if bundles, let missing = files.missingVideos { note(missing) }
+            if bundles, let missing = files.missingVideos(beside: previews) { note(missing) }
         }
         return gallery
     }
@@ -169,7 +161,9 @@ package struct ReportWriter {
         let runs = galleries.map(\.report)
         if formats.contains(.frames) { try StoredRun.writeFrames(of: runs, to: folder) }
         if bundles { try writePlans(of: runs, to: folder) }
-        if let summary, formats.contains(.json) { try folder.write(summary(report, runs), as: Self.summaryName, in: .json) }
+        if let summary, formats.contains(.json) {
+            try folder.write(summary(report, runs), as: Self.summaryName, in: .json)
+        }
         guard runs.count == 1 else { return }
 
         if formats.contains(.vbench) {

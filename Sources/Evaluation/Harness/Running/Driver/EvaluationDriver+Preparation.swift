@@ -32,7 +32,7 @@ extension EvaluationDriver {
             let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
             let overwritten = try OverwrittenVideos(of: plan, in: store)
             if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
-            GalleryFiles.removePreviews(of: overwritten.units, in: reportFolder(of: plan.plan))
+            PreviewFiles.remove(of: overwritten.units, in: reportFolder(of: plan.plan))
             if try !store.hasFinished(plan.request(RunEnvironment())) {
                 for notice in try PlanWarnings(plan, decoder: GuardedDecoder(store)).notices {
                     observer.report(notice.prefixed("warning: \(name)"))

@@ -1,7 +1,4 @@
 import Benchmarks
-import Files
-import Foundation
-import Hashing
 import Media
 import Reports
 import Store
@@ -9,12 +6,12 @@ import Synchronization
 
 /// Draws what a reader looks at before trusting a number: input and four frames of a few videos.
 struct ContactSheets {
-    let report: StoredRun
-    /// The folder of the run's own report, which has the copies of the input images.
-    let home: URL
-    /// nil if the sheets are drawn by a later command than the one that evaluated the run.
-    let inputs: ReportWriter.Inputs?
-    let decoder: GuardedDecoder
+    /// Of a single run.
+    let source: PictureSource
+    /// Whether the sheets are drawn by a later command than the one that evaluated the run.
+    var isLate = false
+
+    private var report: StoredRun { source.runs[0].report }
 
     /// Rows of one sheet at most, and of one category in it.
     fileprivate static let rowLimit = 16
@@ -22,19 +19,15 @@ struct ContactSheets {
     /// Part of the file names' hash. Raise it when the drawing changes, so that existing sheets are replaced.
     private static let style = 3
 
-    /// Draws the sheets into `folder/assets`. A sheet's name follows from the videos on it, so one that is there
-    /// already is not drawn again.
-    func write(to folder: URL) throws -> [ReportContent.Picture] {
+    func write() throws -> [ReportContent.Picture] {
         var pictures: [ReportContent.Picture] = []
         let samples = bySample().filter(canBeShown)
         if !samples.isEmpty {
             let label = report.plan.systems[0].id
             let title = report.plan.systems.count > 1 ? "Samples (\(label))" : "Samples"
-            pictures.append(
-                try sheet(
-                    "samples", title: title, units: samples, naming: { named($0.sample, $0) }, in: folder))
+            pictures.append(try sheet("samples", title: title, units: samples) { named($0.sample, $0) })
         }
-        let grids = try gridSheets(in: folder)
+        let grids = try zip(samplesOfGrid, 1...).compactMap(gridSheet)
         pictures += grids
         let systems = bySystem().filter(canBeShown)
         let titles = report.plan.systems.withShortTitles.map(\.title)
@@ -42,8 +35,7 @@ struct ContactSheets {
             pictures.append(
                 try sheet(
                     "systems", title: "The same samples by model", units: systems,
-                    naming: { named("\($0.sample): \(titles[$0.system])", $0) },
-                    in: folder))
+                    naming: { named("\($0.sample): \(titles[$0.system])", $0) }))
         }
         return pictures
     }
@@ -53,9 +45,12 @@ struct ContactSheets {
 
     /// A video may be gone by the time of a later command. The sheet then needs another name than the complete one.
     private func canBeShown(_ unit: RunUnit) -> Bool {
-        guard inputs == nil, let file = unit.file else { return unit.file != nil }
-        return (try? FileHash.of(report.store.absolute(file.path))) == file.sha256
+        guard let video = video(unit) else { return false }
+        return !isLate || video.isUnchanged
     }
+
+    private func video(_ unit: RunUnit) -> ShownVideo? { source.video(report.key(unit)) }
+    private func input(_ unit: RunUnit) -> ShownInput? { video(unit).flatMap(source.input) }
 
     /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
     private var commonWeights: String? {
@@ -101,67 +96,45 @@ struct ContactSheets {
     }
 
     private func sheet(
-        _ name: String, title: String, units: [RunUnit], naming: (RunUnit) -> String, in folder: URL
+        _ name: String, title: String, units: [RunUnit], naming: (RunUnit) -> String
     ) throws -> ReportContent.Picture {
         let lengths = Set(units.compactMap(\.file?.frames))
         let titles = Self.titles(lengths)
         let withInput = units.contains { input($0) != nil }
-        let path = try draw(name, units, naming, in: folder) {
+        let path = try draw(name, units, naming) {
             ContactSheet(
-                rows: try units.compactMap { try row($0, label: naming($0), withInput: withInput) },
+                rows: units.compactMap { row($0, label: naming($0), withInput: withInput) },
                 columnTitles: (withInput ? ["input"] : []) + titles)
         }
         let columns = (withInput ? "the input image, then " : "") + titles.joined(separator: ", ")
         return ReportContent.Picture(path: path, title: title, caption: "Columns: \(columns).")
     }
 
-    /// Draws a sheet, unless it is there already: its name follows from what is on it.
+    /// Returns the sheet's path below the folder.
     private func draw(
-        _ name: String, _ units: [RunUnit], _ naming: (RunUnit) -> String, in folder: URL,
-        _ sheet: () throws -> ContactSheet
+        _ name: String, _ units: [RunUnit], _ naming: (RunUnit) -> String, _ sheet: () -> ContactSheet
     ) throws -> String {
-        let rows = units.map { "\(naming($0)) \($0.file?.sha256 ?? "")" }
-        let content = (["\(Self.style) \(commonWeights ?? "")"] + rows).joined(separator: "\n")
-        let path = "assets/\(name)-\(SHA256.hex(of: content.utf8).prefix(12)).png"
-        let (file, assets) = (folder.appendingPathComponent(path), folder.appendingPathComponent("assets"))
-        guard !FileManager.default.fileExists(atPath: file.path) else { return path }
-        try RunnerError.makeFolder(assets.path)
-        var labelled = try sheet()
-        labelled.remark = commonWeights ?? ""
-        try PNGWriter.write(labelled.render(), to: file.path)
+        let rows = units.map { unit in "\(naming(unit)) \(video(unit)?.id ?? "") \(input(unit)?.name ?? "")" }
+        let path =
+            "assets/\(name)-\(PictureSource.digest(["\(Self.style) \(commonWeights ?? "")"] + rows)).png"
+        try source.provide(path) { file in
+            var labelled = sheet()
+            labelled.remark = commonWeights ?? ""
+            try PNGWriter.write(labelled.render(), to: file)
+        }
         return path
     }
-}
 
-extension ContactSheets {
-    private func input(_ unit: RunUnit) -> RGBImage? {
-        guard let copy = report.samplesByID[unit.sample].flatMap(GalleryFiles.name) else { return nil }
-        return try? MediaDecoder().image(at: home.appendingPathComponent(copy).path)
+    /// nil when the video's file cannot be read any more.
+    private func frames(of unit: RunUnit?, at numbers: (_ length: Int) -> [Int]) -> [RGBImage]? {
+        guard let video = unit.flatMap(video) else { return nil }
+        return try? video.frames(at: numbers(video.file.frames))
     }
 
-    /// Input and frames of one video; nil when its file cannot be read any more.
-    private func row(_ unit: RunUnit, label: String, withInput: Bool) throws -> ContactSheet.Row? {
-        guard let file = unit.file else { return nil }
-        let path = try inputs?.plan.path(of: unit, in: report.store) ?? report.store.absolute(file.path)
-        // A file that was changed since has no value here, and no picture.
-        guard (try? FileHash.of(path)) == file.sha256,
-            var images = try? inputs?.decoded?.frames(ShownFrames.places(file.frames), of: file.sha256)
-                ?? frames(path, of: file, at: ShownFrames.places(file.frames))
-        else { return nil }
-        if withInput, let first = images.first {
-            let blank = RGBImage(
-                width: first.width, height: first.height,
-                pixels: [UInt8](repeating: 255, count: first.width * first.height * 3))
-            images.insert(input(unit) ?? blank, at: 0)
-        }
+    private func row(_ unit: RunUnit, label: String, withInput: Bool) -> ContactSheet.Row? {
+        guard var images = frames(of: unit, at: ShownFrames.places) else { return nil }
+        if withInput { images.insert((try? input(unit)?.image()) ?? Self.blank, at: 0) }
         return ContactSheet.Row(label: label, images: images)
-    }
-
-    private func frames(_ path: String, of file: VideoFile, at places: [Int]) throws -> [RGBImage] {
-        try decoder.decode(path, content: file.sha256) {
-            let images = try VideoReader.frames(of: path, at: places) { $0 }
-            return places.compactMap { images[$0] }
-        }
     }
 
     private static func titles(_ lengths: Set<Int>) -> [String] {
@@ -181,15 +154,8 @@ extension ContactSheets {
         return report.samples.uniqued(by: \.category).prefix(Self.gridSamples).map(\.id)
     }
 
-    /// One sheet for each of the first samples of a grid: a row for every number of noise steps, a column for every
-    /// stop frequency, the middle and the last frame in each cell.
-    func gridSheets(in folder: URL) throws -> [ReportContent.Picture] {
-        try samplesOfGrid.enumerated().compactMap { place, sample in
-            try gridSheet(sample, number: place + 1, in: folder)
-        }
-    }
-
-    private func gridSheet(_ sample: String, number: Int, in folder: URL) throws -> ReportContent.Picture? {
+    /// A row for every number of noise steps, a column for every stop frequency, the middle and the last frame in each cell.
+    private func gridSheet(_ sample: String, number: Int) throws -> ReportContent.Picture? {
         let units = finished.filter { $0.sample == sample && report.plan.systems[$0.system].isGridPoint }
             .filter(canBeShown)
         guard let first = units.first, let length = first.file?.frames else { return nil }
@@ -198,9 +164,9 @@ extension ContactSheets {
         }
         let steps = units.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
         let stops = units.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
-        let path = try draw("grid\(number)", units, { "\($0.system)" }, in: folder) {
+        let path = try draw("grid\(number)", units, { "\($0.system)" }) {
             var rows: [ContactSheet.Row] = []
-            if let input = input(first) {
+            if let input = try? input(first)?.image() {
                 rows.append(.init(label: "\(sample): input image", images: [input]))
             }
             rows += steps.map { step -> ContactSheet.Row in
@@ -210,7 +176,7 @@ extension ContactSheets {
                         level(of: VariantSetting.noiseStep, $0) == step
                             && level(of: VariantSetting.stopFrequency, $0) == stop
                     }
-                    return unit.flatMap(cell) ?? [Self.blank, Self.blank]
+                    return frames(of: unit, at: Self.gridFrames) ?? [Self.blank, Self.blank]
                 }
                 return ContactSheet.Row(
                     label: named(step.map { "τ = \($0)" } ?? "no FrameInit", first), images: images)
@@ -218,25 +184,18 @@ extension ContactSheets {
             return ContactSheet(
                 rows: rows, columnTitles: stops.flatMap { ["D₀ = \($0)", ""] })
         }
-        let frames = Self.gridFrames(length).map { "\($0)" }.joined(separator: " and ")
+        let numbers = Self.gridFrames(length).map { "\($0)" }.joined(separator: " and ")
         let weights = report.plan.systems[first.system].weightsLabel.map { "; \($0)" } ?? ""
         return ReportContent.Picture(
             path: path, title: "FrameInit grid of \(sample)",
             caption:
-                "Rows: τ, steps of noise; columns: D₀, stop frequency; frames \(frames) of each\(weights).")
+                "Rows: τ, steps of noise; columns: D₀, stop frequency; frames \(numbers) of each\(weights).")
     }
 
     /// Middle and last.
     private static func gridFrames(_ frames: Int) -> [Int] { [max(0, frames / 2 - 1), frames - 1] }
 
-    /// The chosen frames of a video; nil when its file cannot be read any more.
-    private func cell(_ unit: RunUnit) -> [RGBImage]? {
-        unit.file.flatMap { file in
-            try? frames(report.store.absolute(file.path), of: file, at: Self.gridFrames(file.frames))
-        }
-    }
-
-    /// Stands for a video that is not there.
+    /// Stands for an image that is not there.
     private static let blank = RGBImage(width: 1, height: 1, pixels: [255, 255, 255])
 }
 

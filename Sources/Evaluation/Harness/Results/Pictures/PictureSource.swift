@@ -1,0 +1,109 @@
+import Benchmarks
+import Files
+import Foundation
+import Hashing
+import Media
+import Reports
+import Store
+import Tensor
+
+/// Finds the videos and input images of a report. Every picture and preview takes them from here, so all show what was scored.
+struct PictureSource {
+    /// Each with the folder of its own report, which has the input images, and pictures of videos that may be gone.
+    let runs: [(report: StoredRun, home: URL)]
+    /// The folder of the report.
+    let folder: URL
+    private var videos: [ReportContent.VideoKey: ShownVideo] = [:]
+    private let videosBySample: [String: [ShownVideo]]
+
+    init(_ runs: [(report: StoredRun, home: URL)], folder: URL, inputs: ReportWriter.Inputs? = nil) throws {
+        self.runs = runs
+        self.folder = folder
+        for run in runs.map(\.report) {
+            let decoder = try GuardedDecoder(run.store)
+            for unit in run.units where videos[run.key(unit)] == nil {
+                videos[run.key(unit)] = ShownVideo(unit, of: run, decoder, inputs)
+            }
+        }
+        videosBySample = Dictionary(grouping: videos.values, by: \.key.sample)
+    }
+
+    /// nil if exactly this sample, variant and seed has no file.
+    func video(_ key: ReportContent.VideoKey?) -> ShownVideo? { key.flatMap { videos[$0] } }
+
+    /// The full path of a file in this report, or else in that of one of its runs.
+    func find(_ name: String) -> String? {
+        ([folder] + runs.map(\.home)).map { $0.appendingPathComponent(name).path }.first {
+            PathKind(at: $0) == .file
+        }
+    }
+
+    /// Puts a picture into the report. It is drawn only if neither this report nor those of its runs have it.
+    ///
+    /// - Parameter name: its path below the folder, which must follow from what it shows.
+    func provide(_ name: String, draw: (_ path: String) throws -> Void) throws {
+        let path = folder.appendingPathComponent(name).path
+        guard PathKind(at: path) != .file else { return }
+        try RunnerError.makeFolder(path.parentFolder)
+        guard let earlier = find(name).flatMap(FileManager.default.contents) else { return try draw(path) }
+        try PartialFile.translating(MediaError.init) { try PartialFile.write(earlier, to: path) }
+    }
+
+    /// The part of a picture's name that follows from what it shows.
+    static func digest(_ contents: [String]) -> Substring {
+        SHA256.hex(of: contents.joined(separator: "\n").utf8).prefix(12)
+    }
+
+    /// Draws in parallel. Returns the error of each picture whose video cannot be read, and throws any other.
+    static func drawAll<Picture: Sendable>(_ pictures: [Picture], _ draw: @Sendable (Picture) throws -> Void)
+        throws -> [any Error]
+    {
+        let digests = FileDigests.current
+        return try Parallel.map(pictures.count) { index -> (any Error)? in
+            do {
+                try FileDigests.$current.withValue(digests) { try draw(pictures[index]) }
+                return nil
+            } catch  where !error.endsRun {
+                return error
+            }
+        }.compactMap(\.self)
+    }
+}
+
+// Input images. The database has only their hashes, so a report keeps copies.
+extension PictureSource {
+    static let inputFolder = "assets/inputs"
+
+    private static func name(ofInput hash: String) -> String { "\(inputFolder)/\(hash.prefix(16)).png" }
+
+    /// nil if the video has none, or if no report has a copy.
+    func input(of video: ShownVideo) -> ShownInput? {
+        video.inputHash.map(Self.name).flatMap(find).map { ShownInput(path: $0, window: video.inputWindow) }
+    }
+
+    /// One image for all videos of a sample. It is whole if the variants were shown different windows.
+    func input(of sample: SampleRecord) -> ShownInput? {
+        guard let path = sample.imageHash.map(Self.name).flatMap(find) else { return nil }
+        let windows = Set(videosBySample[sample.id, default: []].compactMap(\.inputWindow))
+        return ShownInput(path: path, window: windows.count == 1 ? windows.first : nil)
+    }
+
+    /// Copies the input images of some samples, as the run took them.
+    func copyInputs(of samples: [String], from resolved: ResolvedPlan) throws {
+        let decoder = try GuardedDecoder(runs[0].report.store)
+        let wanted = Set(samples)
+        var missing = resolved.members.filter { wanted.contains($0.id) }.compactMap { member in
+            member.imageHash.map { (sample: member.sample, name: Self.name(ofInput: $0)) }
+        }.uniqued(by: \.name).filter { find($0.name) == nil }[...]
+        while !missing.isEmpty {
+            // Decoded one by one, so that a crash tells its file; compressed side by side.
+            let images = missing.prefix(Compute.current.threads).compactMap { sample, name in
+                (try? decoder.firstFrame(of: sample, in: resolved.suite)).map { (image: $0, name: name) }
+            }
+            missing = missing.dropFirst(Compute.current.threads)
+            _ = try Self.drawAll(images) { image, name in
+                try provide(name) { try PNGWriter.write(image, to: $0) }
+            }
+        }
+    }
+}

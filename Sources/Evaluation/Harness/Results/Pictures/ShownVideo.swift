@@ -1,0 +1,148 @@
+import Benchmarks
+import Files
+import Foundation
+import Hashing
+import Media
+import Reports
+import Store
+
+/// A video as it was scored: the file with the stored hash, after any crop.
+struct ShownVideo: Sendable {
+    let key: ReportContent.VideoKey
+    let path: String
+    let file: VideoFile
+    let crop: FrameCrop?
+    /// After the crop.
+    let size: ReferenceWindow.Size
+    let prompt: String?
+    let inputHash: String?
+    let inputWindow: ShownInput.Window?
+    private let decoder: GuardedDecoder
+    private let decoded: ShownFrames?
+
+    init?(_ unit: RunUnit, of run: StoredRun, _ decoder: GuardedDecoder, _ inputs: ReportWriter.Inputs?) {
+        guard let file = unit.file else { return nil }
+        self.file = file
+        self.decoder = decoder
+        decoded = inputs?.decoded
+        key = run.key(unit)
+        // A file may have been renamed since it was scored.
+        path = (try? inputs?.plan.path(of: unit, in: run.store)) ?? run.store.absolute(file.path)
+        crop = run.appliedCrop(of: unit)
+        let window = crop?.window(width: file.width, height: file.height)
+        size = .init(width: window?.width ?? file.width, height: window?.height ?? file.height)
+
+        let given = run.inputs(of: unit).values
+        prompt = given.prompt
+        inputHash = given.image
+        inputWindow = ShownInput.Window(of: unit, in: run, size: size)
+    }
+
+    /// Identifies its frames.
+    var id: String { crop.map { SHA256.hex(of: "\(file.sha256) \($0)".utf8) } ?? file.sha256 }
+    var seconds: Double { Double(file.frames) / file.framesPerSecond }
+    var isUnchanged: Bool { (try? FileHash.of(path)) == file.sha256 }
+
+    /// - Throws: a `Reason` if the file is no longer the one that was scored, or has crashed the decoder.
+    func decode<Result>(_ body: () throws -> Result) throws -> Result {
+        let found = try FileHash.of(path)
+        guard found == file.sha256 else {
+            throw Reason.about(path, .changed(expected: file.sha256, found: found))
+        }
+        return try decoder.decode(path, content: file.sha256, body)
+    }
+
+    /// One image for each number.
+    ///
+    /// - Parameter resized: is applied to each frame at once, so that large frames do not pile up.
+    func frames(at numbers: [Int], resized: (RGBImage) -> RGBImage = \.self) throws -> [RGBImage] {
+        func shown(_ frame: RGBImage) throws -> RGBImage { resized(try frame.cropped(to: crop, of: path)) }
+        if let kept = decoded?.frames(numbers, of: file.sha256) { return try kept.map(shown) }
+        let images = try decode { try VideoReader.frames(of: path, at: numbers, shown) }
+        return try numbers.map { number in
+            guard let image = images[number] else {
+                throw MediaError.noFrames(path: path, found: "no frame \(number)")
+            }
+            return image
+        }
+    }
+}
+
+extension ShownVideo {
+    /// Whether browsers play the file. Of an MP4 file, only the header is read; one that is gone counts as playable.
+    var isPlayable: Bool {
+        guard ["mp4", "m4v"].contains(file.ending), let header = movieHeader else { return file.hasWebEnding }
+        guard let h264 = header.range(of: Data("avcC".utf8)) else {
+            return ["vpcC", "av1C"].contains { header.range(of: Data($0.utf8)) != nil }
+        }
+        // The profile follows a version byte. Only Baseline, Main and High are always 8-bit 4:2:0.
+        return [66, 77, 100].contains(header[h264.upperBound...].dropFirst().first)
+    }
+
+    /// The `moov` box, which describes the streams. Each box begins with its size and its name.
+    private var movieHeader: Data? {
+        guard var rest = try? Data(contentsOf: URL(fileURLWithPath: path), options: .alwaysMapped) else {
+            return nil
+        }
+        func number(_ bytes: Data) -> Int { bytes.reduce(0) { $0 << 8 | Int($1) } }
+        while true {
+            var size = number(rest.prefix(4))
+            if size == 1 { size = number(rest.dropFirst(8).prefix(8)) }
+            guard size >= 8, size <= rest.count else { return Data() }
+            if rest.dropFirst(4).starts(with: "moov".utf8) { return rest.prefix(size) }
+            rest = rest.dropFirst(size)
+        }
+    }
+}
+
+extension VideoFile {
+    var ending: String { (path as NSString).pathExtension.lowercased() }
+    var hasWebEnding: Bool { ["mp4", "m4v", "webm", "gif", "webp", "apng", "png"].contains(ending) }
+}
+
+/// An input image. On a test set of videos, it has the window of the sample's reference clip.
+struct ShownInput: Sendable {
+    struct Window: Hashable {
+        var reference: ReferenceWindow
+        /// Of the real video after the user's crop, and of the clip.
+        var realSize: ReferenceWindow.Size
+        var size: ReferenceWindow.Size
+
+        /// nil without a real video, and if neither the model nor its first frames have told what it was shown.
+        init?(of unit: RunUnit, in run: StoredRun, size: ReferenceWindow.Size) {
+            guard let cuts = run.plan.cuts,
+                let real = cuts.sources[run.ownNames[unit.sample] ?? unit.sample]?.header,
+                let fit = run.referenceClips?.models[unit.system].fit ?? cuts.rules[unit.system].fit
+            else { return nil }
+            reference = ReferenceWindow(crop: cuts.crop, fit: fit)
+            realSize = real.size
+            self.size = size
+        }
+    }
+
+    /// Of the whole image's copy, which is named after its hash.
+    let path: String
+    let window: Window?
+
+    /// A file name that identifies its pixels.
+    var name: String {
+        let whole = (path as NSString).lastPathComponent
+        guard let window else { return whole }
+        let parts = [
+            whole, window.reference.fit.rawValue, window.reference.crop?.description ?? "", "\(window.size)",
+        ]
+        return "\(PictureSource.digest(parts)).png"
+    }
+
+    func image() throws -> RGBImage {
+        var image = try MediaDecoder().image(at: path)
+        guard let window else { return image }
+        // A manifest's image need not be a frame of the real video, for which the crop is meant.
+        if let part = try? image.cropped(to: window.reference.crop, of: path),
+            .init(of: part) == window.realSize
+        {
+            image = part
+        }
+        return window.reference.fit.frame(image, size: window.size)
+    }
+}
