@@ -113,6 +113,17 @@ struct PaperFolderTests {
         #expect(figure.errors.contains("replaced main.tex, which came from `i2vbench report --table main`"))
     }
 
+    @Test func versionsOfAPlanFromPythonAreOnePlan() throws {
+        for (file, table) in [("plan-0123abcd.yaml", "first"), ("plan-4567cdef.yaml", "second")] {
+            let paper = "{ folder: paper, tables: [{ table: main, name: \(table) }] }"
+            try project.write(
+                "{ name: plan, systems: [old/one], metrics: [flicker], paper: \(paper) }", to: file)
+            try project.run(["sweep", file])
+        }
+        #expect(!exists("paper/first.tex"))
+        #expect(exists("paper/second.tex"))
+    }
+
     @Test func aTrialReplacesOnlyASmallerOne() throws {
         try writePlan("tables: [main]")
         let tables = try ["1", "2", "1"].map { limit in

@@ -58,7 +58,7 @@ package struct PlannedPaper: Sendable {
             driver.plannedResults)
         let contents = suites.map(\.report.content)
 
-        let path = RelativePath.text(to: planFile.standardizedPath, from: folder.standardizedPath)
+        let path = RelativePath.text(to: identifyingPath(name: name), from: folder.standardizedPath)
         var origin = ReportFolder.Origin("the plan “\(name)”", plan: path, options: options)
         if !options.isEmpty {
             origin.videos = contents.flatMap { $0.systems.map($0.suite.videos) }.reduce(0, +)
@@ -89,6 +89,13 @@ package struct PlannedPaper: Sendable {
             note("warning: some videos or scores have failed, and the paper's numbers lack them")
         }
         return failed.isEmpty && written.blocked.isEmpty
+    }
+
+    /// The Python package saves each version of a plan as `plan-HASH.yaml`, so those files are told apart by the plan's name.
+    private func identifyingPath(name: String) -> String {
+        let path = planFile.standardizedPath
+        let isFromPython = path.fileName.wholeMatch(of: #/plan-[0-9a-f]{8}\.yaml/#) != nil
+        return isFromPython ? "\(path.parentFolder)/\(name)" : path
     }
 
     /// A sweep with options is a trial. It replaces only the files of the same trial, or of one with fewer videos.
