@@ -124,6 +124,11 @@ public struct Aggregates: Sendable {
         defects.contains { $0.disqualifies && $0.variant == system && $0.isRewarded(by: metric) }
     }
 
+    /// Whether most videos of a system are blank, frozen or copied. Beating it is no news.
+    func isDefective(_ system: String) -> Bool {
+        defects.contains { $0.disqualifies && $0.variant == system }
+    }
+
     /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
     func isTrial(_ system: String, _ metric: String) -> Bool {
         unscored[Place(system: system, metric: metric)].map { $0 >= all(system, metric).count } ?? false

@@ -228,11 +228,13 @@ extension EffectFindings {
                 suite.level(of: $0, in: factor)
             }
             let wins = rivals.compactMap { suite.lead(of: VariantContrast(winner, against: $0), in: metric) }
-            let shown = wins.filter { suite.hasVariant($0.loser) }
+            let shown = wins.filter {
+                suite.hasVariant($0.loser) && !suite.context.aggregates.isDefective($0.loser)
+            }
 
             // That training got worse again matters more than that its start was bad.
             let overLast = wins.first { $0.loser == suite.context.lastCheckpoint }
-            let overNext = wins.count == rivals.count && factor.kind == .model ? shown.first : nil
+            let overNext = factor.kind == .model ? shown.first : nil
             let overBaseline = wins.first { $0.loser == suite.content.statedBaseline }
             if let quoted = overBaseline ?? overLast ?? overNext ?? shown.last ?? wins.last {
                 return Standing(lead: quoted, rivals: rivals, wins: wins)
