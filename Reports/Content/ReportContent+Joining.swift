@@ -129,6 +129,8 @@ extension ReportContent {
         referenceCuts = contents.flatMap(\.referenceCuts).uniqued()
         referenceAssumptions = contents.flatMap(\.referenceAssumptions).uniqued()
         referenceMetrics = contents.flatMap(\.referenceMetrics).uniqued()
+        assumedVariants = contents.flatMap(\.assumedVariants).uniqued()
+        wrongStarts = contents.flatMap(\.wrongStarts).uniqued()
         notes = contents.flatMap(\.notes).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil

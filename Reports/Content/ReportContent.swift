@@ -59,6 +59,10 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var referenceAssumptions: [String] = []
     /// Ids of those metrics.
     package var referenceMetrics: [String] = []
+    /// Ids of the variants that the assumptions are about; empty for all.
+    package var assumedVariants: [String] = []
+    /// Ids of the variants with videos that do not start from their input images.
+    package var wrongStarts: [String] = []
     /// By the id of their system.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.

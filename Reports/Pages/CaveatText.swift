@@ -37,6 +37,9 @@ struct CaveatText {
             let owners =
                 variants.count < context.content.systems.count ? " of \(list(variants.map(name)))" : ""
             return "No values of \(metrics): failed for all videos\(owners)."
+        case .wrongStart:
+            return
+                "Not comparable: videos of \(list(alike[0].variants.map(name))) do not start from their input images."
         case .unlike(let first):
             var differences: [BasisDifference] = []
             for case .unlike(let difference) in kinds { differences.append(difference) }

@@ -12,6 +12,7 @@ struct CaveatTests {
         case frozen = "frozen videos"
         case copy = "copies of the reference"
         case failed = "failed for all videos"
+        case wrongStart = "do not start from their input images"
         case size = "frame size (64×64 and 32×32)"
         case length = "video length (16 and 8 frames)"
         case unequalSets = "unequal n"
@@ -40,6 +41,7 @@ struct CaveatTests {
                     case .copy: .copy
                     }
                 case .failed: .failed
+                case .wrongStart: .wrongStart
                 case .unlike(let difference): difference.kind == .size ? .size : .length
                 case .unequalSets: .unequalSets
                 case .partialSet: .partialSet
@@ -96,6 +98,7 @@ struct CaveatTests {
                 content.scores[index].value = nil
                 content.scores[index].status = .failed
             }
+        case .wrongStart: content.wrongStarts = [faulty]
         case .size, .length:
             let values = fault == .size ? ["64×64", "32×32"] : ["16", "8"]
             for index in content.scores.indices {
@@ -212,6 +215,29 @@ struct CaveatTests {
                 try SelectedResults(report, style: style).printed("main").note.contains(
                     "BROKEN: failed for all videos."))
         }
+    }
+
+    @Test(arguments: [Fault.assumption, .wrongStart]) func itGoesWithItsHiddenVariant(fault: Fault) throws {
+        var content = Self.content(with: fault)
+        let ids = content.systems.map(\.id)
+        content.assumedVariants = [ids[1]]
+        let grid = try PlantedScores.report(content).grid
+        #expect(grid.caveats(in: .init(variants: [ids[0], ids[1]])).contains { Fault($0.kind) == fault })
+        #expect(!grid.caveats(in: .init(variants: [ids[0], ids[2]])).contains { Fault($0.kind) == fault })
+    }
+
+    @Test func theLeaderIsComparedWithTheBestSoundModelThatItBeats() throws {
+        let shifts = ["first": 10.0, "close": 10, "blank": 5, "next": 0, "last": -10]
+        var content = PlantedScores.content(shifts.keys.sorted().map { System(id: $0) }, metrics: ["clipsim"])
+        { system, _, _ in
+            shifts[system.id]
+        }
+        content.timelines = content.scores.map(\.video).uniqued().map { video in
+            let events = video.system == "blank" ? [VideoEvent(.blank, frames: 1...15, strength: 2)] : []
+            return .init(video: video, frames: 16, framesPerSecond: 8, events: events, series: [:])
+        }
+        let lead = try PlantedScores.page(content).claims.first { $0.kind == .better }
+        #expect(lead?.baselines == ["next"])
     }
 
     @Test func marksCompareWithAnAnnouncedBaseline() throws {

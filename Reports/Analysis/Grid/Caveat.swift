@@ -7,6 +7,8 @@ package struct Caveat: Sendable, Hashable {
         case defect(ModelDefect)
         /// The metric has failed for all videos of the variants.
         case failed
+        /// Some videos of the variants do not start from their input images.
+        case wrongStart
         case unlike(BasisDifference)
         /// A distribution metric was computed on sets of these two sizes.
         case unequalSets([Int])
@@ -43,7 +45,7 @@ package struct Caveat: Sendable, Hashable {
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
-        case .status, .failed, .unlike, .unequalSets: true
+        case .status, .failed, .wrongStart, .unlike, .unequalSets: true
         case .defect(let defect): defect.disqualifies
         default: false
         }
@@ -72,6 +74,9 @@ struct CaveatSearch {
         var found: [Caveat] = []
         if let status = content.provenance.suiteStatus, status.caution != nil {
             found.append(Caveat(kind: .status(status)))
+        }
+        if !content.wrongStarts.isEmpty {
+            found.append(Caveat(kind: .wrongStart, variants: content.wrongStarts))
         }
         found += forEachMetric(defects) + failures + forEachMetric(differences)
         found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
@@ -166,7 +171,9 @@ struct CaveatSearch {
     private func ofSamples(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
         var found: [Caveat] = []
         if content.referenceMetrics.contains(metric.id) {
-            found += content.referenceAssumptions.map { Caveat(kind: .assumption($0)) }
+            found += content.referenceAssumptions.map {
+                Caveat(kind: .assumption($0), variants: content.assumedVariants)
+            }
         }
         if content.isSequential(metric.id) { found.append(Caveat(kind: .stoppedEarly)) }
 

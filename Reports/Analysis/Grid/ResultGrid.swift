@@ -108,6 +108,11 @@ package struct ResultGrid: Sendable {
         return Summary(means)?.standardDeviation
     }
 
+    /// Whether the samples of a variant differ in their numbers of scored seeds.
+    func lacksSomeSeeds(_ variant: String, in metric: MetricInfo) -> Bool {
+        Set(aggregates.compared(variant, metric.id).grouped(by: \.video.sample).map(\.count)).count > 1
+    }
+
     /// The caveats that touch a scope, with only its variants. A difference needs both of its sides there.
     package func caveats(in scope: Scope = Scope()) -> [Caveat] {
         let variants = Set(scope.variants ?? selected.variants ?? Array(videoCounts.keys))

@@ -78,8 +78,16 @@ extension ReportContext {
             return ["No standard deviation: there is only one seed."]
         }
         let pooled = metrics.filter { !videoMetrics.contains($0) }
-        return pooled.isEmpty
-            ? [] : ["No standard deviation for \(Phrase.names(pooled)): one value for the whole set."]
+        var sentences: [String] = []
+        if !pooled.isEmpty {
+            sentences.append(
+                "No standard deviation for \(Phrase.names(pooled)): one value for the whole set.")
+        }
+        let hasGaps = content.systems.map(\.id).filter(report.selection.shows).contains { variant in
+            metrics.contains { grid.lacksSomeSeeds(variant, in: $0) }
+        }
+        if hasGaps { sentences.append("Standard deviations use only the samples that have all seeds.") }
+        return sentences
     }
 
     /// Without these sentences, a value that is not bold would seem to be worse.
@@ -89,6 +97,12 @@ extension ReportContext {
         let motion = metrics.filter(\.measuresMotion)
         if !motion.isEmpty {
             sentences.append("Not ranked: \(Phrase.names(motion)) (more motion need not be better).")
+        }
+        let differentlyCut = metrics.filter(aggregates.hasSeveralCuts)
+        if !differentlyCut.isEmpty {
+            sentences.append(
+                "Not ranked: \(Phrase.names(differentlyCut)) (the experiment has several kinds of reference clips)."
+            )
         }
         let untested = metrics.filter { !rankMarks($0, category: nil).untested.isEmpty }
         if !untested.isEmpty {

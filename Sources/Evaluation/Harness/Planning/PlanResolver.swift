@@ -103,6 +103,8 @@ public struct PlanResolver: Sendable {
         let warnings =
             try datasetWarnings(of: suite, about: samples) + answers.systems.compactMap(\.importWarning)
         plan.datasetWarnings = warnings.isEmpty ? nil : warnings
+        let wrongStarts = answers.systems.indices.filter { answers.systems[$0].importWarning != nil }
+        plan.wrongStarts = wrongStarts.isEmpty ? nil : wrongStarts
         plan.designNotes = answers.designNotes
         plan.notices = try versionNotices(for: suite) + answers.designNotes
         plan.cuts = ownVideos?.cuts

@@ -97,6 +97,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     var clipGaps: [String: [String: [String]]]?
     /// How the copy of a dataset differs from its release. Not part of the plan's hash.
     var datasetWarnings: [String]?
+    /// Positions of the systems with videos that do not start from their input images. Not part of the plan's hash.
+    var wrongStarts: [Int]?
     /// Which frames are scored; nil for the defaults.
     var frames: PlannedFrames?
     /// What the files' headers have shown about frame rates and sizes. Not part of the plan's hash.
@@ -116,7 +118,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts
+            omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts, wrongStarts
     }
 
     public init(

@@ -33,7 +33,8 @@ struct RealClipColumn {
             self.rule = rule
             system = Self.system(cutBy: rule, own, suiteHash: suiteHash, planner)
             note =
-                "the column “real clips” has the reference clips of \(planned.system.title): \(clips.summary)"
+                "the column “real clips” has the reference clips of \(planned.system.title) (\(clips.summary)), "
+                + "encoded like generated videos"
             selection = planner.frames.systems[index]
             selection.crop = nil
             selection.rate = nil

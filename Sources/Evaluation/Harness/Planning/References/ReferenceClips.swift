@@ -122,6 +122,18 @@ extension ReferenceClips {
             \.id)
     }
 
+    /// A control does not move, so its stride matters only if it is alone.
+    private var movingSystems: [Int] {
+        let competing = models.indices.filter { plan.systems[$0].competes }
+        return competing.isEmpty ? Array(models.indices) : competing
+    }
+
+    /// The positions of the systems that `assumption` is about.
+    var systemsWithAssumedStride: [Int] {
+        if models.contains(where: { $0.rule.strideOrigin == .alreadyCut }) { return movingSystems }
+        return movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
+    }
+
     /// nil if every stride is stated or cannot matter.
     var assumption: String? {
         guard !metricsAtStride.isEmpty else { return nil }
@@ -130,13 +142,10 @@ extension ReferenceClips {
                 "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
                 + "read at stride 1; --reference-stride sets the stride"
         }
-        // A control does not move, so it matters only if it is alone.
-        let competing = models.indices.filter { plan.systems[$0].competes }
-        let relevant = competing.isEmpty ? Array(models.indices) : competing
-        let assumed = relevant.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
+        let assumed = systemsWithAssumedStride
         guard let first = assumed.first else { return nil }
 
-        let scope = assumed.count < relevant.count ? " of \(names(assumed))" : ""
+        let scope = assumed.count < movingSystems.count ? " of \(names(assumed))" : ""
         let advice =
             models[first].strideHint ?? "if one generated frame spans N real frames, add --reference-stride N"
         return "\(models[first].strideText) is assumed for the reference clips\(scope); \(advice)"

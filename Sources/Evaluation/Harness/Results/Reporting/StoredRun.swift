@@ -248,6 +248,8 @@ package struct StoredRun {
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
         content.referenceAssumptions = [referenceClips?.assumption].compactMap(\.self)
         content.referenceMetrics = referenceClips?.metricsAtStride ?? []
+        content.assumedVariants = (referenceClips?.systemsWithAssumedStride ?? []).map { plan.systems[$0].id }
+        content.wrongStarts = (plan.wrongStarts ?? []).map { plan.systems[$0].id }
         content.videoForms = videoForms
         content.storedVideos = storedVideos
         content.crops = automaticCrops
