@@ -48,8 +48,10 @@ public final class LoopbackServer: Sendable {
     public init(_ handler: @escaping Handler) throws {
         self.handler = handler
         (listener, port) = try Self.listen()
-        let descriptor = listener
+        // The thread outlives the server. With the same descriptor, it could accept for the next server that gets this number.
+        let descriptor = fcntl(listener, F_DUPFD_CLOEXEC, 0)
         Thread.detachNewThread { [weak self] in
+            defer { close(descriptor) }
             while true {
                 let client = accept(descriptor, nil, nil)
                 guard client >= 0 else {
