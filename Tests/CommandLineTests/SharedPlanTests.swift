@@ -25,6 +25,7 @@ import Testing
         "consisti2v \(small) --camera perspective --points 0,0>4,2_32,0>32,0_32,32>32,32_0,32>4,30",
         "consisti2v \(small) --layout-video layout.npy --layout-first-frame",
         "lookback \(small.replacing("--weights", with: "--generator-weights")) --initialization add_noise",
+        "still --metrics flicker --frames 2 --width 16 --height 16 --real-clips",
     ]
 
     /// These say how or where the work is done, or what is printed.
@@ -46,9 +47,10 @@ import Testing
         let words = line.components(separatedBy: " ").map {
             $0.contains(">") ? $0.replacing("_", with: " ") : $0
         }
-        try project.write("{suites: [A], systems: [\(words[0])]}", to: "plan.yaml")
+        let suite = words.contains("--real-clips") ? "real" : "A"
+        try project.write("{suites: [\(suite)], systems: [\(words[0])]}", to: "plan.yaml")
         try project.run(["sweep", "plan.yaml", "--out", "swept"] + words.dropFirst())
-        try project.run(["run", "A", "--out", "single", "--generator"] + words)
+        try project.run(["run", suite, "--out", "single", "--generator"] + words)
 
         // A sweep makes the paths of its options absolute.
         let plan = """
