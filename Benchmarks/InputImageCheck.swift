@@ -61,9 +61,12 @@ package struct InputImageCheck: Sendable {
 
     private let suite: any Suite
     private let samples: [String: Sample]
+    private let hasOffset: Bool
 
-    package init(suite: any Suite) {
+    /// - Parameter hasOffset: whether the user has said that the videos start at another frame of their source videos.
+    package init(suite: any Suite, hasOffset: Bool = false) {
         self.suite = suite
+        self.hasOffset = hasOffset
         samples = Dictionary(suite.samples.map { ($0.id, $0) }) { first, _ in first }
     }
 
@@ -103,7 +106,7 @@ package struct InputImageCheck: Sendable {
 
         let stamp = FileStamp(
             path: "\(first.file)?starts of \(system.name)",
-            text: "of \(try suite.hash) \(checked.contentHash)")
+            text: "of \(try suite.hash) \(checked.contentHash) offset \(hasOffset)")
         return try FileDigests.current.fact(stamp) {
             let pairs = checked.videos.map {
                 VideoMatch.Pair(sample: $0.sample, index: $0.index, file: $0.file)
@@ -160,20 +163,23 @@ package struct InputImageCheck: Sendable {
 
     /// nil if the video may well start from its own input image.
     private func start(of doubt: Doubt) -> Finding.Start? {
-        let otherFrame: Candidate?
+        var otherFrame: Candidate?
         do {
             otherFrame = try nearestFrame(to: doubt.frame, inSourceOf: sample(doubt.video.sample))
         } catch {
             return .unchecked(error.readableDescription)
         }
+        var ownDistance = doubt.distance
+        if hasOffset, let ownFrame = otherFrame.take() { ownDistance = min(ownDistance, ownFrame.distance) }
+
         let rival = [doubt.otherSample, otherFrame].compactMap(\.self)
-            .filter { $0.distance < min(Self.similarImage, 0.5 * doubt.distance) }
+            .filter { $0.distance < min(Self.similarImage, 0.5 * ownDistance) }
             .min { $0.distance < $1.distance }
         if let rival, rival.distance < 0.8 * doubt.input.distanceOfAnyView(from: doubt.frame, refines: false)
         {
             return rival.start
         }
-        guard doubt.distance > Self.unrelatedImage else { return nil }
+        guard ownDistance > Self.unrelatedImage else { return nil }
         // Among hundreds of views, one fits an unrelated image somewhat by chance. So the best has to fit well.
         let closest = doubt.input.distanceOfAnyView(from: doubt.frame, refines: true)
         return closest > Self.unrelatedView ? .unknownImage : nil

@@ -82,6 +82,16 @@ struct InputImageCheckTests {
         #expect(late.wrongStarts.map(\.start) == [.otherFrame(3, expected: 0)])
     }
 
+    @Test func anOffsetExplainsALaterFrameButNoOtherSample() throws {
+        let check = InputImageCheck(suite: suite, hasOffset: true)
+        let late = try imported(startingWith: Self.frame(3, ofScene: 0)).system
+        #expect(try InputImageCheck(suite: suite).warning(about: late, among: suite.samples) != nil)
+        #expect(try check.warning(about: late, among: suite.samples) == nil)
+
+        let swapped = try imported(startingWith: Self.frame(0, ofScene: 1)).wrongStarts.map(\.video)
+        #expect(check.findings(among: swapped).map(\.start) == [.otherSample("fox")])
+    }
+
     @Test func anUnrelatedImageIsNamedAndTheWarningIsStored() throws {
         let outcome = try imported(startingWith: Self.frame(0, ofScene: 6))
         #expect(outcome.wrongStarts.map(\.start) == [.unknownImage])

@@ -18,10 +18,9 @@ extension PlanResolver {
             ? nil : SuiteVideos(configuration.folders, of: suite.samples, by: configuration.match)
         let finished = try (folders?.variants ?? []).map { variant in
             var system = variant.system
-            // With an offset, the user has said that the videos start elsewhere.
-            if configuration.frames.selection(for: [system.name]).offset ?? 0 == 0 {
-                system.warning = try InputImageCheck(suite: suite).warning(about: system, among: samples)
-            }
+            let offset = configuration.frames.selection(for: [system.name]).offset ?? 0
+            let check = InputImageCheck(suite: suite, hasOffset: offset != 0)
+            system.warning = try check.warning(about: system, among: samples)
             return PlannedSystem(system, label: variant.label)
         }
         let design = try PlannedDesign(
