@@ -1,12 +1,14 @@
 import Statistics
 
 /// One value of a ``ResultGrid``.
-struct ResultCell {
+package struct ResultCell {
     /// Unscaled.
-    var mean: Double
-    var videos: Int
+    package var mean: Double
+    /// nil for a category, whose interval is only computed on request.
+    package var interval: Interval?
+    package var videos: Int
     /// Whether these are fewer than the N of captions.
-    var lacksVideos: Bool
+    package var lacksVideos: Bool
 }
 
 /// The results of one test set by variant, metric and category, with all that a reader has to know about them.
@@ -92,7 +94,8 @@ package struct ResultGrid: Sendable {
             expected = videoCounts[variant, default: 0]
         }
         return ResultCell(
-            mean: group.summary.mean, videos: group.summary.count, lacksVideos: group.summary.count < expected
+            mean: group.summary.mean, interval: group.interval, videos: group.summary.count,
+            lacksVideos: group.summary.count < expected
         )
     }
 
@@ -100,8 +103,7 @@ package struct ResultGrid: Sendable {
     ///
     /// Only samples with all seeds count. Otherwise, differences between samples would pass for those between seeds.
     func seedDeviation(of variant: String, _ metric: MetricInfo, category: String?) -> Double? {
-        // Scores are sorted by seed. Their positions match even where each sample has seeds of its own.
-        let samples = aggregates.compared(variant, metric.id, category: category).grouped(by: \.video.sample)
+        let samples = scoresBySample(variant, metric, category: category)
         let seeds = samples.map(\.count).max() ?? 0
         let complete = samples.filter { $0.count == seeds }
         let means = (0..<seeds).compactMap { seed in Summary(complete.compactMap { $0[seed].value })?.mean }
@@ -110,7 +112,14 @@ package struct ResultGrid: Sendable {
 
     /// Whether the samples of a variant differ in their numbers of scored seeds.
     func lacksSomeSeeds(_ variant: String, in metric: MetricInfo) -> Bool {
-        Set(aggregates.compared(variant, metric.id).grouped(by: \.video.sample).map(\.count)).count > 1
+        Set(scoresBySample(variant, metric, category: nil).map(\.count)).count > 1
+    }
+
+    /// Sorted by seed. The positions match even where each sample has seeds of its own.
+    private func scoresBySample(_ variant: String, _ metric: MetricInfo, category: String?) -> [[ReportContent
+        .Score]]
+    {
+        aggregates.compared(variant, metric.id, category: category).grouped(by: \.video.sample)
     }
 
     /// The caveats that touch a scope, with only its variants. A difference needs both of its sides there.

@@ -23,7 +23,7 @@ struct PlainResultsTable {
         self.name = name
         let main = MainTable(whole: results.sources, design: results.design)
         self.main = main
-        measures = main.measures.filter { measure in main.systems.contains { main.group(measure, $0) != nil }
+        measures = main.measures.filter { measure in main.systems.contains { main.result(measure, $0) != nil }
         }
         style = results.parts[0].context.report.style
     }

@@ -219,8 +219,8 @@ extension MainTable {
     /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
     package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
 
-    package func group(_ measure: Measure, _ system: System) -> Aggregate? {
-        suites[measure.source].context.group(system, measure.metric)
+    package func result(_ measure: Measure, _ system: System) -> ResultCell? {
+        context(of: measure).grid[system.id, measure.metric]
     }
 
     func context(of measure: Measure) -> ReportContext { suites[measure.source].context }

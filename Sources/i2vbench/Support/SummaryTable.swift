@@ -32,7 +32,7 @@ struct SummaryTable {
         self.listed = listed
         measures = tabled
         systems = main.systems.filter { system in
-            listed.isEmpty || tabled.contains { main.group($0, system) != nil }
+            listed.isEmpty || tabled.contains { main.result($0, system) != nil }
         }
     }
 
@@ -47,7 +47,7 @@ struct SummaryTable {
                 return "\(measure.metric.id)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
                     .replacing(" ", with: "\u{A0}")
             }
-            let counts = alike.compactMap { main.group($0, system)?.summary.count }
+            let counts = alike.compactMap { main.result($0, system)?.videos }
             let model = main.systems.count(where: \.competes) > 1 ? "\(main.labels[system.id]), " : ""
             let line =
                 "\(alike[0].suite ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
@@ -87,7 +87,7 @@ struct SummaryTable {
     }
 
     private var hasIntervals: Bool {
-        measures.contains { measure in systems.contains { main.group(measure, $0)?.interval != nil }
+        measures.contains { measure in systems.contains { main.result(measure, $0)?.interval != nil }
         }
     }
 
@@ -141,19 +141,15 @@ struct SummaryTable {
     }
 
     private func cell(_ measure: MainTable.Measure, _ system: System, withInterval: Bool = false) -> Cell {
-        guard let group = main.group(measure, system) else { return Cell(value: NumberFormat.missing) }
-        let shown = main.cell(measure, system)
-        var cell = Cell(value: NumberFormat.cell(group.summary.mean, of: measure.metric))
-        cell.marks = weights.mark(measure.metric, system) + (shown.emphasis == .best ? "*" : "")
+        guard let result = main.result(measure, system) else { return Cell(value: NumberFormat.missing) }
+        let isBest = main.cell(measure, system).emphasis == .best
+        var cell = Cell(value: NumberFormat.cell(result.mean, of: measure.metric))
+        cell.marks = weights.mark(measure.metric, system) + (isBest ? "*" : "")
         if !main.isUntested(measure), let mark = main.mark(measure, system) {
             cell.marks += " " + mark.rawValue
         }
-        let isCompared =
-            main.report(of: measure).aggregates.common[measure.metric.id]?.limits(system.id) == true
-        if main.systems.count > 1, !isCompared, !group.isComplete {
-            cell.marks += " (n=\(group.summary.count))"
-        }
-        if withInterval, let interval = group.interval {
+        if main.systems.count > 1, result.lacksVideos { cell.marks += " (n=\(result.videos))" }
+        if withInterval, let interval = result.interval {
             cell.interval = " " + NumberFormat.interval(interval, of: measure.metric)
         }
         return cell
@@ -174,7 +170,7 @@ struct SummaryTable {
     private func videos(_ measure: MainTable.Measure) -> String {
         let ranked = Set(main.report(of: measure).aggregates.common[measure.metric.id]?.systems ?? [])
         let systems = self.systems.filter { ranked.count < 2 || ranked.contains($0.id) }
-        let counts = Set(systems.compactMap { main.group(measure, $0)?.summary.count }).sorted()
+        let counts = Set(systems.compactMap { main.result(measure, $0)?.videos }).sorted()
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
