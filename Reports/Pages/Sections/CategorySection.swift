@@ -16,7 +16,7 @@ struct CategorySection: ReportSection {
     var blocks: [Block] {
         guard !isEmpty else { return [] }
         let systems = content.systems.filter { system in
-            videoMetrics.contains { context.group(system, $0) != nil }
+            videoMetrics.contains { context.grid[system.id, $0] != nil }
         }
         let bySystem = systems.map { system -> Block in
             var table = categoryTable(of: system)

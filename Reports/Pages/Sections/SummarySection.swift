@@ -74,7 +74,7 @@ struct SummarySection: ReportSection {
         if let common = report.aggregates.common[metric.id], !common.names.isEmpty {
             return common.names.count
         }
-        return content.systems.compactMap { context.group($0, metric)?.summary.count }.max() ?? 0
+        return content.systems.compactMap { context.grid[$0.id, metric]?.videos }.max() ?? 0
     }
 
     private var explanation: [Block] {
@@ -147,7 +147,7 @@ struct IntervalSection: ReportSection {
     var blocks: [Block] {
         let metrics = videoMetrics
         let hasIntervals = metrics.contains { metric in
-            content.systems.contains { context.group($0, metric)?.interval != nil }
+            content.systems.contains { context.grid[$0.id, metric]?.interval != nil }
         }
         guard hasIntervals else { return [] }
         let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
@@ -155,11 +155,11 @@ struct IntervalSection: ReportSection {
         let names = Table.Names(
             "intervals", latex: "confidence-intervals", csv: "means-with-\(level)-confidence-intervals")
         var table = bySystem(names, metrics) { metric, system in
-            guard let group = context.group(system, metric) else { return Table.Cell(NumberFormat.missing) }
-            var cell = context.number(NumberFormat.cell(group.summary.mean, of: metric), metric, system)
-            cell.remarks.margin = group.interval.map {
-                Table.Margin($0, around: group.summary.mean, of: metric)
+            guard let result = context.grid[system.id, metric] else {
+                return Table.Cell(NumberFormat.missing)
             }
+            var cell = context.number(NumberFormat.cell(result.mean, of: metric), metric, system)
+            cell.remarks.margin = result.interval.map { Table.Margin($0, around: result.mean, of: metric) }
             cell.remarks.margin?.showsEnds = true
             return cell
         }
