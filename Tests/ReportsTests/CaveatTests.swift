@@ -160,6 +160,12 @@ struct CaveatTests {
             MarkdownRenderer().render(PaperDocument([report]).document).lowercased().contains(fault.rawValue))
     }
 
+    @Test func aPapersLayoutCountsTheVideosBehindItsMeans() throws {
+        let report = try PlantedScores.report(Self.content(with: .sharedSamples))
+        let text = MarkdownRenderer().render(PaperDocument([report]).document)
+        #expect(text.contains("N = 11 videos") && !text.contains("N = 12"))
+    }
+
     @Test func theDetailsStateItOnceAndEachFileAgain() throws {
         let details = try PlantedScores.report(Self.content(with: .cropped)).document
         #expect(MarkdownRenderer().render(details).ranges(of: Fault.cropped.rawValue).count == 1)

@@ -50,7 +50,7 @@ struct PaperTable {
         let hasCosts = !isGuest && selection.metrics == nil && table.columns.contains { $0.cost != nil }
         rows = PaperRow.rows(isGuest ? runs : home).filter { row in
             row.members.contains { member in
-                metrics.contains { member.run.aggregates.group(system: member.system.id, metric: $0) != nil }
+                metrics.contains { member.result(in: $0) != nil }
                     || hasCosts && member.cost != nil || member.hasFailed(in: metrics)
             }
                 // Finished videos have no parts that were switched off.
@@ -101,7 +101,7 @@ struct PaperTable {
     }
 
     struct Measured {
-        var group: Aggregate
+        var result: ResultCell
         var metric: MetricInfo
         var member: PaperRow.Member
         /// `97.40`
@@ -171,9 +171,7 @@ extension PaperTable {
         _ id: String, _ member: PaperRow.Member, category: String? = nil, decimals: Int?, scale: Double,
         rounding: PublishedTable.Rounding?
     ) -> Measured? {
-        let (content, aggregates, system) = (member.run.content, member.run.aggregates, member.system.id)
-        guard let metric = content.metrics.first(where: { $0.id == id }),
-            let group = aggregates.group(system: system, metric: id, category: category)
+        guard let metric = member.metric(id), let result = member.result(in: id, category: category)
         else { return nil }
         let decimals = decimals ?? metric.decimals
         func text(_ value: Double) -> String {
@@ -181,11 +179,13 @@ extension PaperTable {
                 ? NumberFormat.truncated(value, decimals: decimals, scale: scale)
                 : NumberFormat.fixed(value, decimals: decimals, scale: scale)
         }
-        let margin = aggregates.interval(system: system, metric: metric, category: category).map {
-            Table.Margin($0, around: group.summary.mean, step: pow(10, -Double(decimals)) / scale, text: text)
+        let margin = member.run.aggregates.interval(
+            system: member.system.id, metric: metric, category: category
+        ).map {
+            Table.Margin($0, around: result.mean, step: pow(10, -Double(decimals)) / scale, text: text)
         }
         return Measured(
-            group: group, metric: metric, member: member, text: text(group.summary.mean), margin: margin)
+            result: result, metric: metric, member: member, text: text(result.mean), margin: margin)
     }
 
     /// Our numbers of a row or column. Those of the main report are marked as it marks them.
@@ -208,7 +208,7 @@ extension PaperTable {
                 if isRanked($0) { marks?.mark(&cell, of: $0.member.system.id) }
                 cell.remarks.margin = style.hasIntervals ? $0.margin : nil
                 cell.remarks.weights = [$0.member.system.weights, $0.metric.weights].compactMap(\.self)
-                cell.remarks.count = $0.group.isComplete ? nil : $0.group.summary.count
+                cell.remarks.count = $0.result.lacksVideos ? $0.result.videos : nil
                 return cell
             }
         }
@@ -301,7 +301,7 @@ extension PaperTable {
     private func categories(_ metric: String, _ members: [PaperRow.Member]) -> [String?] {
         let ours = members.flatMap { member in
             member.run.content.suite.categories.map(\.name).filter {
-                member.run.aggregates.group(system: member.system.id, metric: metric, category: $0) != nil
+                member.result(in: metric, category: $0) != nil
             }
         }
         let names: [String] = table.rows.compactMap(\.category) + ours
@@ -322,7 +322,7 @@ extension PaperTable {
         /// `N = 32 videos of Toy worlds (version 1.2)`
         let runs = rows.flatMap(\.members).map { member in
             let suite = member.run.content.suite
-            let count = CountText.text(suite.videos(of: member.system), "video")
+            let count = CountText.text(member.videos, "video")
             let clips = suite.protocolSettings.first { $0.name == ReportContent.Setting.referenceClips }
             return "N = \(count) of \(suite.title) (version \(suite.version))"
                 + member.run.content.subsetPhrase
@@ -359,6 +359,13 @@ struct PaperRow {
         var system: System
 
         var cost: ReportContent.Cost? { run.content.costs.first { $0.system == system.id } }
+        var videos: Int { run.grid.videoCounts[system.id] ?? 0 }
+
+        func metric(_ id: String) -> MetricInfo? { run.content.metrics.first { $0.id == id } }
+
+        func result(in id: String, category: String? = nil) -> ResultCell? {
+            metric(id).flatMap { run.grid[system.id, $0, category] }
+        }
 
         func hasFailed(in metrics: [String]) -> Bool {
             run.grid.caveats(in: ResultGrid.Scope(variants: [system.id], metrics: metrics)).contains {
@@ -381,7 +388,7 @@ struct PaperRow {
         members.map { member in
             let content = member.run.content
             let weights = Provenance.warning([member.system.weights] + content.metrics.map(\.weights))
-            return "\(content.suite.title), N = \(content.suite.videos(of: member.system))"
+            return "\(content.suite.title), N = \(member.videos)"
                 + (weights.map { ", \($0.words)" } ?? "")
         }.joined(separator: "; ")
     }
