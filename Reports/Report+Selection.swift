@@ -131,6 +131,7 @@ extension Report {
 
         // These are of the whole test set.
         part.metricsOutsideSubset = content.setValues.map(\.metric).uniqued()
+        part.hasTimesOfWholeSet = true
         part.setValues = []
         part.published = nil
         part.people = nil

@@ -51,6 +51,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var chosenCategories: [String] = []
     /// Ids of the distribution metrics that have values only for more categories than those.
     var metricsOutsideSubset: [String] = []
+    /// Whether the costs were measured on more categories than those.
+    var hasTimesOfWholeSet = false
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.

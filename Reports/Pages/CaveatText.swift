@@ -146,6 +146,9 @@ extension ReportContext {
         var document = sections
         var stated: Set<Caveat> = []
         document.changeTables { table in
+            if content.hasTimesOfWholeSet, ["costs", "runtime"].contains(table.names.name) {
+                table.add(notes: ["Times are over all categories."])
+            }
             guard ExcerptRegistry.showsScores(table.names.name) else { return }
             if ExcerptRegistry.showsOnlyVideoScores(table.names.name) {
                 table.scope.metrics = table.scope.metrics ?? idsOfVideoMetrics

@@ -115,6 +115,26 @@ struct ComparisonTableTests {
         #expect(try file(.latex).text.contains("from the category cars only"))
     }
 
+    @Test mutating func aSubsetNamesWhatItCannotLimit() throws {
+        request.categories = ["cars"]
+        request.showsSeconds = true
+        let set = try Self.report(suite: "folder")
+        let suites = [("set", set), ("pets", try set.limited(toCategories: ["cats"]))].map { name, report in
+            ExcerptMaker.Suite(name, report) { throw CancellationError() }
+        }
+        let file = try ExcerptMaker(suites).files(for: request)[0]
+        #expect(file.text.contains("over all categories"))
+        #expect(file.warnings.count == 1 && file.warnings[0].hasPrefix("pets "))
+    }
+
+    @Test mutating func aHiddenFactorStaysHiddenBesideARenamedRow() throws {
+        request.variants = ["cfg=4,steps=25", "cfg=7.5,steps=25"]
+        request.renamings = [.text("cfg=7.5,steps=25=Ours")]
+        request.hidden = ["steps"]
+        #expect(
+            try rows().map { Array($0.dropLast()) } == [["Method", "cfg"], ["M", "4"], ["Ours", "7.5"]])
+    }
+
     @Test mutating func onlyExplicitLaTeXIsNotEscaped() throws {
         request.quoted = [try Quotation(argument: "A_$x$:clipsim=20")]
         request.renamings = [.text("Rival=R&D")]

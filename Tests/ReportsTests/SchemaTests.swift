@@ -17,7 +17,7 @@ struct SchemaTests {
             .filter {
                 ![
                     "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
-                    "metricsOutsideSubset", "assumedVariants", "wrongStarts",
+                    "metricsOutsideSubset", "hasTimesOfWholeSet", "assumedVariants", "wrongStarts",
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }

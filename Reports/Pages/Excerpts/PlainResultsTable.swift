@@ -91,20 +91,27 @@ struct PlainResultsTable {
         func hasLevels(_ system: System) -> Bool {
             system.hasComponents || results.wholeDesign.variant(system.id)?.levels.isEmpty == false
         }
-        let isRenamed = systems.contains { hasLevels($0) && selection.names.variants[$0.id] != nil }
-        guard !levels.isEmpty || !selection.hiddenFactors.isEmpty, !isRenamed else { return titles }
+        func newName(_ system: System) -> String? {
+            hasLevels(system) ? selection.names.variants[system.id] : nil
+        }
+        let isRenamed = systems.contains { newName($0) != nil }
+        // The titles of the other rows would show a hidden factor.
+        guard !levels.isEmpty && !isRenamed || !selection.hiddenFactors.isEmpty else { return titles }
 
-        let models = systems.map {
-            (hasLevels($0) ? results.wholeDesign.variant($0.id)?.model : nil) ?? $0.title
+        let models = systems.map { system -> String in
+            guard hasLevels(system) else { return system.title }
+            return newName(system) ?? results.wholeDesign.variant(system.id)?.model ?? system.title
         }
         let keys = zip(systems, models).map { system, model in [model] + levels.map { $0.texts[system.id] } }
         guard Set(keys).count == keys.count else { return titles }
         let competing = Set(zip(systems, models).filter(\.0.competes).map(\.1))
         let hasOneModel = competing.count == 1 && quotedNames.isEmpty
-        if hasOneModel, selection.names.models.isEmpty, !levels.isEmpty { return nil }
+        if hasOneModel, !isRenamed, selection.names.models.isEmpty, !levels.isEmpty { return nil }
 
         // The model of an ablation from folders is called after its full variant, such as `full`, which misnames the others.
-        let isCalledAfterVariant = results.allSystems.contains { hasLevels($0) && models.contains($0.title) }
+        let isCalledAfterVariant = results.allSystems.contains { system in
+            hasLevels(system) && newName(system) == nil && models.contains(system.title)
+        }
         return isCalledAfterVariant || models.contains(System.unnamed) ? titles : models
     }
 
@@ -153,7 +160,10 @@ struct PlainResultsTable {
             let origin = sources.isEmpty ? "" : " (\(sources.joined(separator: "; ")))"
             sentences.append("*\u{A0}Quoted from another paper\(origin); not ranked or tested.")
         }
-        if selection.showsSeconds { sentences.append("Time: seconds to generate one video.") }
+        if selection.showsSeconds {
+            let isSubset = results.parts.contains { $0.context.content.hasTimesOfWholeSet }
+            sentences.append("Time: seconds to generate one video\(isSubset ? ", over all categories" : "").")
+        }
         if style.hasMarks {
             sentences += main.markLegend(of: measures, unit: "row", previous: "the row above").map(
                 Self.withoutDegrees)

@@ -320,7 +320,7 @@ extension ReportCommand {
     }
 
     private func deliver(_ files: [ExcerptFiles], of request: ExcerptRequest) throws {
-        for warning in files.flatMap(\.warnings) {
+        for warning in files.flatMap(\.warnings).uniqued() {
             printToStandardError("warning: \(request.title): \(warning)")
         }
         guard let out else {

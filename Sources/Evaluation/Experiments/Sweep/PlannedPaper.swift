@@ -74,7 +74,9 @@ package struct PlannedPaper: Sendable {
         for item in items {
             do {
                 let made = try maker.files(for: item.value)
-                for warning in made.flatMap(\.warnings) { note("warning: \(item.value.title): \(warning)") }
+                for warning in made.flatMap(\.warnings).uniqued() {
+                    note("warning: \(item.value.title): \(warning)")
+                }
                 files += made
             } catch {
                 note("warning: \(planFile):\(item.line): \(item.value.title) was not refreshed: \(error)")

@@ -55,6 +55,12 @@ package struct ExcerptMaker {
         let choice = try catalog.resolve(request)
         var request = request
         request.options.latex = choice.latex
+        var files = try files(for: request, choice)
+        files[0].warnings += choice.warnings
+        return files
+    }
+
+    private func files(for request: ExcerptRequest, _ choice: NameCatalog.Choice) throws -> [ExcerptFiles] {
         let chosen = try chosen(choice, request)
         let named = chosen.map { suite in
             var named = SelectedResults.Suite(

@@ -52,6 +52,7 @@ package struct NameCatalog {
         /// By the name of the test set.
         var quoted: [String: [QuotedRow]] = [:]
         var latex: LaTeXForms
+        var warnings: [String] = []
     }
 
     let suites: [Suite]
@@ -138,6 +139,7 @@ package struct NameCatalog {
         for suite in chosen
         where !suite.categories.contains(where: categories.contains) {
             choice.suites.removeAll { $0 == suite.name }
+            choice.warnings.append("\(suite.name) is not shown, because it has none of these categories")
         }
 
         let shown = metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
