@@ -66,22 +66,24 @@ struct CaveatTests {
 
     private static let flicker = "temporal_flickering"
 
-    /// An ablation whose second variant has the best values, and the fault.
-    private static func content(with fault: Fault) -> ReportContent {
-        let systems = VerdictContent.variants(Ablation.paperRows)
+    /// An experiment whose second variant has the best values, and the fault.
+    private static func content(
+        with fault: Fault, systems: [System] = VerdictContent.variants(Ablation.paperRows),
+        metrics: [String] = [flicker, "isim_first"]
+    ) -> ReportContent {
         let faulty = systems[1].id
         let samples = fault == .smallSet ? 56 : 12
         var content = PlantedScores.content(
-            systems, metrics: [flicker, "isim_first"], samples: samples, categories: 3
+            systems, metrics: metrics, samples: samples, categories: 3
         ) { system, _, sample in
             let row = systems.firstIndex(of: system) ?? 0
             if fault == .notRanked, row == 1, sample >= 6 { return nil }
             if fault == .sharedSamples, row == 1, sample == 0 { return nil }
             if fault == .separateSamples, (row < 2) != (sample < 6) { return nil }
-            return [5, 15, 0, -5][row]
+            return [5, 15, 0, -5][min(row, 3)]
         }
         VerdictContent.addDistance(to: &content) { fault == .copy && $0.id == faulty ? 0 : 10 }
-        content.metrics[2].describesSets = true
+        content.metrics[metrics.count].describesSets = true
         let own = content.scores.indices.filter { content.scores[$0].video.system == faulty }
 
         switch fault {
@@ -117,7 +119,7 @@ struct CaveatTests {
             content.stopping = StoppingRule(
                 metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
         case .ceiling:
-            content.metrics[2].id = "inception_score"
+            content.metrics[metrics.count].id = "inception_score"
             content.setValues = systems.map {
                 .init(system: $0.id, metric: "inception_score", .init(value: 1.5, videos: 12, vectors: 12))
             }
@@ -158,6 +160,71 @@ struct CaveatTests {
         guard !fault.isOfSets, fault != .stoppedEarly else { return }
         #expect(
             MarkdownRenderer().render(PaperDocument([report]).document).lowercased().contains(fault.rawValue))
+    }
+
+    /// Between them, these experiments have every table.
+    private static func allKindsOfExperiments(with fault: Fault) -> [ReportContent] {
+        let settings = (1...3).map { level in
+            var system = System(id: "Model (guidance \(level))", seeds: [0, 1])
+            system.model = "Model"
+            system.settings = [VariantSetting("guidance", "\(level)", level: "\(level)")]
+            return system
+        }
+        var seeded = content(with: fault, systems: settings)
+        seeded.scores = seeded.scores.enumerated().flatMap { index, score in
+            (0...1).map { seed in
+                var copy = score
+                copy.video.seed = UInt64(seed)
+                copy.value = score.value.map { $0 + 0.01 * sin(Double(index * seed)) }
+                copy.terms = 8 + seed
+                return copy
+            }
+        }
+
+        var rated = content(with: fault)
+        let motion = FrameSeries(part: "motion", frames: Array(1...15), values: (1...15).map(Double.init))
+        rated.timelines = rated.scores.map(\.video).uniqued().map { video in
+            let events = rated.timelines.first { $0.video == video }?.events
+            return .init(
+                video: video, frames: 16, framesPerSecond: 8, events: events,
+                series: [FrameSeries.motionMetric: motion])
+        }
+        let question = ReportContent.People.Question(
+            id: "q", text: "Better?", results: [], agreement: nil, agreementInterval: nil, needs: [],
+            correlations: [.init(metric: flicker, category: nil, value: 0.5, interval: nil, videos: 12)])
+        rated.people = .init(
+            form: .pairs, raters: 1, answers: 12, samples: 12, questions: [question], excluded: [], rule: "")
+
+        var stopped = content(with: fault)
+        stopped.stopping = content(with: .stoppedEarly).stopping
+
+        let quality = VBenchDimension.all.filter { $0.aspect == .quality }
+        let vbench = quality.flatMap { [$0.metric(.short), $0.metric(.long)] } + ["i2v_subject"]
+        return [
+            rated, seeded, stopped, content(with: fault, systems: PlantedScores.pair, metrics: vbench),
+            content(with: fault, systems: VerdictContent.variants(Ablation.factorialRows)),
+            content(with: fault, systems: SampleContent.grid.systems),
+            content(with: fault, systems: (1...4).map { System(id: "step_\($0)000") }),
+        ]
+    }
+
+    /// One fault for each way in which a caveat reaches a table: by test set, variant, metric, both, and pair of variants.
+    @Test(arguments: [Fault.outdated, .wrongStart, .assumption, .blank, .size])
+    func theTablesOfOtherExperimentsStateItToo(fault: Fault) throws {
+        let registry = ExcerptRegistry(ResultOutline(systems: [], metrics: [], categories: nil))
+        var untried = Set(registry.tables.flatMap(\.names).filter(ExcerptRegistry.showsScores))
+        // `everyRegisteredTableStatesIt` has these.
+        untried = untried.filter { $0 != "distribution-metrics" && !$0.contains("-table-") }
+
+        for content in Self.allKindsOfExperiments(with: fault) {
+            let results = SelectedResults(try PlantedScores.report(content), style: .full)
+            for name in untried.intersection(results.tableNames) {
+                let text = try results.files(ofTable: name, in: .markdown).text.lowercased()
+                #expect(text.contains(fault.rawValue), "\(name)")
+                untried.remove(name)
+            }
+        }
+        #expect(untried == [])
     }
 
     @Test func aPapersLayoutCountsTheVideosBehindItsMeans() throws {
