@@ -3,9 +3,6 @@ struct CaveatText {
     private let context: ReportContext
 
     static let rankingRule = "Only models with the same test set, protocol and kind of weights are ranked."
-    /// The definitions of some suites have the same sentence.
-    static let inference =
-        "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
 
     init(_ context: ReportContext) { self.context = context }
 
@@ -70,9 +67,11 @@ struct CaveatText {
                 "Below \(ReportContent.samplesForStableDistances) samples, \(metrics) can favour a model with less diversity."
         case .ceiling(let value):
             return
-                "\(metrics) cannot exceed \(value) here, because it is computed on groups of that many samples."
+                "\(metrics) cannot exceed \(value) here, because it is computed on groups of at most \(value) samples."
         case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
-        case .inferenceOnly: return Self.inference
+        case .inferenceOnly:
+            return
+                "Variants without T.Cond or S.Cond were not retrained: the component is only switched off at inference."
         }
     }
 

@@ -175,7 +175,7 @@ struct CaveatTests {
             (0...1).map { seed in
                 var copy = score
                 copy.video.seed = UInt64(seed)
-                copy.value = score.value.map { $0 + 0.01 * sin(Double(index * seed)) }
+                copy.value = score.value.map { $0 + 0.3 * sin(Double(index * seed)) }
                 copy.terms = 8 + seed
                 return copy
             }
@@ -228,7 +228,9 @@ struct CaveatTests {
     }
 
     @Test func aPapersLayoutCountsTheVideosBehindItsMeans() throws {
-        let report = try PlantedScores.report(Self.content(with: .sharedSamples))
+        var content = Self.content(with: .sharedSamples)
+        content.setValues = []
+        let report = try PlantedScores.report(content)
         let text = MarkdownRenderer().render(PaperDocument([report]).document)
         #expect(text.contains("N = 11 videos") && !text.contains("N = 12"))
     }
@@ -311,6 +313,13 @@ struct CaveatTests {
         }
         let lead = try PlantedScores.page(content).claims.first { $0.kind == .better }
         #expect(lead?.baselines == ["next"])
+    }
+
+    @Test func aDefectInOneMetricIsNotWhyNothingWasTested() throws {
+        var content = Self.content(with: .frozen, systems: PlantedScores.pair)
+        content.systems[0].weights = .demo
+        let finding = try PlantedScores.report(content).allFindings.first { $0.contains("was tested") }
+        #expect(finding?.contains("defect") == false)
     }
 
     @Test func marksCompareWithAnAnnouncedBaseline() throws {

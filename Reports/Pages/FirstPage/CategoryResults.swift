@@ -321,7 +321,10 @@ extension CategoryResults {
         if shown.flatMap(\.distinct).contains(where: (categories.first + categories.last).contains) {
             note.append(.text("\(Self.mark) Significantly different from the other categories. "))
         }
-        note += ["The ", .reference("details", to: details), " have every metric by category."]
+        let showsEverything =
+            isOfOneModel && categories.omitted == 0 && shown.count == suite.context.videoMetrics.count
+        let further = showsEverything ? "a chart for each metric" : "every metric by category"
+        note += ["The ", .reference("details", to: details), .text(" have \(further).")]
         let table = Table(
             Table.Names("main-categories"), title: [.text(subject(leading, base: base))],
             columns: Table.texts("Category")
@@ -336,7 +339,7 @@ extension CategoryResults {
         let distinct = shown.filter { !$0.distinct.isEmpty }.map { column in
             "\(suite.name(column.metric)) in \(Phrase.list(column.distinct.map { Phrase.abridged($0) }))"
         }
-        var verdict = "The rankings below may be chance: \(doubt)"
+        var verdict = "Even large gaps below may be chance: \(doubt)"
         if !distinct.isEmpty {
             verdict =
                 "Significantly different from the other categories: \(distinct.joined(separator: "; ")). The other rankings below may be chance."
@@ -353,8 +356,8 @@ extension CategoryResults {
         }
         func place(_ tied: [String]) -> String {
             let names =
-                tied.count > 2
-                ? "\(tied.count) tied categories" : Phrase.list(tied.map { Phrase.abridged($0) })
+                tied.count > 4
+                ? "\(tied.count) categories alike" : Phrase.list(tied.map { Phrase.abridged($0) })
             return "in \(names) (\(text(column.mean(in: tied[0]), in: column)))"
         }
 

@@ -88,7 +88,10 @@ extension PageSuite {
     }
 
     private func notTested(_ factor: Factor) -> Finding {
-        let reason = reasonForNoTest(in: metrics.first { $0.direction != .neither } ?? metrics[0])
+        // A defect explains only the metrics that reward it.
+        let directed = metrics.filter { $0.direction != .neither }
+        let sound = directed.first { !context.rewardsDefect($0, of: variants) }
+        let reason = reasonForNoTest(in: sound ?? directed.first ?? metrics[0])
         let factors = testedFactors
         if factors.count == 1, factor.kind != .component, !isBlock {
             return Finding(kind: .undecided, title: "No difference was tested:", text: reason + ".")
@@ -169,10 +172,7 @@ extension PageSuite {
         guard let most = questions.compactMap(\.samplesNeeded).max() else { return "" }
         let estimated = questions.filter { $0.samplesNeeded != nil }.map(\.metric)
         let advice = "; about \(most) samples would decide"
-        guard estimated.count < questions.count else { return advice }
-        let unknown = questions.filter { $0.samplesNeeded == nil }.map(\.metric)
-        return estimated.count > 2
-            ? "\(advice) all but \(Phrase.names(unknown))" : "\(advice) \(names(estimated))"
+        return estimated.count < questions.count ? "\(advice) \(Phrase.names(estimated))" : advice
     }
 
     /// Where to look first among the differences without a verdict; nil if all are small.

@@ -276,12 +276,10 @@ extension PageSuite {
         guard !movesAsMuch,
             VideoDefect.pixelChangeRatio(of: lead.winner, against: lead.loser, in: content) != nil
         else { return nil }
-        var subject = "The pixels of “\(labels[lead.winner])”"
-        if let component = design.step(from: lead.winner, to: lead.loser)?.component {
-            subject = "With \(component), the pixels"
-        }
+        let component = design.step(from: lead.winner, to: lead.loser)?.component
+        let subject = component ?? "“\(labels[lead.winner])”"
         return
-            "\(subject) change less between frames, which may explain part of the gain in \(name(lead.metric))."
+            "Caution: \(subject) may gain in \(name(lead.metric)) partly just because its videos change less between frames."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.

@@ -33,7 +33,7 @@ extension PageSuite {
                 return "it rests on fewer samples"
             }
             let isFarWider = undecided.uncertainty > 2 * significant.uncertainty
-            return "it varies \(isFarWider ? "much more" : "more") with the choice of samples"
+            return "its size varies \(isFarWider ? "much more" : "more") with the choice of samples"
         }
     }
 
@@ -57,7 +57,7 @@ extension PageSuite {
             }
             let removed = design.step(from: contrast.baselines[0], to: contrast.variants[0])?.component
             let cause =
-                removed.map { "without \($0)" + (isFactorial ? " alone" : "") }
+                removed.map { isFactorial ? "from removing only \($0)" : "without \($0)" }
                 ?? "for “\(labels[contrast.variants[0]])”"
             return "\(cause) (\(values(contrast, first.metric)))"
         }

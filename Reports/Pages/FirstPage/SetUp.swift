@@ -100,7 +100,7 @@ struct SetUp {
         let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
         let forms = suites.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
-        return listed(form + (gaps.isEmpty ? ["processed without errors"] : gaps) + unscored)
+        return listed(form + (gaps.isEmpty ? ["no computation failed"] : gaps) + unscored)
     }
 
     private var costs: String {

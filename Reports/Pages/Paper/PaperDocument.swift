@@ -87,7 +87,9 @@ package struct PaperDocument: Sendable {
 extension ReportContent.Suite {
     /// The note on ablations without the sentence that is a caveat of their tables.
     var ablationRemark: String? {
-        let rest = (ablationNote ?? "").replacing(CaveatText.inference, with: "").drop(while: \.isWhitespace)
+        let caveat =
+            "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
+        let rest = (ablationNote ?? "").replacing(caveat, with: "").drop(while: \.isWhitespace)
         return rest.isEmpty ? nil : String(rest)
     }
 }
