@@ -36,8 +36,10 @@ public struct Sample: Sendable, Hashable, Codable {
     package var generatorColumns: [String: String] = [:]
     /// What a manifest calls the samples that come from one source. No video or score depends on it.
     package var group: String?
+    package var row = VideoRow()
 
-    /// Without the frame rate, which plans record only where it changes a score, the generator's columns and the group.
+    /// Without the frame rate, which plans record only where it changes a score, the generator's columns, the group and
+    /// the row.
     private enum CodingKeys: String, CodingKey {
         case id, category, prompt, promptSource, image, imageGuess, promptIssue, system, video, reference,
             objects,

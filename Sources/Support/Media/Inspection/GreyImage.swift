@@ -173,6 +173,12 @@ package struct ImagePattern: Sendable {
     private static let lowestContrast: Float = 4
 
     private let cells: [SIMD16<Float>]
+    /// The means of 4×4 blocks of cells. Two outlines are never further apart than their patterns.
+    fileprivate let outline: SIMD16<Float>
+    /// The mean that was removed, in 8-bit pixel values.
+    package let brightness: Float
+    /// Whether the image shows too little to be recognised, like a black frame.
+    package let isPlain: Bool
 
     fileprivate init(cells: [Float]) {
         let mean = cells.reduce(0, +) / Float(cells.count)
@@ -181,6 +187,15 @@ package struct ImagePattern: Sendable {
         self.cells = stride(from: 0, to: cells.count, by: 16).map { start in
             (SIMD16(cells[start..<start + 16]) - mean) / contrast
         }
+        brightness = mean
+        isPlain = contrast == Self.lowestContrast
+
+        let block = Self.side / 4
+        var sums = SIMD16<Float>.zero
+        for (index, cell) in cells.enumerated() {
+            sums[index / Self.side / block * 4 + index % Self.side / block] += cell
+        }
+        outline = (sums / Float(block * block) - mean) / contrast
     }
 
     /// √(2 − 2r) for a correlation r of the cells: 0 for equal images, about 1.4 for unrelated ones.
@@ -196,5 +211,32 @@ package struct ImagePattern: Sendable {
     /// Infinite if there are none.
     package func distance(toNearestOf others: [ImagePattern]) -> Float {
         others.map(distance).min() ?? .infinity
+    }
+}
+
+/// Finds similar images among thousands. Their outlines rule out most of them at 1/64 of the cost of a comparison.
+package struct PatternIndex: Sendable {
+    private var patterns: [ImagePattern] = []
+    private var outlines: [SIMD16<Float>] = []
+    private var images: [Int] = []
+
+    package init() {}
+
+    package mutating func add(_ views: [ImagePattern], ofImage image: Int) {
+        patterns += views
+        outlines += views.map(\.outline)
+        images += views.map { _ in image }
+    }
+
+    /// The distance of each image that has a view within the limit.
+    package func images(within limit: Float, of pattern: ImagePattern) -> [Int: Float] {
+        var found: [Int: Float] = [:]
+        for index in outlines.indices {
+            let difference = outlines[index] - pattern.outline
+            guard (difference * difference).sum() <= 16 * limit * limit else { continue }
+            let distance = pattern.distance(to: patterns[index])
+            if distance <= found[images[index]] ?? limit { found[images[index]] = distance }
+        }
+        return found
     }
 }

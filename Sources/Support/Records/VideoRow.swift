@@ -1,0 +1,28 @@
+/// What the table of videos knows about a finished video, in addition to its sample's inputs.
+package struct VideoRow: Sendable, Hashable {
+    /// Something that a video was matched with.
+    package enum Link: String, Sendable, CaseIterable { case sample, prompt, image, reference }
+
+    /// The evidence for a link.
+    package enum Origin: String, Sendable {
+        case stated
+        case name = "equal name"
+        /// By a counter, a position or a part of the name.
+        case guessed
+        /// A guess that the video's first frame has confirmed or corrected.
+        case frames = "first frame"
+    }
+
+    /// The sample and the seed according to a manifest.
+    package var sample: String?
+    package var seed: Int?
+    /// The levels of its variant's factors.
+    package var settings: [VariantSetting] = []
+    /// The VBench dimensions that it is scored in; nil if no list restricts them.
+    package var dimensions: [String]?
+    /// What a list of prompts calls its input image. The file may be in another folder.
+    package var imageName: String?
+    package var origins: [Link: Origin] = [:]
+
+    package init() {}
+}
