@@ -83,11 +83,14 @@ extension SuiteDefinition {
     ///
     /// - Parameter dimensions: by category.
     fileprivate mutating func restrict(toVBench dimensions: [String: [String]]) {
-        title = VBenchDimension.suiteTitle
+        let isImageToVideo = dimensions.values.joined().contains(
+            where: VBenchDimension.ofInputImages.contains)
+        if !isImageToVideo { title = VBenchDimension.suiteTitle }
         reading = "Each of VBench's dimensions is computed on its own prompts, which the categories name."
         categories = dimensions.sorted { $0.key < $1.key }.map { category, names in
             let others = VBenchDimension.all.filter { !names.contains($0.name) }
-            return Category(id: category, clips: nil, except: others.flatMap(\.allMetrics))
+            let ofImages = VBenchDimension.ofInputImages.filter { isImageToVideo && !names.contains($0) }
+            return Category(id: category, clips: nil, except: others.flatMap(\.allMetrics) + ofImages)
         }
     }
 }

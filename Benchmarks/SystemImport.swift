@@ -27,7 +27,7 @@ package struct SystemImport: Sendable {
         (self.suite, self.comparison) = (suite, comparison)
     }
 
-    /// Matches the videos, converts them if a protocol requires it, checks their first frames, and writes `<folder>/<name>.json`.
+    /// Matches the videos, checks their first frames, converts them if a protocol requires it, and writes `<folder>/<name>.json`.
     ///
     /// Videos under a protocol are stored without loss in `<folder>/<name>/`, named after sample and index.
     ///
@@ -47,7 +47,7 @@ package struct SystemImport: Sendable {
                     "the file exists and is not a model imported for “\(suite.id)”, so it is not "
                     + "replaced; move it, or choose another name or output folder")
         }
-        let match = try VideoMatcher(suite.samples).match(videos, by: rule)
+        let (match, starts) = try checkedMatch(of: videos, name: name, rule: rule, folder: folder)
         let done = Atomic<Int>(0)
         let results = Parallel.map(match.pairs.count, lanes: Compute.current.threads) {
             index -> Result<ImportedSystem.Video, VideoMatch.Stray> in
@@ -64,11 +64,40 @@ package struct SystemImport: Sendable {
             name: name, suite: suite.id, suiteHash: try suite.hash, comparison: comparison?.id,
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
-        let wrongStarts = InputImageCheck(suite: suite).findings(
-            among: match.pairs.filter { !failed.contains($0.file) })
-        system.warning = wrongStarts.warning(about: system)
+        let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.video.file) }
+        system.warning = starts.warning(about: name)
         try system.write(to: file)
         return Outcome(system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts)
+    }
+
+    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
+    private func checkedMatch(of videos: String, name: String, rule: VideoMatch.Rule, folder: String) throws
+        -> (VideoMatch, InputImageCheck)
+    {
+        let byName = Result { try VideoMatcher(suite.samples).match(videos, by: rule, model: name) }
+        let pairs = (try? byName.get().pairs) ?? []
+        var rows = pairs.map { pair in
+            var row = VideoTable.Row(unmatched: pair.file, model: name)
+            row.seed = pair.index
+            row.sample.link(.sample, to: pair.sample, pair.origin)
+            return row
+        }
+        let matched = Set(pairs.map(\.file))
+        rows += try VideoMatcher.videos(at: videos, by: rule, model: name).filter { !matched.contains($0) }
+            .map { VideoTable.Row(unmatched: $0, model: name) }
+
+        let starts = try InputImageCheck(rows, of: suite, isByOrder: rule == .order)
+        guard starts.wrongGuesses.isEmpty else {
+            throw SuiteError.unmatched(
+                try starts.check.message(about: starts.wrongGuesses, writingTo: folder) {
+                    "Import it in place of the videos: \($0)"
+                })
+        }
+        var match = try byName.get()
+        for index in pairs.indices { match.pairs[index].sample = starts.check.table.rows[index].sample.id }
+        let bySample = Dictionary(grouping: match.pairs, by: \.sample)
+        match.pairs = suite.samples.flatMap { bySample[$0.id] ?? [] }
+        return (match, starts)
     }
 
     private func take(_ pair: VideoMatch.Pair, below folder: String) throws -> ImportedSystem.Video {

@@ -26,6 +26,8 @@ import Testing
         for path in try FileManager.default.subpathsOfDirectory(atPath: project.path("out")) {
             guard endings.contains((path as NSString).pathExtension) else { continue }
             if path.hasPrefix("videos/") || path.contains("assets/inputs/") { continue }
+            // The table of videos describes the inputs, so it is written without a report, too.
+            if path.hasSuffix("videos.csv") { continue }
             files[path] = FileManager.default.contents(atPath: project.path("out/\(path)"))
         }
         return files

@@ -10,7 +10,7 @@ package final class ReportFolder {
     package enum Group: String, Codable, CaseIterable, Sendable {
         /// The files of the `ReportFormat` with the same name.
         case markdown, json, csv, tables, latex, html, vbench, npz, frames
-        case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan
+        case markdownTables, charts, contactSheets, worstFrames, animation, paperTables, plan, videoTable
         /// Single tables and figures, which have a record of their own.
         case excerpts
 

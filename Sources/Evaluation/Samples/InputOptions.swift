@@ -21,6 +21,10 @@ public struct InputOptions: Sendable, Hashable {
     package var references: [String] = []
     /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
     package var needsPrompts = false
+    /// Whether a list of prompts also gives images, references and labels. It does so for finished videos.
+    var takesWholeRows = false
+    /// Whether first frames will be compared, so that images whose names fit no video are not an error yet.
+    package var checksFrames = false
 
     /// What `--prompts` takes instead of a file if the names of the files are the prompts.
     package static let promptsInFileNames = "filenames"

@@ -8,13 +8,14 @@ struct ImportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Import another model's videos for a test set.",
         discussion: """
-            Videos are matched to samples by a manifest (columns sample, video and optionally index), by \
+            Videos are matched to samples by a manifest (columns sample, video and optionally seed), by \
             the sample's id (ID.mp4, ID-0.mp4, ID-seed0.mp4), or by VBench's names (PROMPT-0.mp4). Then \
             `i2vbench run SUITE --systems NAME` scores them. Add --generator none there to score only \
             imported models.
 
             `i2vbench suite export` writes the input images and prompts that the model needs. A warning names \
-            videos that start from another sample's image or from another frame.
+            videos that start from another sample's image or from another frame. If that contradicts a \
+            counter or an order, the import stops and writes a corrected manifest.
 
             --protocol consisti2v-256 converts every video as in the paper's comparison: resized and \
             centre-cropped to 256×256, first 16 frames, 8 fps. The default, native, leaves videos as they \

@@ -83,13 +83,17 @@ struct InputImageCheckTests {
     }
 
     @Test func anOffsetExplainsALaterFrameButNoOtherSample() throws {
-        let check = InputImageCheck(suite: suite, hasOffset: true)
-        let late = try imported(startingWith: Self.frame(3, ofScene: 0)).system
-        #expect(try InputImageCheck(suite: suite).warning(about: late, among: suite.samples) != nil)
-        #expect(try check.warning(about: late, among: suite.samples) == nil)
-
-        let swapped = try imported(startingWith: Self.frame(0, ofScene: 1)).wrongStarts.map(\.video)
-        #expect(check.findings(among: swapped).map(\.start) == [.otherSample("fox")])
+        func starts(_ frame: RGBImage, hasOffset: Bool) throws -> [InputImageCheck.Finding.Start]? {
+            var row = VideoTable.Row(
+                unmatched: try imported(startingWith: frame).system.videos[0].file, model: "Mine")
+            row.sample.id = "boat"
+            var reader = TableCheck.Reader()
+            reader.hasOffset = { _ in hasOffset }
+            return try InputImageCheck([row], of: suite, reader: reader).findings["Mine"]?.map(\.start)
+        }
+        #expect(try starts(Self.frame(3, ofScene: 0), hasOffset: false) == [.otherFrame(3, expected: 0)])
+        #expect(try starts(Self.frame(3, ofScene: 0), hasOffset: true) == [])
+        #expect(try starts(Self.frame(0, ofScene: 1), hasOffset: true) == [.otherSample("fox")])
     }
 
     @Test func anUnrelatedImageIsNamedAndTheWarningIsStored() throws {

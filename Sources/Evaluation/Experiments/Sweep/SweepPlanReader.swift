@@ -283,7 +283,7 @@ extension SweepPlanReader {
         var folders: [String] = []
     }
 
-    /// Ids of generators, files that `i2vbench import` wrote, folders and patterns; either as a word or as a record of fields.
+    /// Ids of generators, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
     private func systems(_ fields: PlanFields) -> Systems {
         guard let nodes = fields.entries("systems") else {
             problems.add(
@@ -303,7 +303,9 @@ extension SweepPlanReader {
             guard let (id, own) = named(node, in: "systems", "NAME", known: Self.systemFields) else {
                 continue
             }
-            if id.value.hasSuffix(".json") {
+            if VideoArgument.isManifest(path(id.value)) {
+                folders += words(of: [path(id.value)], id, own)
+            } else if id.value.hasSuffix(".json") {
                 imported(id, own, &systems)
             } else if GeneratorRegistry.ids.contains(id.value) {
                 generators.append(generator(id.value, at: id.line, own))

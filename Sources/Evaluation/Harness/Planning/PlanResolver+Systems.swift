@@ -13,16 +13,7 @@ extension PlanResolver {
         -> Answers
     {
         let variants = try VariantPlanner(configuration, suite: suite, weights: weights, self)
-        let folders =
-            try configuration.folders.isEmpty
-            ? nil : SuiteVideos(configuration.folders, of: suite.samples, by: configuration.match)
-        let finished = try (folders?.variants ?? []).map { variant in
-            var system = variant.system
-            let offset = configuration.frames.selection(for: [system.name]).offset ?? 0
-            let check = InputImageCheck(suite: suite, hasOffset: offset != 0)
-            system.warning = try check.warning(about: system, among: samples)
-            return PlannedSystem(system, label: variant.label)
-        }
+        let (finished, videos) = try folders(configuration, of: samples, in: suite)
         let design = try PlannedDesign(
             suiteSystems(variants.systems, finished, configuration, suite), configuration)
         let all = design.systems
@@ -35,7 +26,7 @@ extension PlanResolver {
         }
         return Answers(
             systems: systems, allSystems: all, settings: settings, firstFrame: firstFrame, variants: variants,
-            designNotes: (folders?.notes ?? []) + design.notes)
+            designNotes: videos.summary + design.notes, table: videos.table)
     }
 
     /// Reads first frames while the plan is made.

@@ -67,7 +67,8 @@ public struct PlanResolver: Sendable {
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
         let hasStore = store.map { PathKind(at: $0) != nil } ?? false
         var cutPlanner = CutPlanner(configuration, suite, frames, hasStore: hasStore)
-        var ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips)
+        let matching = suite.finished.map { _ in ClipMatching(reference.clips, in: suite, configuration) }
+        var ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips, matching)
         if suite.definition.source != .procedural,
             let position = answers.systems.firstIndex(where: { $0.system.kind == .reference })
         {
@@ -86,7 +87,8 @@ public struct PlanResolver: Sendable {
         try reference.require(for: metrics)
         let matchClips = { @Sendable [clips = reference.clips, ownVideos, frames] in
             try RealClips(
-                clips, own: ownVideos, for: samples, in: suite, hash: described.hash, configuration, frames)
+                clips, matching, own: ownVideos, for: samples, in: suite, hash: described.hash, configuration,
+                frames)
         }
         let realClips = metrics.contains { $0.descriptor.inputs.contains(.realClip) } ? try matchClips() : nil
         realClips?.mark(&columns)
@@ -100,6 +102,15 @@ public struct PlanResolver: Sendable {
         plan.files = suite.files
         plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
         for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }
+        if let found = suite.finished {
+            let checked = try check(
+                found, of: samples, metrics: columns, clips: realClips == nil ? nil : matching, configuration)
+            plan.take(checked, inPlaceOf: found.matchNotes)
+            answers.table = checked.table
+            for index in answers.systems.indices {
+                answers.systems[index].importWarning = checked.warnings[plan.folderName(of: index)]
+            }
+        }
         let warnings =
             try datasetWarnings(of: suite, about: samples) + answers.systems.compactMap(\.importWarning)
         plan.datasetWarnings = warnings.isEmpty ? nil : warnings
@@ -121,6 +132,7 @@ public struct PlanResolver: Sendable {
         plan.programs = resolved.plannedPrograms
         for option in answers.variants?.unusedOptions ?? [] { plan.removeFromCommand(option) }
         resolved.clipWarnings = referenceClips?.warnings ?? []
+        resolved.videoTable = answers.table
         resolved.realClips = realClips
         resolved.matchClips = matchClips
         resolved.areMetricsChosen = configuration.metrics != nil
@@ -147,6 +159,7 @@ public struct PlanResolver: Sendable {
         /// nil where the videos are only scored.
         var variants: VariantPlanner?
         var designNotes: [String]
+        var table = VideoTable([])
     }
 
     private func finishedAnswers(_ found: VideoSet, _ configuration: RunConfiguration, _ suite: any Suite)
@@ -165,6 +178,7 @@ public struct PlanResolver: Sendable {
         if let outline { return outline }
         var suites = suites
         suites.inputOptions = configuration.input
+        suites.inputOptions.checksFrames = true
         suites.inputOptions.match = configuration.match
         suites.inputOptions.references = configuration.reference
         suites.inputOptions.needsPrompts =
@@ -249,7 +263,7 @@ public struct PlanResolver: Sendable {
         guard let store else { return nil }
         // A folder with a store but without its list of inputs would count as somebody else's.
         _ = try folder?.make()
-        try RunnerError.makeFolder(store.parentFolder)
+        if !store.parentFolder.isEmpty { try RunnerError.makeFolder(store.parentFolder) }
         return try GuardedDecoder(Store(path: store))
     }
 }

@@ -33,8 +33,8 @@ public struct PlannedSystem: Sendable {
     var realClipRate: Double?
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
-    /// What `import` found wrong with its videos.
-    private(set) var importWarning: String?
+    /// What the first frames of its finished videos have shown to be wrong.
+    var importWarning: String?
 
     package init(_ system: System, _ producer: Producer, cost: GenerationCost? = nil) {
         (self.system, self.producer, self.cost) = (system, producer, cost)
@@ -189,6 +189,8 @@ public struct ResolvedPlan: Sendable {
     var matchClips: (@Sendable () throws -> RealClips)?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
+    /// The finished videos of folders and manifests.
+    package var videoTable = VideoTable([])
     /// Names the settings that do not take effect.
     var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.

@@ -98,7 +98,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// How the copy of a dataset differs from its release. Not part of the plan's hash.
     var datasetWarnings: [String]?
     /// Positions of the systems with videos that do not start from their input images. Not part of the plan's hash.
-    var wrongStarts: [Int]?
+    package var wrongStarts: [Int]?
     /// Which frames are scored; nil for the defaults.
     var frames: PlannedFrames?
     /// What the files' headers have shown about frame rates and sizes. Not part of the plan's hash.

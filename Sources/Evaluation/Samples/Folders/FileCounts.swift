@@ -181,6 +181,10 @@ public struct FileCounts: Sendable, Hashable, Codable {
 
     package mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
 
+    package mutating func replace(_ old: [String], with new: [String]) {
+        notes = notes.filter { !old.contains($0) && !new.contains($0) } + new
+    }
+
     /// Records how many samples a run selects.
     public mutating func select(_ count: Int) { deselected = samples - count }
 

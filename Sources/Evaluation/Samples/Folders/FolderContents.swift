@@ -145,13 +145,14 @@ struct FolderContents {
         }
         var folders: [String] { path.split(separator: "/").dropLast().map(String.init) }
         /// The innermost folder whose name says more than `train` or `videos`.
-        var category: String { meaningfulFolder ?? folders.last ?? Manifest.defaultCategory }
+        var category: String { meaningfulFolders.last ?? folders.last ?? Manifest.defaultCategory }
         /// The same for a file that a manifest names.
         var folderCategory: String {
-            path.hasPrefix("/") ? Manifest.defaultCategory : meaningfulFolder ?? Manifest.defaultCategory
+            path.hasPrefix("/")
+                ? Manifest.defaultCategory : meaningfulFolders.last ?? Manifest.defaultCategory
         }
-        private var meaningfulFolder: String? {
-            folders.last { FolderKind($0) == nil && $0 != ".." && !SeededName.isSeed($0) }
+        var meaningfulFolders: [String] {
+            folders.filter { FolderKind($0) == nil && $0 != ".." && !SeededName.isSeed($0) }
         }
     }
 

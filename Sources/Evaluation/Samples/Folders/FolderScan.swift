@@ -104,9 +104,14 @@ package struct FolderScan {
 
     mutating func collectVideos(_ contents: FolderContents) {
         let names = Dictionary(grouping: contents.videos, by: \.id)
+        let areNamedByFolders =
+            purpose == .videos && names.count > 1 && Set(contents.videos.map(\.path.fileName)).count == 1
         for (video, image) in zip(contents.videos, inputImages(of: contents)) {
             let isAlone = names[video.id]?.count == 1
             append(video, id: isAlone ? video.id : video.path, image: image, video: video.path)
+            if areNamedByFolders, let outer = video.meaningfulFolders.dropLast().last {
+                samples[samples.count - 1].category = outer
+            }
             used.formUnion(video.files + [image].compactMap(\.self))
         }
     }
@@ -226,7 +231,9 @@ enum DuplicateVideos {
         var firsts: [[UInt8]: Sample] = [:]
         samples = samples.filter { sample in
             guard let video = sample.video else { return true }
-            let row = Row(file: Array(video.utf8), texts: [sample.prompt, sample.image, sample.reference])
+            let row = Row(
+                file: Array(video.utf8),
+                texts: [sample.variant, sample.prompt, sample.image, sample.reference])
             let isTold = firsts[row.file].map { areTold($0, sample) } ?? true
             if rows.insert(row).inserted, isTold {
                 firsts[row.file] = firsts[row.file] ?? sample
@@ -238,13 +245,13 @@ enum DuplicateVideos {
         }
     }
 
-    /// Whether a manifest gives two samples other prompts, input images or real clips.
+    /// Whether a manifest gives two samples other models, prompts, input images or real clips.
     private static func areTold(_ one: Sample, _ other: Sample) -> Bool {
         func differ(_ field: KeyPath<Sample, String?>) -> Bool {
             guard let first = one[keyPath: field], let second = other[keyPath: field] else { return false }
             return first != second
         }
-        return differ(\.prompt) || differ(\.reference)
+        return differ(\.variant) || differ(\.prompt) || differ(\.reference)
             || one.imageGuess == nil && other.imageGuess == nil && differ(\.image)
     }
 

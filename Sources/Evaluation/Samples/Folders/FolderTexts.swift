@@ -33,8 +33,10 @@ extension FolderScan {
             }
             let file = tree.absolute(folder.path + name)
             do {
-                let manifest = try Manifest(file: file, isComplete: false, options: options)
+                let manifest = try Manifest(
+                    file: file, isComplete: false, listsResults: purpose == .videos, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
+                for note in manifest.notes { counts.note(note) }
                 manifests.append((folder.path, manifest.samples))
                 let inner = below[folder.path, default: []]
                 described.formUnion(inner)

@@ -66,6 +66,11 @@ package struct OwnInputs: Sendable {
             + "\(CountText.text(samples.count, "sample")), such as “\(example.id)”; each video is scored with its own"
     }
 
+    /// A video as it was found, with nothing from the other videos of its sample.
+    func video(of sample: String, system: String, number: Int) -> Sample? {
+        found[Address(system: system, sample: sample, number: number)]
+    }
+
     /// A sample as one of its videos has it, with that video's path.
     package func sample(_ shared: Sample, system: String, number: Int) -> Sample {
         guard let own = found[Address(system: system, sample: shared.id, number: number)] else {

@@ -38,30 +38,16 @@ extension SystemFolder {
         options: InputOptions
     ) throws -> [SystemFolder]? {
         guard let found = try VariantFolders(words, options: options) else { return nil }
-        var failure: SuiteError?
-        let sets = try found.variants.map { variant -> VideoSet in
-            do {
-                return try VideoSet(variant, prompts: prompts, images: images, by: choice, options: options)
-            } catch let error as SuiteError {
-                // Images may be called like the videos of one system alone.
-                guard case .unmatched = error else { throw error }
-                failure = error
-                return try VideoSet(
-                    variant, prompts: prompts, images: VideoSet.noImages, by: choice, options: options)
-            }
+        let sets = try found.variants.map {
+            try VideoSet($0, prompts: prompts, images: images, by: choice, options: options)
         }
         let areFrames = zip(found.variants, sets).allSatisfy {
             $1.samples.map(\.video) == $0.parts.map(\.path)
         }
         if areFrames, !found.isStated { return nil }
         try found.requireOneModel(forEachOf: sets.map(\.samples))
-        if let failure, !sets.contains(where: { $0.samples.contains { $0.image != nil } }) { throw failure }
 
-        let all = zip(found.variants, sets).map {
-            SystemFolder(
-                name: $0.name, isNamed: $0.name != System.unnamed || sets.count > 1, given: $1,
-                label: $0.label, pattern: FieldPattern($0.source)?.text)
-        }
+        let all = try models(of: found, sets)
         // `--exclude` may leave out a whole variant of a pattern.
         var folders = all.filter { !$0.videos.isEmpty }
         guard !folders.isEmpty else {
@@ -75,28 +61,57 @@ extension SystemFolder {
         return folders
     }
 
+    /// - Parameter sets: the videos of each variant.
+    static func models(of found: VariantFolders, _ sets: [VideoSet]) throws -> [SystemFolder] {
+        let models = zip(found.variants, sets).flatMap { variant, set -> [SystemFolder] in
+            var model = SystemFolder(
+                name: variant.name, isNamed: variant.name != System.unnamed || sets.count > 1, given: set,
+                label: variant.label, pattern: FieldPattern(variant.source)?.text)
+            if variant.foundName != nil, ManifestText.isTable(variant.source) {
+                model.name = set.samples.first?.system ?? variant.name.withoutEnding
+            }
+            return model.pattern == nil ? model.variants : [model]
+        }
+        guard let twins = models.twins(by: \.name).first else { return models }
+        throw SuiteError.sameName(
+            folder: "the models", id: twins[0].name, files: found.variants.map(\.source))
+    }
+
     /// The systems that a manifest names for its videos, else one of all.
     static func listed(_ videos: VideoSet, _ words: [String]) -> [SystemFolder] {
-        let names = videos.samples.map { $0.system ?? "unnamed" }.uniqued()
-        guard names.count > 1 else {
-            var videos = videos
-            if words.count > 1, words.allSatisfy(ManifestText.isTable) {
-                videos.counts.note(
-                    "\(words.joined(separator: ", ")): scored as one model; to compare several, name each, as in "
-                        + "A=\(words[0])")
-            }
-            return [SystemFolder(name: System.unnamed, given: videos)]
+        var models = SystemFolder(name: System.unnamed, given: videos).variants
+        if models.count == 1, words.count > 1, words.allSatisfy(ManifestText.isTable) {
+            models[0].given.counts.note(
+                "\(words.joined(separator: ", ")): scored as one model; to compare several, name each, as in "
+                    + "A=\(words[0])")
         }
-        let groups = Dictionary(grouping: videos.samples) { $0.system ?? "unnamed" }
-        return names.enumerated().map { place, name in
-            var own = place == 0 ? videos : VideoSet()
-            own.samples = (groups[name] ?? []).map { sample in
-                var sample = sample
-                if sample.id.hasPrefix(name + "/") { sample.id.removeFirst(name.count + 1) }
-                return sample
+        return models
+    }
+
+    /// Divides the videos by the models and factors of their manifest.
+    var variants: [SystemFolder] {
+        let groups = videos.grouped(by: \.variant)
+        guard groups.count > 1 else { return [self] }
+        return groups.enumerated().map { position, group in
+            let settings = group[0].row.settings
+            let model = group[0].system ?? (isNamed ? name : nil)
+            let prefix = group[0].variant.map { $0 + "/" } ?? ""
+            var own = position == 0 ? given : VideoSet()
+            own.unmatchedImages = given.unmatchedImages
+            own.samples = group
+            for index in group.indices { own.samples[index].id.trimPrefix(prefix) }
+            guard !settings.isEmpty else {
+                return SystemFolder(name: model ?? "unnamed", isNamed: true, given: own)
             }
-            return SystemFolder(name: name, isNamed: true, given: own)
+            return SystemFolder(
+                name: VariantFolders.name(of: model, settings), isNamed: true, given: own,
+                label: VariantLabel(model: model ?? System.unnamed, settings: settings))
         }
+    }
+
+    /// Whether a manifest gives each sample one video with a seed of its own. Such seeds say nothing about pairs.
+    var hasIncidentalSeeds: Bool {
+        Set(videos.map(\.row.seed)).count > 1 && videos.twins { $0.statedSample ?? $0.id }.isEmpty
     }
 }
 
@@ -108,13 +123,19 @@ extension VideoSet {
         for set in folders.map(\.given) {
             counts.add(set.counts)
             matches += set.matches
-            vbenchDimensions.merge(set.vbenchDimensions) { first, _ in first }
         }
-        tellMatches()
+        for use in [SampleMatching.Use.prompts, .images] {
+            var report = MatchReport.joined(matches.filter { $0.use == use })
+            // The summary of a run chooses its example by the first frames.
+            report?.example = nil
+            if let text = report?.text { matchNotes.append(text) }
+        }
         for folder in folders { labels[folder.name] = folder.label }
 
         let assignment = SampleAssignment(folders, by: choice, references: references)
-        for note in assignment.notes { counts.note(note) }
+        seedNote = assignment.seedNote
+        matchNotes += assignment.notes
+        for note in matchNotes { counts.note(note) }
         let first = assignment.videos[0]
         isPlain =
             folders.count == 1 && !folders[0].isNamed && Set(first.map(\.place.sample)).count == first.count
@@ -126,6 +147,7 @@ extension VideoSet {
             collect(folders, assignment)
         }
         PresumedGroup.removeSingles(from: &samples)
+        divideByDimensions()
     }
 
     private mutating func collect(_ folders: [SystemFolder], _ assignment: SampleAssignment) {
@@ -144,12 +166,13 @@ extension VideoSet {
                 }
                 var member = sample
                 member.group = video.group
+                member.row.origins[.sample] = sample.row.origins[.sample] ?? video.origin
                 // The folder of one seed says nothing of its sample.
-                if place.seed != nil, SeededName.isSeed(sample.category) {
+                if place.seed != nil, sample.statedSample == nil, SeededName.isSeed(sample.category) {
                     member.category = Manifest.defaultCategory
                 }
                 members[id, default: []].append(member)
-                videos.append((sample, id, index))
+                videos.append((member, id, index))
             }
             add(system: folder.name, videos)
         }
@@ -186,6 +209,7 @@ extension VideoSet {
             sample.reference = sample.reference ?? found.reference
             if sample.objects.isEmpty { sample.objects = found.objects }
             sample.scene = sample.scene ?? found.scene
+            sample.row.dimensions = sample.row.dimensions ?? found.row.dimensions
             sample.group = sample.group ?? found.group
             sample.labels = sample.labels?.completed(by: found.labels) ?? found.labels
             if sample.motion.isEmpty { sample.motion = found.motion }

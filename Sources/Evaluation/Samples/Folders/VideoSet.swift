@@ -21,6 +21,11 @@ public struct VideoSet: Sendable {
     package internal(set) var vbenchDimensions: [String: [String]] = [:]
     /// What became of the files that belong to the videos.
     var matches: [MatchReport] = []
+    /// The notes of `counts` that say how names were matched, and the one about guessed seeds.
+    package internal(set) var matchNotes: [String] = []
+    package internal(set) var seedNote: String?
+    /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
+    package internal(set) var unmatchedImages: SuiteError?
     /// What the paths of each system's videos say about it, by its name.
     package internal(set) var labels: [String: VariantLabel] = [:]
     /// The fields of a pattern, by the path of each video.
@@ -43,6 +48,8 @@ public struct VideoSet: Sendable {
         categories: [String] = [], by choice: SampleMatching.Choice? = nil,
         options: InputOptions = InputOptions()
     ) throws {
+        var options = options
+        options.takesWholeRows = true
         var folders =
             try SystemFolder.named(words, prompts: prompts, images: images, by: choice, options: options)
             ?? SystemFolder.listed(
@@ -52,6 +59,11 @@ public struct VideoSet: Sendable {
             for index in folders.indices { folders[index].takeSeedsAsCategories() }
         }
         self.init(folders, by: choice, references: options.references)
+        // Images may be called like the videos of one system alone.
+        if folders.allSatisfy({ $0.given.unmatchedImages != nil }) {
+            unmatchedImages = folders[0].given.unmatchedImages
+        }
+        if let unmatchedImages, !options.checksFrames { throw unmatchedImages }
         let videos = folders.map { $0.videos.compactMap(\.video) }
         let all = folders.flatMap { $0.videos + $0.given.excluded }
         for note in options.unusedPatterns(among: all) + SuspectFiles(videos).notes { counts.note(note) }
@@ -70,6 +82,8 @@ public struct VideoSet: Sendable {
         by choice: SampleMatching.Choice? = nil
     ) throws {
         try self.init(paths, for: .videos, prompts: prompts, images: images, by: choice)
+        if let unmatchedImages { throw unmatchedImages }
+        divideByDimensions()
     }
 
     /// Real videos, which others are compared with.
@@ -129,14 +143,15 @@ public struct VideoSet: Sendable {
         if let prompts {
             for place in try places(of: prompts) { try add(prompts: place, by: choice) }
             joinMatches(of: .prompts, after: prompts)
-        } else {
+        } else if !samples.allSatisfy({ $0.row.origins[.prompt] == .stated }) {
             takePromptsFromNames()
             if let root { try takePrompts(above: root, by: choice) }
         }
         guard let images else { return }
-        // Pictures beside the videos are no further choice.
-        for index in samples.indices where samples[index].imageGuess != nil {
-            (samples[index].image, samples[index].imageGuess) = (nil, nil)
+        // Pictures beside the videos, or in a list of prompts, are no further choice.
+        for index in samples.indices
+        where samples[index].imageGuess != nil || samples[index].row.imageName != nil {
+            samples[index].link(.image, to: nil, nil)
         }
         if images == Self.noImages, PathKind(at: images) == nil { return }
         for place in try places(of: images) { try add(images: place, by: choice) }
@@ -158,13 +173,6 @@ public struct VideoSet: Sendable {
 
     /// What stands for no images at all, not even those beside the videos.
     public static let noImages = "none"
-
-    mutating func tellMatches() {
-        let reports = [SampleMatching.Use.prompts, .images].map { use in
-            MatchReport.joined(matches.filter { $0.use == use })
-        }
-        for note in reports.compactMap({ $0?.text }) { counts.note(note) }
-    }
 
     /// Videos of the same name in several folders are told apart by their paths, then by their endings.
     private mutating func requireUniqueIDs() throws {
@@ -219,7 +227,7 @@ public struct VideoSet: Sendable {
         }
         let source = try PromptSource(named: file, by: choice, options: options)
         if let list = VBenchPrompts(file: file) {
-            vbenchDimensions = try list.give(to: &samples, counts: &counts)
+            try list.give(to: &samples, counts: &counts)
             return
         }
         do {
@@ -240,34 +248,47 @@ public struct VideoSet: Sendable {
     private mutating func add(images place: InputPlace, by choice: SampleMatching.Choice?) throws {
         let pictures = try Self.pictures(in: place)
         if place.isOfOneSample, pictures.count == 1 {
-            for index in place.members { samples[index].image = pictures[0].path }
+            for index in place.members { samples[index].link(.image, to: pictures[0].path, .name) }
             return
         }
         let videos = place.members.map { samples[$0] }
+        let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
+        let ofRows = videos.map { listed.path(named: $0.row.imageName) }
+        let prompted = videos.count { $0.prompt != nil }
+        if 2 * prompted > videos.count, ofRows.count(where: { $0 != nil }) == prompted {
+            for (index, path) in zip(place.members, ofRows) {
+                samples[index].link(.image, to: path, samples[index].row.origins[.prompt])
+            }
+            return
+        }
         let names = pictures.map(\.name)
         do {
             let matching = try SampleMatching(videos, with: names.map { .init($0) }, for: .images, by: choice)
-            for (index, partners) in zip(place.members, matching.partners) where partners.count == 1 {
-                samples[index].image = pictures[partners[0]].path
+            let origins = matching.origins(of: videos.map(\.id), by: choice)
+            for (video, partners) in matching.partners.enumerated() where partners.count == 1 {
+                samples[place.members[video]].link(.image, to: pictures[partners[0]].path, origins[video])
             }
             matches.append(
                 MatchReport(matching, place: place.path, use: .images, videos: videos.map(\.id), files: names)
             )
         } catch {
-            guard place.isOfOneSample else { throw SuiteError.unmatched(error.text(place.path, .images)) }
+            guard place.isOfOneSample else {
+                unmatchedImages = .unmatched(error.text(place.path, .images))
+                return
+            }
             throw SuiteError.unmatched(
                 "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
                     + "use a pattern that fits only the input image")
         }
     }
 
-    private struct Picture {
+    struct Picture {
         var path: String
         /// What is compared with the names of videos.
         var name: String
     }
 
-    private static func pictures(in place: InputPlace) throws -> [Picture] {
+    static func pictures(in place: InputPlace) throws -> [Picture] {
         var pictures: [Picture] = []
         var files: [String] = []
         for path in place.found {
@@ -313,7 +334,8 @@ extension VideoSet {
             } else if ManifestText.isTable(path) && !isPrompt
                 || FileKind(path: path) == .text && paths.count == 1
             {
-                let manifest = try Manifest(file: path, options: options)
+                let manifest = try Manifest(file: path, listsResults: purpose == .videos, options: options)
+                for note in manifest.notes { counts.note(note) }
                 try manifest.requireVideos()
                 samples += manifest.samples
                 counts.add(FileCounts(of: manifest.samples, noun: "video"))
@@ -381,7 +403,8 @@ extension VideoSet {
     private mutating func takeRows(of manifest: String, for members: [Int]) {
         let rows: [Sample]
         do {
-            rows = try Manifest(file: manifest, isComplete: false, options: options).samples
+            rows = try Manifest(file: manifest, isComplete: false, listsResults: true, options: options)
+                .samples
         } catch {
             // A `metadata` file may be anybody's.
             if !manifest.fileName.hasPrefix("metadata") { counts.note("\(manifest) is not used: \(error)") }
@@ -394,6 +417,7 @@ extension VideoSet {
             row.id = given.id
             row.video = given.video
             row.system = nil
+            row.row.settings = []
             row.prompt = row.prompt ?? given.prompt
             if row.image == nil {
                 row.image = given.image

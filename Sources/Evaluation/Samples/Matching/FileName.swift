@@ -178,7 +178,7 @@ struct SeededName: Hashable {
                 && ["-", " -"].contains(text(letters[stem..<mark]))
             var name = SeededName(
                 stem: text(letters[..<stem]), seed: text(letters[first..<last]),
-                isCertain: isPrompt && !isOpen)
+                isCertain: isPrompt && !isOpen && !TimeStamp.ends(text(letters[...])))
             name.isMarked = !sign.isEmpty
             return name
         }

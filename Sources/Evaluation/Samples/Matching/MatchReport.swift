@@ -9,7 +9,7 @@ package struct MatchReport: Sendable {
     /// Videos without a file, and files without a video.
     private var without: [String] = []
     private var unused: [String]
-    private var example: (video: String, file: String)?
+    var example: (video: String, file: String)?
     /// What else was assumed about the files.
     var remarks: [String] = []
     /// What the files belong to, such as `video`.
@@ -32,7 +32,8 @@ package struct MatchReport: Sendable {
         owner = use.owner
         without = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
-        example = matching.pairs.first.map { (videos[$0], files[$1]) }
+        // The first pair is right under almost any wrong order.
+        example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map { (videos[$0], files[$1]) }
     }
 
     /// One report of the same files for the videos of several systems.
@@ -70,7 +71,7 @@ package struct MatchReport: Sendable {
             : "\(videos - without.count) of \(videos) \(owner)s have"
         var parts = ["\(place): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
         if let rule { parts[0] += ", \(rule.text)" }
-        if let example, rule?.isObvious == false { parts[0] += " (\(example.video) has \(example.file))" }
+        if let example, rule?.isExact == false { parts[0] += " (\(example.video) has \(example.file))" }
         if !without.isEmpty {
             parts.append(CountText.text(without.count, "has none", "have none") + examples(without))
         }
@@ -116,7 +117,7 @@ extension SampleMatching.Rule {
     }
 
     /// Whether everybody sees that the names are equal.
-    fileprivate var isObvious: Bool { [.content, .name, .words, .wordsAndSeed, .prompt].contains(self) }
+    var isExact: Bool { [.content, .name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(self) }
 }
 
 extension SampleMatching.Failure {

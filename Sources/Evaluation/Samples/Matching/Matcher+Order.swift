@@ -40,10 +40,12 @@ extension Matcher {
         return columns
     }
 
-    /// In natural order of their first names. The lines of a file stay as they are.
+    /// In natural order of their first names. The rows of a file stay as they are, unless their names count them.
     private func sorted(_ units: [[Int]]) -> [[Int]] {
-        guard items[units[0][0]].name.path != nil else { return units }
-        var vocabulary = vocabulary
-        return vocabulary.naturalOrder(of: units.map { items[$0[0]].name.text }).map { units[$0] }
+        let first = items[units[0][0]]
+        let names = units.map { items[$0[0]].name.text }
+        let areRows = use == .prompts && first.list == 1
+        guard first.name.path != nil, !areRows || SampleMatching.countRows(names) else { return units }
+        return SampleMatching.order(of: names).map { units[$0] }
     }
 }

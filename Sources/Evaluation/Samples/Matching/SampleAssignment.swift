@@ -10,6 +10,8 @@ import Media
 struct SampleAssignment {
     struct Video {
         var place = SampleMatching.Place(sample: 0)
+        /// The evidence that pairs it with the videos of other models.
+        var origin = VideoRow.Origin.name
         /// Shared with the samples that may come from the same prompt.
         var group: String?
         /// Equal for the videos of one sample within a model.
@@ -19,12 +21,13 @@ struct SampleAssignment {
         fileprivate var name: SampleMatching.Name
         /// nil if the sample is called like the video without its seed.
         fileprivate var sampleID: String?
-        /// Whether a pattern gives both its sample and its seed, so that nothing is left to decide.
+        /// Whether a pattern or a manifest gives both its sample and its seed, so that nothing is left to decide.
         fileprivate var isStated = false
 
         /// The id of its sample, if this is the sample's first video.
         func id(of video: Sample) -> String {
-            place.seed == nil ? video.id : sampleID ?? FileName.withoutSeed(video.id)
+            if let stated = video.statedSample { return stated }
+            return place.seed == nil ? video.id : sampleID ?? FileName.withoutSeed(video.id)
         }
 
         /// Spells the seed out, so that matching does not have to guess it again.
@@ -43,6 +46,8 @@ struct SampleAssignment {
     private(set) var areMatched = true
     /// What was guessed, and how names were matched.
     private(set) var notes: [String] = []
+    /// The one of `notes` that is about guessed seeds.
+    private(set) var seedNote: String?
     private let models: [SystemFolder]
 
     /// - Parameter references: what `--reference` names.
@@ -53,10 +58,12 @@ struct SampleAssignment {
         videos = zip(models, readings).map(Self.videos)
         for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
         // Rows of prompts are better evidence than names, and their note replaces that about a guess.
-        if notes.isEmpty, let note = SeedNote(models, readings) { notes.append(note.text) }
+        if notes.isEmpty { seedNote = SeedNote(models, readings)?.text }
+        if let seedNote { notes.append(seedNote) }
         for model in models.indices { groupEqualPrompts(of: model, references: references) }
         if models.count == 1 || shareStatedSamples {
             placeByEqualNames()
+            if models.count > 1 { noteOrigins(of: nil, by: choice) }
         } else {
             match(by: choice)
         }
@@ -123,7 +130,8 @@ extension SampleAssignment {
     }
 
     private static func videos(of model: SystemFolder, _ reading: SeedReading) -> [Video] {
-        model.videos.enumerated().map { index, found in
+        let ignoresSeeds = model.hasIncidentalSeeds
+        return model.videos.enumerated().map { index, found in
             // Where the name is the prompt, it is compared as a name.
             let isPrompt = PromptName(found.video ?? found.id).map { $0.prompt == found.prompt } ?? false
             let name = SampleMatching.Name(found.matchingNames[0].path, prompt: isPrompt ? nil : found.prompt)
@@ -136,6 +144,11 @@ extension SampleAssignment {
                     separator: "/")
                 video.sampleID = video.sample
                 video.seed = SeededName.number(seed)
+                video.isStated = true
+            } else if let sample = found.statedSample {
+                video.sample = sample
+                if let seed = found.row.seed, !ignoresSeeds { video.assign(sample: sample, seed: seed) }
+                video.group = found.group
                 video.isStated = true
             } else if let seeded = reading.seeded[index], let seed = seeded.seed {
                 video.assign(sample: seeded.sample, seed: seed)
@@ -209,10 +222,15 @@ extension SampleAssignment {
 // MARK: - The samples of all models
 
 extension SampleAssignment {
-    /// Whether patterns name all samples, and some name occurs in two models. Then only equal names mean the same sample.
+    /// Whether manifests name all samples, or patterns do and some name occurs in two models. Then only equal names mean the
+    /// same sample.
     private var shareStatedSamples: Bool {
+        let listed = models.flatMap(\.videos)
+        if listed.allSatisfy({ $0.statedSample != nil && $0.row.origins[.sample] == .stated }) { return true }
         let areNamed = models.allSatisfy { model in
-            model.videos.allSatisfy { model.fields(of: $0)[FieldPattern.sample] != nil }
+            model.videos.allSatisfy {
+                model.fields(of: $0)[FieldPattern.sample] != nil || $0.statedSample != nil
+            }
         }
         let samples = videos.flatMap { Set($0.map(\.sample)) }
         return areNamed && Set(samples).count < samples.count
@@ -240,18 +258,59 @@ extension SampleAssignment {
         let subject = models.map(\.name).joined(separator: ", ")
         do {
             let matching = try SampleMatching(videos.map { $0.map(\.name) }, for: .systems, by: choice)
+            if matching.rule == .order, placeByInputImages() { return }
             for (model, places) in matching.places.enumerated() {
                 for (index, place) in places.enumerated() { videos[model][index].place = place }
             }
+            noteOrigins(of: matching, by: choice)
             if let text = note(on: matching) { notes.append("\(subject): \(text)") }
         } catch {
+            if placeByInputImages() { return }
             notes.append("\(error.text(subject, .systems)). The models are listed without paired tests")
             areMatched = false
             var numbers = Numbering<String>()
             place { model, video in
                 .init(sample: numbers.number(of: "\(model)/\(video.sample)"), seed: video.seed)
             }
+            noteOrigins(of: nil, by: choice)
         }
+    }
+
+    private mutating func noteOrigins(of matching: SampleMatching?, by choice: SampleMatching.Choice?) {
+        for model in models.indices {
+            let names = models[model].videos.map(\.id)
+            let origins =
+                matching?.origins(of: names, in: model, by: choice)
+                ?? SampleMatching.origins(ofEqual: names, videos[model].map(\.place), by: choice)
+            for (index, origin) in origins.enumerated() { videos[model][index].origin = origin }
+        }
+    }
+
+    /// Makes one sample of the videos with equal input images and prompts. Returns false if that would not pair all models.
+    private mutating func placeByInputImages() -> Bool {
+        let arePrompted = models.allSatisfy { $0.videos.allSatisfy { $0.prompt != nil } }
+        var numbers = Numbering<[String?]>()
+        var samples: [[Int]] = []
+        for model in models {
+            let images = model.videos.compactMap { try? $0.image.map(FileHash.of) }
+            guard images.count == model.videos.count, Set(images).count > 1 else { return false }
+            let own = zip(images, model.videos).map {
+                numbers.number(of: [$0, arePrompted ? $1.prompt : nil])
+            }
+            let families = own.indices.twins { own[$0] }.map { $0.map { model.videos[$0] } }
+            guard !families.contains(where: Self.haveDifferentInputs),
+                !Set(own).isDisjoint(with: samples.first ?? own)
+            else { return false }
+            samples.append(own)
+        }
+        for (model, own) in samples.enumerated() {
+            for (index, sample) in own.enumerated() {
+                videos[model][index].place = .init(sample: sample, seed: videos[model][index].seed)
+                videos[model][index].origin = models[model].videos[index].row.origins[.image] ?? .name
+            }
+        }
+        notes.append("\(models.map(\.name).joined(separator: ", ")): matched by equal input images")
+        return true
     }
 
     /// How samples were matched, with an example; nil where equal names say it.
@@ -286,9 +345,15 @@ extension SampleAssignment {
 /// A group of samples that no manifest declares: they match one row of a prompt table, or their names look like seeds.
 package enum PresumedGroup {
     private static let prefix = "presumed: "
+    private static let framePrefix = prefix + "first frame of "
 
     /// The value for `Sample.group`.
     static func label(_ name: String) -> String { prefix + name }
+
+    /// The same for samples whose videos have equal first frames.
+    package static func frameLabel(_ sample: String) -> String { framePrefix + sample }
+
+    package static func isOfFirstFrame(_ group: String?) -> Bool { group?.hasPrefix(framePrefix) == true }
 
     package static func isLabel(_ group: String?) -> Bool { group?.hasPrefix(prefix) == true }
 

@@ -121,6 +121,37 @@ extension SampleMatching {
         var vocabulary = Vocabulary()
         return vocabulary.naturalOrder(of: names)
     }
+
+    /// Whether names differ only in a number that goes up in equal steps, once they are sorted.
+    static func countRows(_ names: [String]) -> Bool {
+        let numbers = names.compactMap { Int(FileName($0).leaf.filter(\.isNumber)) }.sorted()
+        return Set(names.map(\.letters)).count == 1 && numbers.count == names.count
+            && Set(zip(numbers.dropFirst(), numbers).map(-)).count <= 1
+    }
+
+    /// The evidence for the partner of each name in one list.
+    package func origins(of names: [String], in list: Int = 0, by choice: Choice?) -> [VideoRow.Origin] {
+        guard rule?.isExact != false || rule == .samples || choice == .name else {
+            return names.map { _ in .guessed }
+        }
+        return Self.origins(ofEqual: names, places[list], by: choice)
+    }
+
+    /// Equal names are a guess, too, if only a number tells two samples apart: a counter moves up after a failed job.
+    static func origins(ofEqual names: [String], _ places: [Place], by choice: Choice?) -> [VideoRow.Origin] {
+        var origins = names.map { _ in VideoRow.Origin.name }
+        guard choice != .name else { return origins }
+        for alike in names.indices.twins(by: { names[$0].letters })
+        where alike.contains(where: { places[$0].sample != places[alike[0]].sample }) {
+            for index in alike { origins[index] = .guessed }
+        }
+        return origins
+    }
+}
+
+extension String {
+    /// The bytes of a name without its digits.
+    var letters: [UInt8] { utf8.filter { $0 &- UInt8(ascii: "0") > 9 } }
 }
 
 extension SampleMatching {

@@ -4,7 +4,7 @@ enum TimeStamp {
         #/[-_ ]?20[0-9]{2}-?[01][0-9]-?[0-3][0-9][-_T ][0-2][0-9][-_:.]?[0-5][0-9](?:[-_:.]?[0-5][0-9])?[-_ ]?/#
     }
 
-    private static func match(in name: String) -> Regex<Substring>.Match? {
+    static func match(in name: String) -> Regex<Substring>.Match? {
         // Most names have none, and a regular expression is slow.
         let digits = name.utf8.count { $0 &- UInt8(ascii: "0") < 10 }
         return digits < 12 ? nil : name.firstMatch(of: syntax)

@@ -23,6 +23,7 @@ package struct VideoMatch: Sendable, Hashable {
         package var sample: String
         package var index: Int
         package var file: String
+        package var origin = VideoRow.Origin.name
 
         package init(sample: String, index: Int, file: String) {
             self.sample = sample
@@ -58,47 +59,81 @@ package struct VideoMatcher: Sendable {
     package init(_ samples: [Sample]) { self.samples = samples }
 
     /// - Parameter path: a folder, a manifest, or a video.
+    /// - Parameter name: the model to take from a manifest of several.
     ///
     /// Throws: `SuiteError` when nothing is there, nothing matches, or two videos stand for the same.
-    package func match(_ path: String, by rule: VideoMatch.Rule = .automatic) throws -> VideoMatch {
-        guard let kind = PathKind(at: path) else {
-            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
-        }
-        if rule == .automatic || rule == .manifest {
-            let isManifest = kind == .file && ManifestText.extensions.contains(path.fileEnding)
-            if let manifest = kind == .folder ? Manifest.file(in: path) : isManifest ? path : nil {
-                return try match(manifest: manifest)
-            }
-            guard rule != .manifest else {
-                throw SuiteError.unreadable(file: path, reason: "expected a manifest, or a folder with one")
-            }
-        }
-        var counts = FileCounts(noun: "video")
-        var names = [path.fileName]
-        if kind == .folder {
-            let tree = try FileTree(root: path)
-            let contents = FolderContents(tree.folders, of: tree, findsFrames: true, leavesOutReal: true)
-            names = contents.videos.map(\.path)
-            counts.see(tree, using: Set(contents.videos.flatMap(\.files)))
-        } else {
-            counts.seen += 1
-        }
-        guard !names.isEmpty else { throw SuiteError.empty(file: path, expected: "at least one video") }
-        let folder = kind == .folder ? path + "/" : String(path.dropLast(names[0].count))
+    package func match(_ path: String, by rule: VideoMatch.Rule = .automatic, model name: String = "") throws
+        -> VideoMatch
+    {
+        let (model, lines) = try Self.model(named: name, at: path, by: rule)
+        let placed = try place(model, by: rule, source: path, lines: lines)
+        var counts = model.given.counts
         var pairs: [VideoMatch.Pair] = []
         var strays: [VideoMatch.Stray] = []
-        let (places, note) = try places(of: names, by: rule, source: path)
-        if let note { counts.note(note) }
-        for (name, place) in zip(names, places) {
+        if let note = placed.note { counts.note(note) }
+        for (video, place) in zip(model.videos, placed.places) {
             switch place {
             case .success(let place):
-                pairs.append(.init(sample: place.sample, index: place.index ?? 0, file: folder + name))
+                pairs.append(.init(sample: place.sample, index: place.index ?? 0, file: video.video ?? ""))
+                pairs[pairs.count - 1].origin = place.origin
             case .failure(let stray):
                 strays.append(stray)
-                counts.leaveOut(name, .unmatched)
+                counts.leaveOut(stray.file, .unmatched)
             }
         }
         return try result(pairs, strays, counts, source: path)
+    }
+
+    /// The paths of the videos that `match` tries to match.
+    package static func videos(at path: String, by rule: VideoMatch.Rule, model name: String) throws
+        -> [String]
+    {
+        try model(named: name, at: path, by: rule).0.videos.compactMap(\.video)
+    }
+
+    private static func model(named name: String, at path: String, by rule: VideoMatch.Rule) throws
+        -> (SystemFolder, lines: [String: Int])
+    {
+        guard let kind = PathKind(at: path) else {
+            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
+        }
+        var model = SystemFolder(name: System.unnamed, given: VideoSet())
+        let table = kind == .folder ? Manifest.file(in: path) : ManifestText.isTable(path) ? path : nil
+        if kind == .file || rule == .automatic || rule == .manifest, let table {
+            let manifest = try Manifest(file: table, listsResults: true)
+            try manifest.requireVideos()
+            if let first = try ManifestDocument(file: table).records().first,
+                first.field(ManifestColumns.id + ManifestColumns.prompt + ManifestColumns.image) == nil
+            {
+                throw first.lacks(ManifestColumns.sample)
+            }
+            model.given.samples = manifest.samples
+            let variants = model.variants
+            guard var chosen = variants.first(where: { variants.count == 1 || $0.name == name }) else {
+                throw SuiteError.definition(
+                    file: table,
+                    reason: "lists \(SuiteError.list(variants.map(\.name))); import each under that name")
+            }
+            chosen.given.counts.seen = chosen.videos.count
+            for note in manifest.notes { chosen.given.counts.note(note) }
+            return (chosen, manifest.lines)
+        }
+        guard rule != .manifest else {
+            throw SuiteError.unreadable(file: path, reason: "expected a manifest, or a folder with one")
+        }
+        if kind == .folder {
+            let tree = try FileTree(root: path)
+            let videos = FolderContents(tree.folders, of: tree, findsFrames: true, leavesOutReal: true).videos
+            guard !videos.isEmpty else { throw SuiteError.empty(file: path, expected: "at least one video") }
+            model.given.samples = videos.map {
+                Sample(id: $0.path, category: $0.category, video: tree.absolute($0.path))
+            }
+            model.given.counts.see(tree, using: Set(videos.flatMap(\.files)))
+        } else {
+            model.given.samples = [Sample(id: path.fileName, category: Manifest.defaultCategory, video: path)]
+            model.given.counts.seen = 1
+        }
+        return (model, [:])
     }
 
     private func result(
@@ -124,40 +159,66 @@ package struct VideoMatcher: Sendable {
             strays: strays.sorted { NaturalOrder.precedes($0.file, $1.file) }, files: counts)
     }
 
-    private func match(manifest file: String) throws -> VideoMatch {
+    struct Placed {
+        /// By video.
+        var places: [Result<Place, VideoMatch.Stray>]
+        /// How they were found, unless by equal names.
+        var note: String?
+        /// nil if the names fit the test set as they are.
+        var guessedSeeds: SeedReading?
+    }
+
+    /// The sample of each video of a model, for plans and for `import`.
+    ///
+    /// - Parameter lines: where its manifest lists each video.
+    func place(_ model: SystemFolder, by rule: VideoMatch.Rule, source: String, lines: [String: Int] = [:])
+        throws -> Placed
+    {
+        let videos = model.videos
         let ids = Set(samples.map(\.id))
-        var pairs: [VideoMatch.Pair] = []
-        var strays: [VideoMatch.Stray] = []
-        var missing: [SuiteError.MissingFile] = []
-        var counts = FileCounts(noun: "video")
-        for record in try ManifestDocument(file: file).records() {
-            let sample = try record.require(["sample", "sample_id", "id", "name"])
-            let video = try record.require(ManifestColumns.video)
-            let index = try record.text(["index", "seed"])
-            guard let number = Int(index?.text ?? "0"), number >= 0 else {
-                throw SuiteError.badField(
-                    file: file, line: record.line, column: index?.name ?? "index",
-                    expected: "a whole number from 0", found: index?.text ?? "")
-            }
-            let path = file.resolving(video.text)
-            if PathKind(at: path) == nil {
-                missing.append(.init(line: video.line, column: video.name, path: video.text))
-            } else if ids.contains(sample.text) {
-                pairs.append(.init(sample: sample.text, index: number, file: path))
-            } else {
-                let isHinted = strays.count < Self.hintedStrays
-                let near = isHinted ? NearestNames.nearest(to: sample.text, in: samples.map(\.id)) : []
-                counts.leaveOut(video.text, .unmatched)
-                strays.append(
-                    .init(
-                        file: video.text,
-                        reason: "line \(sample.line) refers to unknown sample “\(sample.text)”"
-                            + Self.hint(near)))
-            }
+        if videos.allSatisfy({ $0.row.origins[.sample] == .stated }),
+            videos.contains(where: { $0.statedSample != nil || ids.contains($0.id) })
+        {
+            var hints = Self.hintedStrays
+            return Placed(
+                places: videos.map { video in
+                    let id = video.statedSample ?? video.id
+                    if ids.contains(id) {
+                        return .success(Place(sample: id, index: video.row.seed, origin: .stated))
+                    }
+                    hints -= 1
+                    let file = video.video ?? ""
+                    let row = lines[file].map { "line \($0)" } ?? "its row"
+                    let near = hints >= 0 ? NearestNames.nearest(to: id, in: samples.map(\.id)) : []
+                    return .failure(
+                        .init(file: file, reason: "\(row) refers to unknown sample “\(id)”" + Self.hint(near))
+                    )
+                })
         }
-        guard missing.isEmpty else { throw SuiteError.missingFiles(manifest: file, files: missing) }
-        counts.seen += pairs.count + strays.count
-        return try result(pairs, strays, counts, source: file)
+
+        let names = videos.map { $0.matchingNames[0].text }
+        // A row without a sample still says which image or prompt it has, whatever its file is called.
+        for link in [VideoRow.Link.image, .prompt]
+        where videos.allSatisfy({ $0.row.origins[link] == .stated }) {
+            func key(_ sample: Sample) -> String? {
+                link == .image ? sample.image?.standardizedPath : sample.prompt
+            }
+            let holders = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
+            let found = videos.compactMap { video in
+                holders[key(video)].map { Place(sample: $0[0].id, index: video.row.seed, origin: .stated) }
+            }
+            if Set(found).count == videos.count { return Placed(places: found.map { .success($0) }) }
+        }
+        do {
+            return try places(of: names, by: rule, source: source)
+        } catch {
+            let reading = SeedReading(model)
+            guard reading.guess != nil,
+                var asSeeds = try? places(of: names, spelled: reading.spelledNames, by: rule, source: source)
+            else { throw error }
+            asSeeds.guessedSeeds = reading
+            return asSeeds
+        }
     }
 
     /// The search for what somebody may have meant takes too long for thousands.
@@ -167,19 +228,20 @@ package struct VideoMatcher: Sendable {
         near.first.map { "; did you mean “\($0)”?" } ?? ""
     }
 
-    typealias Place = (sample: String, index: Int?)
+    struct Place: Hashable {
+        var sample: String
+        var index: Int?
+        var origin: VideoRow.Origin
+    }
 
-    /// The samples that the videos' names stand for, with their indices, or why there is none; and how they were found, unless by
-    /// equal names.
+    /// The samples that the videos' names stand for, with their indices, or why there is none.
     ///
     /// - Parameter spelled: by name, what is compared in its place; empty or nil for the name itself.
     /// - Parameter source: the file or folder that the names come from.
     /// - Throws: `SuiteError` where none has a sample, or a name could mean several.
     func places(
         of names: [String], spelled: [String?] = [], by rule: VideoMatch.Rule = .automatic, source: String
-    ) throws
-        -> ([Result<Place, VideoMatch.Stray>], note: String?)
-    {
+    ) throws -> Placed {
         // VBench's names end in a number.
         let candidates = names.indices.filter { rule != .prompt || PromptName(names[$0]) != nil }
         guard !candidates.isEmpty else {
@@ -199,11 +261,18 @@ package struct VideoMatcher: Sendable {
         } catch {
             throw SuiteError.unmatched(error.text(source, .import))
         }
+        let origins = matching.origins(
+            of: candidates.map { names[$0] }, in: 1, by: rule == .name || rule == .id ? .name : nil)
         let found = Dictionary(
             matching.pairs.map { sample, video in
-                (candidates[video], (samples[sample].id, matching.places[1][video].seed))
+                (
+                    candidates[video],
+                    Place(
+                        sample: samples[sample].id, index: matching.places[1][video].seed,
+                        origin: origins[video])
+                )
             }, uniquingKeysWith: { $1 })
-        let taken = Set(found.values.map(\.0.fileName))
+        let taken = Set(found.values.map(\.sample.fileName))
         let free = samples.map(\.id.fileName).filter { !taken.contains($0) }
         // Long lists would take long to search for what is shown as a hint only.
         var hints = free.count <= 20_000 ? Self.hintedStrays : 0
@@ -217,6 +286,6 @@ package struct VideoMatcher: Sendable {
         let report = MatchReport(
             matching, place: source, use: .import, videos: samples.map(\.id),
             files: candidates.map { names[$0] })
-        return (places, matching.rule == .name ? nil : report.text)
+        return Placed(places: places, note: matching.rule == .name ? nil : report.text)
     }
 }

@@ -8,13 +8,21 @@ package struct Manifest: Sendable {
     /// In the order of the file, with paths made absolute or relative to the working directory.
     package private(set) var samples: [Sample] = []
     private(set) var missing: [SuiteError.MissingFile] = []
+    /// What became of the columns that vary within a sample.
+    private(set) var notes: [String] = []
+    /// The line of each video.
+    private(set) var lines: [String: Int] = [:]
 
     /// The category of samples that name none.
     package static let defaultCategory = "all"
 
     /// - Parameter isComplete: whether every file that it names has to be there. `missing` lists the others.
+    /// - Parameter listsResults: whether its rows are finished videos, of which a sample may have several.
     /// - Throws: `SuiteError` naming the file and line; every missing file is listed in one error.
-    package init(file: String, isComplete: Bool = true, options: InputOptions = InputOptions()) throws {
+    package init(
+        file: String, isComplete: Bool = true, listsResults: Bool = false,
+        options: InputOptions = InputOptions()
+    ) throws {
         self.file = file
         let roles = try ManifestRoles(ManifestDocument(file: file), options: options)
         let records = roles.records
@@ -31,6 +39,13 @@ package struct Manifest: Sendable {
             }
             samples.append(sample)
             paths.append(path)
+            if let video = sample.video { lines[video] = record.line }
+        }
+        if listsResults, samples.allSatisfy({ $0.video != nil }) {
+            let design = try ManifestDesign(samples, records)
+            samples = design.videos
+            notes = design.notes
+            for index in samples.indices where samples[index].row.sample != nil { paths[index] = nil }
         }
         // Files of one name in several folders go by their paths.
         func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
@@ -48,7 +63,7 @@ package struct Manifest: Sendable {
         }
         // Several models may have a video of one sample.
         for index in namesakes().joined() {
-            if let system = samples[index].system { samples[index].id = "\(system)/\(samples[index].id)" }
+            if let variant = samples[index].variant { samples[index].id = "\(variant)/\(samples[index].id)" }
         }
         if let repeated = namesakes().first {
             throw SuiteError.duplicateID(
@@ -101,21 +116,16 @@ package struct Manifest: Sendable {
             sample.promptSource = prompt.name == "prompt" ? nil : prompt.name
         }
         sample.system = try record.text(ManifestColumns.system)?.text
-        sample.objects = try record.labels(ManifestColumns.objects)
-        sample.scene = try record.scene(ManifestColumns.scene)
-        sample.labels = record.semanticLabels
-        sample.motion = try record.labels(ManifestColumns.motion)
+        try record.addLabels(to: &sample)
         sample.framesPerSecond = try record.frameRate(of: sample.video)
         sample.generatorColumns = record.generatorColumns
-        // A dataset may have lists or records in a column of this name.
-        sample.group = try? record.label(ManifestColumns.group)
         return (sample, written == nil ? place.id : nil)
     }
 
     private mutating func addFiles(_ record: ManifestRecord, to sample: inout Sample) throws {
         for names in [ManifestColumns.image, ManifestColumns.video, ManifestColumns.reference] {
             guard let entry = try record.text(names) else { continue }
-            let path = resolved(entry.text)
+            let path = Self.resolved(entry.text, in: file)
             if !MediaPath(path).exists {
                 FileDigests.current.see(path)
                 missing.append(.init(line: entry.line, column: entry.name, path: entry.text))
@@ -135,7 +145,7 @@ package struct Manifest: Sendable {
 
     /// Paths are relative to the manifest, or to a folder above it, as in published repositories, whose lists are read from
     /// their root. Those of Windows have backslashes, and those of a Mac may spell accents in another way than the manifest.
-    private func resolved(_ path: String) -> String {
+    static func resolved(_ path: String, in file: String) -> String {
         func spelled(_ below: String) -> String? {
             if MediaPath(below).exists { return below }
             return [
@@ -161,6 +171,16 @@ package struct Manifest: Sendable {
 }
 
 extension ManifestRecord {
+    /// Adds the labels and the group. Empty cells change nothing.
+    func addLabels(to sample: inout Sample) throws {
+        if field(ManifestColumns.objects) != nil { sample.objects = try labels(ManifestColumns.objects) }
+        if field(ManifestColumns.motion) != nil { sample.motion = try labels(ManifestColumns.motion) }
+        sample.scene = try scene(ManifestColumns.scene) ?? sample.scene
+        sample.labels = semanticLabels ?? sample.labels
+        // A dataset may have lists or records in a column of this name.
+        sample.group = (try? label(ManifestColumns.group)) ?? sample.group
+    }
+
     /// All names of the negative prompt are given as `ManifestColumns.negativePrompt[0]`.
     fileprivate var generatorColumns: [String: String] {
         fields.reduce(into: [:]) { cells, field in
@@ -197,7 +217,11 @@ extension Sequence {
 
 /// The names under which people write what a sample needs, in order of precedence.
 package enum ManifestColumns {
-    static let id = ["id", "name", "sample", "sample_id"]
+    static let sample = ["sample", "sample_id"]
+    static let id = ["id", "name"] + sample
+    static let dimensions = ["dimensions", "dimension"]
+    /// Tells the reader of a written table how each link was found.
+    static let origin = "origin"
     static let category = ["category", "class", "label"]
     static let prompt = ["prompt", "caption", "text", "description"]
     static let image = ["image", "first_frame", "first_image", "input", "input_image", "image_path"]

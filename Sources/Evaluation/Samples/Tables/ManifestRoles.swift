@@ -10,7 +10,7 @@ struct ManifestRoles {
     private(set) var promptIssue: String?
 
     /// Headers of files that are neither the input image nor the video.
-    private static let otherFileWords: Set<String> = [
+    static let otherFileWords: Set<String> = [
         "mask", "masks", "depth", "pose", "control", "flow", "last", "end", "thumb", "thumbnail", "preview",
         "gt", "real", "truth",
     ]
@@ -29,6 +29,7 @@ struct ManifestRoles {
             rename(column, to: column.holdsImages ? "image" : column.holdsVideos ? "video" : "id")
         }
         if !hasFiles { try nameFiles(of: table) }
+        if records.first?.isOfWrittenTable == true, options.promptColumn == nil { return }
         do {
             guard let column = try table.promptColumns(options, key: key).first.map({ table.columns[$0] }),
                 options.promptColumn != nil || !ManifestColumns.known.contains(column.name)
@@ -74,6 +75,11 @@ struct ManifestRoles {
 }
 
 extension ManifestRecord {
+    /// In the table that a run writes, an empty prompt means that there is none.
+    var isOfWrittenTable: Bool {
+        Set(fields.map(\.column)).isSuperset(of: ["sample", "prompt", ManifestColumns.origin])
+    }
+
     /// An image with a list of prompts is a sample for each of them. A video has one prompt, so its list remains an error.
     fileprivate var oneForEachPrompt: [ManifestRecord] {
         let names = ManifestColumns.prompt + ["prompts", "captions"]

@@ -12,7 +12,7 @@ struct PromptAssignment {
 
     /// Equal names are better evidence than equal numbers within names.
     private var strength: [Int] {
-        let isExact = [.name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(matching.rule)
+        let isExact = matching.rule?.isExact == true
         return [isBroad ? 1 : 0, isExact ? 1 : 0, count]
     }
 
@@ -90,6 +90,22 @@ struct PromptAssignment {
             throw unclear([partial, byPosition], file: file)
         }
         return byPosition
+    }
+
+    /// Unsorted ids such as 1066, 31 and 507 may have been generated row by row, or in ascending order. Only the rows' images
+    /// could show which.
+    func requireOneOrder(of videos: [Sample], file: String) throws {
+        let names = reading.entries.compactMap(\.name)
+        guard isByPosition, Set(names.map(\.letters)).count == 1, !SampleMatching.countRows(names),
+            reading.entries.allSatisfy({ $0.image == nil })
+        else { return }
+        let sorted = SampleMatching.order(of: names)
+        guard let (video, row) = matching.pairs.first(where: { sorted[$1] != $1 }) else { return }
+        throw SuiteError.definition(
+            file: file,
+            reason:
+                "\(videos[video].id) belongs to \(names[row]) in the order of the rows, but to \(names[sorted[row]]) "
+                + "in that of their names; for the former, delete the names; for the latter, sort the rows")
     }
 
     private func disagrees(with other: PromptAssignment) -> Bool {

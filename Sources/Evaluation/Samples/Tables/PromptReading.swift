@@ -34,23 +34,26 @@ struct PromptReading {
 
     init(lines: [String]) {
         kind = .none
-        entries = lines.map { (nil, $0) }
+        entries = lines.map { .init(prompt: $0) }
     }
 
     init(names: [String], prompts: [String]) {
         kind = .videos
-        entries = Array(zip(names, prompts))
+        entries = zip(names, prompts).map { .init(name: $0, prompt: $1) }
     }
 
     /// Adds a name that may be there already, with whatever prompt.
-    mutating func append(_ name: String, _ prompt: String) { entries.append((name, prompt)) }
+    mutating func append(_ name: String, _ prompt: String) {
+        entries.append(.init(name: name, prompt: prompt))
+    }
 
-    mutating func add(_ name: String, _ prompt: String, file: String, line: Int) {
+    mutating func add(_ entry: PromptTable.Entry, file: String, line: Int) {
+        guard let name = entry.name else { return }
         guard let other = prompts[Array(name.utf8)] else {
-            prompts[Array(name.utf8)] = prompt
-            return entries.append((name, prompt))
+            prompts[Array(name.utf8)] = entry.prompt
+            return entries.append(entry)
         }
-        if other != prompt, conflict == nil {
+        if other != entry.prompt, conflict == nil {
             conflict = .syntax(
                 file: file, line: line, reason: "“\(name.prefix(60))” already has a different prompt")
         }
@@ -71,15 +74,25 @@ struct PromptReading {
     /// - Parameters:
     ///   - promptColumns: places of the columns with prompts; the first filled one counts in each row.
     ///   - key: the place of the key column, if the user names it.
-    static func all(of table: ColumnTable, promptColumns: [Int], key: Int?) -> [PromptReading] {
-        let prompts = table.lines.indices.map { row in
-            promptColumns.lazy.compactMap { table.columns[$0].cells[row] }.first
+    static func all(of table: ColumnTable, records: [ManifestRecord], promptColumns: [Int], key: Int?)
+        -> [PromptReading]
+    {
+        let withImages = table.columns.filter {
+            $0.holdsImages && !$0.isNamed(withOneOf: ManifestRoles.otherFileWords)
+        }
+        let images = withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
+        let hasHeader = records.count == table.lines.count
+        let rows = table.lines.indices.map { row -> PromptTable.Entry? in
+            guard let prompt = promptColumns.lazy.compactMap({ table.columns[$0].cells[row] }).first else {
+                return nil
+            }
+            return .init(prompt: prompt, image: images?.cells[row], record: hasHeader ? records[row] : nil)
         }
         func reading(_ column: ColumnTable.Column, _ kind: Kind) -> PromptReading {
             var reading = PromptReading(kind, column: column.header)
-            for row in prompts.indices {
-                guard let name = column.cells[row], let prompt = prompts[row] else { continue }
-                reading.add(name, prompt, file: table.file, line: table.lines[row])
+            for case (let row, var entry?) in rows.enumerated() {
+                entry.name = column.cells[row]
+                reading.add(entry, file: table.file, line: table.lines[row])
             }
             return reading
         }
@@ -96,8 +109,10 @@ struct PromptReading {
             mixed.cells = mixed.cells.indices.map { row in named.lazy.compactMap { $0.cells[row] }.first }
             keyed.insert(reading(mixed, .videos), at: 0)
         }
+        var unkeyed = PromptReading(.none)
+        unkeyed.entries = rows.compactMap(\.self)
         return keyed.filter { !$0.entries.isEmpty }.sorted { $0.kind < $1.kind }
-            + [PromptReading(lines: prompts.compactMap(\.self))]
+            + [unkeyed]
     }
 
     private static func kind(of column: ColumnTable.Column, isAlone: Bool) -> Kind {

@@ -66,7 +66,8 @@ struct PromptSource {
         let reading = assignment.reading
         let rows = assignment.matching.pairs.map(\.1)
         let areRowsShared = Set(rows).count < rows.count
-        for (index, partners) in zip(members, assignment.matching.partners) {
+        let origins = assignment.matching.origins(of: videos.map(\.id), by: choice)
+        for (index, (partners, origin)) in zip(members, zip(assignment.matching.partners, origins)) {
             if partners.count == 1 {
                 if samples[index].group == nil || PresumedGroup.isLabel(samples[index].group) {
                     let entry = reading.entries[partners[0]]
@@ -77,6 +78,9 @@ struct PromptSource {
                 samples[index].prompt = reading.entries[partners[0]].prompt
                 samples[index].promptSource = reading.promptColumn
                 samples[index].promptIssue = nil
+                if options.takesWholeRows {
+                    reading.entries[partners[0]].complete(&samples[index], from: file, origin: origin)
+                }
             } else if partners.count > 1, samples[index].prompt == nil {
                 samples[index].promptIssue = "\(file): several prompts fit this \(Self.noun(for: videos))"
             }
@@ -160,12 +164,22 @@ struct PromptSource {
         throws
         -> PromptAssignment
     {
-        try PromptAssignment.best(
-            of: readings, file: file, noun: Self.noun(for: samples), isByOrder: choice == .order
-        ) {
-            names throws(SampleMatching.Failure) in
-            try SampleMatching(samples, with: names, for: .prompts, by: choice)
+        func best(by choice: SampleMatching.Choice?) throws -> PromptAssignment {
+            try PromptAssignment.best(
+                of: readings, file: file, noun: Self.noun(for: samples), isByOrder: choice == .order
+            ) { names throws(SampleMatching.Failure) in
+                try SampleMatching(samples, with: names, for: .prompts, by: choice)
+            }
         }
+        // `--match order` may be meant for the images, so prompts in the videos' names come first.
+        if choice == .order, let named = try? best(by: nil), named.matching.rule?.isExact == true,
+            named.matching.left[0].isEmpty
+        {
+            return named
+        }
+        let assignment = try best(by: choice)
+        try assignment.requireOneOrder(of: samples, file: file)
+        return assignment
     }
 
     /// What was recognised by its contents, or left out of the prompts.

@@ -3,7 +3,37 @@ import Foundation
 
 /// Prompts by the name of the video or image they belong to.
 package struct PromptTable: Sendable {
-    typealias Entry = (name: String?, prompt: String)
+    struct Entry {
+        var name: String?
+        var prompt: String
+        /// The input image, as the row writes it.
+        var image: String?
+        var record: ManifestRecord?
+
+        /// Gives a finished video the rest of the row.
+        func complete(_ video: inout Sample, from file: String, origin: VideoRow.Origin) {
+            func existing(_ path: String?) -> String? {
+                path.map { Manifest.resolved($0, in: file) }.flatMap { PathKind(at: $0) == nil ? nil : $0 }
+            }
+            video.row.origins[.prompt] = origin
+            video.row.imageName = image
+            if video.row.origins[.image] != .stated, let path = existing(image) {
+                video.link(.image, to: path, origin)
+            }
+            guard let record else { return }
+            // The list may be anybody's, so a cell of another type is not meant for us.
+            if video.reference == nil, let path = existing(try? record.text(ManifestColumns.reference)?.text),
+                FileKind(path: path) != .image
+            {
+                video.link(.reference, to: path, origin)
+            }
+            if video.category == Manifest.defaultCategory, let category = try? record.text(["category"]) {
+                video.category = category.text
+            }
+            video.row.dimensions = record.dimensions ?? video.row.dimensions
+            try? record.addLabels(to: &video)
+        }
+    }
 
     package let file: String
     /// The ways to read it, the most likely first. A table has one for each column that may hold the names.
@@ -53,7 +83,7 @@ package struct PromptTable: Sendable {
                         + "columns in a .tsv file")
             }
             if FileKind(path: prompt).isMedia, !FileKind(path: name).isMedia { swap(&name, &prompt) }
-            readings[0].add(name, prompt, file: file, line: index + 1)
+            readings[0].add(Entry(name: name, prompt: prompt), file: file, line: index + 1)
         }
     }
 
@@ -89,10 +119,14 @@ package struct PromptTable: Sendable {
         where try PublishedLists.columns(record) == nil && record.sampleList == nil:
             for field in record.fields where field.value != .null {
                 switch field.value {
-                case .text(let prompt): readings[0].add(field.name, prompt, file: file, line: field.line)
+                case .text(let prompt):
+                    readings[0].add(Entry(name: field.name, prompt: prompt), file: file, line: field.line)
                 case .record(let entry):
                     guard let prompt = try entry.text(ManifestColumns.prompt) else { continue }
-                    readings[0].add(field.name, prompt.text, file: file, line: field.line)
+                    let image = try? entry.text(ManifestColumns.image)?.text
+                    readings[0].add(
+                        Entry(name: field.name, prompt: prompt.text, image: image, record: entry), file: file,
+                        line: field.line)
                 default: throw record.wrong(field, expected: "a prompt")
                 }
             }
@@ -111,7 +145,7 @@ package struct PromptTable: Sendable {
         if document.header != nil { table.takeHeaderAsRowIfItIsOne() }
         let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
         let prompts = try table.promptColumns(options, key: key)
-        readings = PromptReading.all(of: table, promptColumns: prompts, key: key)
+        readings = PromptReading.all(of: table, records: records, promptColumns: prompts, key: key)
         guard let column = prompts.first.map({ table.columns[$0] }), !readings[0].entries.isEmpty else {
             guard let first = records.first else { return }
             throw first.lacks(

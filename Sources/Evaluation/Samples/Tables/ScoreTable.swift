@@ -136,7 +136,7 @@ package struct ScoreTable: Sendable {
         var places: [String: Result<VideoMatcher.Place, VideoMatch.Stray>] = [:]
         for videos in Dictionary(grouping: names, by: \.parentFolder).values.map({ $0.sorted() }) {
             do {
-                for (name, place) in zip(videos, try matcher.places(of: videos, source: file).0) {
+                for (name, place) in zip(videos, try matcher.places(of: videos, source: file).places) {
                     places[name] = place
                 }
             } catch {

@@ -17,7 +17,7 @@ package struct VBenchPrompts: Sendable {
     /// What `--prompts` calls the official list.
     package static let keyword = "vbench"
     /// The category of videos whose prompt is not in the list. No dimension is computed on them.
-    private static let otherCategory = "not in VBench's list"
+    fileprivate static let otherCategory = "not in VBench's list"
 
     private let file: String
     /// By prompt. Letter case matters, and a prompt may have several entries.
@@ -59,18 +59,14 @@ package struct VBenchPrompts: Sendable {
     /// Gives videos called `PROMPT-0.mp4` their prompts, labels and categories. Videos with other names are found by the
     /// prompt that they have.
     ///
-    /// - Returns: the dimensions of each category.
     /// - Throws: `SuiteError` if no video has one of the prompts.
-    func give(to samples: inout [Sample], counts: inout FileCounts) throws -> [String: [String]] {
-        var categories: [String: [String]] = [:]
+    func give(to samples: inout [Sample], counts: inout FileCounts) throws {
         var others: [String] = []
         for index in samples.indices {
             let name = (samples[index].video ?? samples[index].id).fileName.withoutEnding
             let candidates = [name.replacing(#/-[0-9]+$/#, with: ""), name, samples[index].prompt ?? ""]
             guard let prompt = candidates.first(where: { entries[$0] != nil }), let all = entries[prompt]
             else {
-                samples[index].category = Self.otherCategory
-                categories[Self.otherCategory] = []
                 others.append(samples[index].id)
                 continue
             }
@@ -84,9 +80,9 @@ package struct VBenchPrompts: Sendable {
             samples[index].objects = own.flatMap(\.objects)
             samples[index].scene = own.compactMap(\.scene).first
             samples[index].labels = own.reduce(SemanticLabels()) { $0.completed(by: $1.labels) }.nonEmpty
-            categories[samples[index].category] = own.flatMap(\.dimensions)
+            samples[index].row.dimensions = own.flatMap(\.dimensions)
         }
-        guard let example = others.first else { return categories }
+        guard let example = others.first else { return }
         guard others.count < samples.count else {
             throw SuiteError.unmatched(
                 "\(file): no video has one of VBench's prompts; expected names such as “a red car-0.mp4”, "
@@ -95,7 +91,44 @@ package struct VBenchPrompts: Sendable {
         counts.note(
             "\(others.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
                 + "VBench's dimensions are not computed on them")
-        return categories
+    }
+}
+
+extension VBenchDimension {
+    /// The dimensions that only VBench-I2V has. Their metrics have the same names.
+    package static let ofInputImages = ["i2v_subject", "i2v_background", "camera_motion"]
+    fileprivate static let names = Set(all.map(\.name) + ofInputImages)
+}
+
+extension ManifestRecord {
+    /// nil unless the row names one of VBench's dimensions. Beside `video_list`, they are only those of an earlier evaluation.
+    var dimensions: [String]? {
+        let names = ((try? labels(ManifestColumns.dimensions)) ?? []).map(ManifestColumns.normalized)
+        return VBenchDimension.names.isDisjoint(with: names) || field(["video_list"]) != nil ? nil : names
+    }
+}
+
+extension VideoSet {
+    /// Metrics are restricted by category, so the samples of a category must have the same dimensions.
+    mutating func divideByDimensions() {
+        guard samples.contains(where: { $0.row.dimensions != nil }) else { return }
+        for index in samples.indices where samples[index].row.dimensions == nil {
+            samples[index].category = VBenchPrompts.otherCategory
+        }
+        for members in samples.indices.grouped(by: { samples[$0].category }) {
+            let category = samples[members[0]].category
+            let parts = members.grouped { Set(samples[$0].row.dimensions ?? []) }
+            let dimensions = parts.map { samples[$0[0]].row.dimensions ?? [] }
+            let isFirstEnough = Set(dimensions.map(\.first)).count == parts.count
+            for (part, own) in zip(parts, dimensions) {
+                var name = own.prefix(isFirstEnough ? 1 : own.count).joined(separator: "+")
+                if category != Manifest.defaultCategory {
+                    name = parts.count == 1 ? category : "\(category) (\(name))"
+                }
+                for index in part { samples[index].category = name }
+                vbenchDimensions[name] = own
+            }
+        }
     }
 }
 

@@ -10,97 +10,95 @@ package struct SuiteVideos {
     package struct Variant {
         package var system: ImportedSystem
         package var label: VariantLabel
+        /// All its videos, also those without a sample.
+        package var rows: [VideoTable.Row]
+        /// Why the names of its videos fit no sample. Their first frames may still do so.
+        package var failure: SuiteError?
     }
 
     package private(set) var variants: [Variant] = []
     /// What was guessed, and which files are not used.
     package private(set) var notes: [String] = []
 
-    /// - Parameter words: folders and patterns, as `score` takes them.
-    /// - Throws: `SuiteError` if a variant has no video of these samples.
+    /// - Parameter words: folders, manifests and patterns, as `score` takes them.
     package init(_ words: [String], of samples: [Sample], by choice: SampleMatching.Choice?) throws {
         guard let found = try VariantFolders(words, options: InputOptions(), isAlwaysModel: true) else {
             throw SuiteError.unreadable(
                 file: words.joined(separator: ", "), reason: "expected folders or patterns")
         }
         notes = found.counts.notes
-        let models = try found.variants.map {
-            SystemFolder(
-                name: $0.name, isNamed: true,
-                given: try VideoSet($0, prompts: nil, images: nil, by: choice, options: InputOptions()),
-                pattern: FieldPattern($0.source)?.text)
+        let sets = try found.variants.map {
+            try VideoSet($0, prompts: nil, images: nil, by: choice, options: InputOptions())
         }
-        try found.requireOneModel(forEachOf: models.map(\.videos))
-        let matches = try zip(found.variants, models).map { variant, model in
-            try Match(
-                model, at: variant.parts.count == 1 ? variant.parts[0].path : variant.name, with: samples,
-                by: choice)
+        try found.requireOneModel(forEachOf: sets.map(\.samples))
+        for (variant, set) in zip(found.variants, sets) where ManifestText.isTable(variant.source) {
+            notes += set.counts.notes
+        }
+        let models = try SystemFolder.models(of: found, sets)
+        let rule = choice.flatMap { VideoMatch.Rule(rawValue: $0.rawValue) } ?? .automatic
+        var sampleNumbers = Numbering<String>()
+        var places: [[SampleMatching.Place]] = []
+        var readings: [SeedReading] = []
+        for model in models {
+            var variant = Variant(
+                system: ImportedSystem(name: model.name, suite: "", suiteHash: "", videos: []),
+                label: model.label,
+                rows: model.videos.map {
+                    .init(unmatched: $0.video ?? "", model: model.name, label: model.label)
+                })
+            let source =
+                found.variants.first { $0.name == model.name && $0.parts.count == 1 }?.parts[0].path
+                ?? model.name
+            var placed = VideoMatcher.Placed(places: [])
+            do {
+                placed = try VideoMatcher(samples).place(model, by: rule, source: source)
+            } catch let error as SuiteError {
+                variant.failure = error
+            }
+
+            let ignoresSeeds = model.hasIncidentalSeeds
+            var own: [SampleMatching.Place] = []
+            for case (let index, .success(let place)) in placed.places.enumerated() {
+                variant.rows[index].sample.link(.sample, to: place.sample, place.origin)
+                let seed = ignoresSeeds && place.origin == .stated ? nil : place.index
+                own.append(.init(sample: sampleNumbers.number(of: place.sample), seed: seed))
+            }
+            if own.isEmpty, variant.failure == nil {
+                variant.failure = .nothingMatches(
+                    file: source, what: "video", names: samples.prefix(3).map(\.id))
+            }
+            notes += [placed.note, Self.note(onStraysOf: variant)].compactMap(\.self)
+            variants.append(variant)
+            places.append(own)
+            readings.append(placed.guessedSeeds ?? SeedReading([]))
         }
 
-        var sampleNumbers = Numbering<String>()
-        let seeds = SeedNumbers(
-            matches.map { match in
-                match.videos.map { .init(sample: sampleNumbers.number(of: $0.sample), seed: $0.seed) }
-            })
-        for (variant, (match, numbers)) in zip(found.variants, zip(matches, seeds.numbers)) {
-            // A file that cannot be read fails by itself, when it is scored.
-            let videos = zip(match.videos, numbers).map {
-                ImportedSystem.Video(
-                    sample: $0.sample, index: $1, file: $0.file, sha256: (try? FileHash.of($0.file)) ?? "")
-            }
-            let system = ImportedSystem(name: variant.name, suite: "", suiteHash: "", videos: videos)
-            variants.append(Variant(system: system, label: variant.label))
-        }
-        let guess = SeedNote(models, matches.map { $0.guessed ?? SeedReading([]) })
-        notes += matches.flatMap(\.notes)
-        notes += [guess?.textForTestSet, seeds.note(on: models.map(\.name))].compactMap(\.self)
+        let seeds = SeedNumbers(places)
+        for (position, numbers) in seeds.numbers.enumerated() { variants[position].number(numbers) }
+        notes += [SeedNote(models, readings)?.textForTestSet, seeds.note(on: models.map(\.name))].compactMap(
+            \.self)
+    }
+
+    private static func note(onStraysOf variant: Variant) -> String? {
+        let strays = variant.rows.filter { !$0.hasSample }
+        guard let example = strays.first else { return nil }
+        return
+            "\(example.model): \(CountText.text(strays.count, "video has", "videos have")) no sample in this test set, "
+            + "such as \(example.video)"
     }
 }
 
-/// The videos of one model that belong to a test set.
-private struct Match {
-    struct Video {
-        var file: String
-        var sample: String
-        var seed: Int?
-    }
-
-    private(set) var videos: [Video] = []
-    private(set) var notes: [String] = []
-    /// nil if the names fit the test set as they are.
-    private(set) var guessed: SeedReading?
-
-    init(_ model: SystemFolder, at source: String, with samples: [Sample], by choice: SampleMatching.Choice?)
-        throws
-    {
-        let matcher = VideoMatcher(samples)
-        let rule = choice.flatMap { VideoMatch.Rule(rawValue: $0.rawValue) } ?? .automatic
-        let names = model.videos.map { $0.matchingNames[0].text }
-        let matched: ([Result<VideoMatcher.Place, VideoMatch.Stray>], note: String?)
-        do {
-            matched = try matcher.places(of: names, by: rule, source: source)
-        } catch {
-            let reading = SeedReading(model)
-            guard reading.guess != nil,
-                let asSeeds = try? matcher.places(
-                    of: names, spelled: reading.spelledNames, by: rule, source: source)
-            else { throw error }
-            matched = asSeeds
-            guessed = reading
+extension SuiteVideos.Variant {
+    /// - Parameter numbers: one for each video that has a sample.
+    fileprivate mutating func number(_ numbers: [Int]) {
+        for (index, number) in zip(rows.indices.filter { rows[$0].hasSample }, numbers) {
+            rows[index].seed = number
+            let row = rows[index]
+            // A file that cannot be read fails by itself, when it is scored.
+            system.videos.append(
+                .init(
+                    sample: row.sample.id, index: number, file: row.video,
+                    sha256: (try? FileHash.of(row.video)) ?? ""))
         }
-        notes = [matched.note].compactMap(\.self)
-
-        var strays: [String] = []
-        for (file, place) in zip(model.videos.map { $0.video ?? "" }, matched.0) {
-            switch place {
-            case .success(let place):
-                videos.append(Video(file: file, sample: place.sample, seed: place.index))
-            case .failure: strays.append(file)
-            }
-        }
-        guard let example = strays.first else { return }
-        notes.append(
-            "\(model.name): \(CountText.text(strays.count, "video has", "videos have")) no sample in this test set, such as \(example)"
-        )
     }
 }

@@ -41,7 +41,7 @@ struct VariantFolders {
     /// Whether the user has given a name or a pattern.
     private(set) var isStated = false
 
-    /// - Parameter isAlwaysModel: whether a single folder is a model, too.
+    /// - Parameter isAlwaysModel: whether a single folder or a manifest is a model, too.
     /// - Returns: nil for words that name the videos of one model together.
     init?(_ words: [String], options: InputOptions, isAlwaysModel: Bool = false) throws {
         var arguments = words.map(VideoArgument.init)
@@ -56,8 +56,8 @@ struct VariantFolders {
                 counts.leaveOut(path.fileName, FileKind(path: path) == .text ? .text : .other)
             }
         }
-        let areFolders = arguments.allSatisfy(Self.isPlainFolder) && (arguments.count > 1 || isAlwaysModel)
-        guard isStated || areFolders else { return nil }
+        let areFolders = arguments.allSatisfy(Self.isPlainFolder) && arguments.count > 1
+        guard isStated || areFolders || isAlwaysModel else { return nil }
 
         let plain = arguments.filter { $0.name == nil && FieldPattern($0.path) == nil }.map(\.path)
         let guessed = try guess(plain)
@@ -100,12 +100,13 @@ struct VariantFolders {
             path.fileEnding)
         guard isConfiguration || FileKind(path: path) == .text else { return false }
         let isManifest =
-            (try? Manifest(file: path, isComplete: false, options: options).requireVideos()) != nil
+            (try? Manifest(file: path, isComplete: false, listsResults: true, options: options)
+                .requireVideos()) != nil
         return !isManifest
     }
 
     /// `cfg 7.5, steps 25`, or `ours (cfg 7.5)`.
-    private static func name(of model: String?, _ levels: [VariantSetting]) -> String {
+    static func name(of model: String?, _ levels: [VariantSetting]) -> String {
         let text = levels.map { "\($0.name) \($0.value)" }.joined(separator: ", ")
         guard let model else { return text.isEmpty ? System.unnamed : text }
         return text.isEmpty ? model : "\(model) (\(text))"

@@ -36,4 +36,12 @@ package struct VideoArgument {
         guard FieldPattern(path) == nil else { return [path] }
         return ((try? PathPattern.paths(path)) ?? []).filter { PathKind(at: $0) == .folder }
     }
+
+    /// JSON and YAML files may also be imported models, or the settings of a script.
+    package static func isManifest(_ path: String) -> Bool {
+        guard PathKind(at: path) == .file, ManifestText.isTable(path) else { return false }
+        guard ["json", "yaml", "yml"].contains(path.fileEnding) else { return true }
+        let first = try? ManifestDocument(file: path).records().first
+        return first?.field(ManifestColumns.video) != nil && first?.field(["sha256"]) == nil
+    }
 }

@@ -5,11 +5,15 @@ struct ClipMatching {
     /// All videos of the suite.
     let places: [VideoPlace]
     private(set) var files: [VideoPlace: Result<String, Reason>] = [:]
+    private(set) var origins: [VideoPlace: VideoRow.Origin] = [:]
+    /// All files, also those that no video has.
+    let given: [String]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
 
     init(_ given: [Sample], in suite: any Suite, _ configuration: RunConfiguration) {
         let groups = Self.groups(in: suite)
+        self.given = given.compactMap(\.video)
         places = groups.flatMap(\.places)
         files = match(given.filter { $0.video != nil }, to: groups, configuration)
     }
@@ -51,6 +55,8 @@ struct ClipMatching {
                         partners.count == 1
                         ? .success(first) : .failure(.severalClips(first, files[partners[1]]))
                 }
+                let found = matching.origins(of: ids.map { $0.path ?? "" }, by: configuration.match)
+                origins.merge(zip(group.places, found)) { first, _ in first }
                 reports.append(
                     MatchReport(
                         matching, place: folder, use: .clips, videos: ids.map { $0.path ?? "" },

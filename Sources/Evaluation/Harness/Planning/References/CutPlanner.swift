@@ -36,15 +36,18 @@ struct CutPlanner {
     /// nil if the references are a separate set, or follow a public protocol.
     ///
     /// - Parameter given: the videos of `--reference`.
-    mutating func plan(_ answers: PlanResolver.Answers, _ samples: [Sample], given: [Sample]) throws
+    /// - Parameter matching: which of them each finished video has; nil for a test set.
+    mutating func plan(
+        _ answers: PlanResolver.Answers, _ samples: [Sample], given: [Sample], _ matching: ClipMatching?
+    ) throws
         -> Result?
     {
         let areStatistics = given.isEmpty && !configuration.reference.isEmpty
         guard !areStatistics, ![.dataset, .procedural].contains(suite.definition.source) else { return nil }
 
         let all: [String: String]
-        if let finished = suite.finished {
-            all = try realVideos(of: finished, given: given)
+        if let finished = suite.finished, let matching {
+            all = try realVideos(of: finished, given: given, matching)
         } else {
             all = realVideosOfTestSet(given: given)
         }
@@ -178,8 +181,10 @@ extension CutPlanner {
     }
 
     /// By sample; empty if the references are a separate set, or are cut already.
-    private mutating func realVideos(of finished: VideoSet, given: [Sample]) throws -> [String: String] {
-        let pairs = pairs(in: finished, given: given)
+    private mutating func realVideos(of finished: VideoSet, given: [Sample], _ matching: ClipMatching) throws
+        -> [String: String]
+    {
+        let pairs = pairs(in: finished, given: given, matching)
         let files = Dictionary(pairs.map { ($0.sample, $0.real) }) { first, _ in first }
         let hasOneForEachSample = pairs.allSatisfy { files[$0.sample] == $0.real }
         let areMostPaired =
@@ -198,9 +203,8 @@ extension CutPlanner {
         return [:]
     }
 
-    private func pairs(in finished: VideoSet, given: [Sample]) -> [Pair] {
+    private func pairs(in finished: VideoSet, given: [Sample], _ matching: ClipMatching) -> [Pair] {
         guard !given.isEmpty || suite.samples.contains(where: { $0.reference != nil }) else { return [] }
-        let matching = ClipMatching(given, in: suite, configuration)
         let samples = Dictionary(suite.samples.map { ($0.id, $0) }) { first, _ in first }
         return finished.systems.flatMap { system in
             let selection = configuration.frames.selection(for: [system.name])

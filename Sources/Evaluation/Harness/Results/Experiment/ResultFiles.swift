@@ -1,3 +1,4 @@
+import Benchmarks
 import Foundation
 import Hashing
 import Reports
@@ -21,7 +22,7 @@ package final class ResultFiles {
 
     /// What goes with a superseded report. Its pictures stay, for the next report to reuse.
     private static let groupsWithNumbers = Set(Group.allCases).subtracting(Group.pictures).subtracting([
-        .paperTables
+        .paperTables, .videoTable,
     ])
 
     package init(
@@ -180,6 +181,19 @@ package final class ResultFiles {
         pages[subject] = written
         observer.advance(.report, done: 1)
         return written.report
+    }
+
+    /// Writes the table of a run's finished videos, or removes that of an earlier run. It stays if the command has read it.
+    func write(_ table: VideoTable, to url: URL) throws {
+        let existing = ReportFolder(url)
+        let isInput = FileDigests.current.seen.contains(.current(existing.file(VideoTable.fileName).path))
+        guard !isInput, !table.rows.isEmpty || !existing.paths(in: .videoTable).isEmpty else { return }
+        try ReportFolder.update(url, replacing: [.videoTable], subject: existing.subject, note: observer.note)
+        { folder in
+            folder.source = existing.source
+            guard !table.rows.isEmpty else { return }
+            try folder.writeIfChanged(table.text(in: url.path), as: VideoTable.fileName, in: .videoTable)
+        }
     }
 
     /// Writes the page for all suites of a sweep. Returns the report of each suite by its name.

@@ -92,7 +92,9 @@ package struct ReportWriter {
     private var hasPages: Bool { !formats.isDisjoint(with: [.markdown, .html, .latex]) }
 
     private var replacedGroups: Set<ReportFolder.Group> {
-        if subject != nil { return Set(ReportFolder.Group.allCases).subtracting([.paperTables]) }
+        if subject != nil {
+            return Set(ReportFolder.Group.allCases).subtracting([.paperTables, .videoTable])
+        }
         let groups = ReportFolder.Group.all(of: formats).union(bundles ? [.plan] : [])
         // Markdown is the format that refers to all picture files.
         return formats.contains(.markdown)

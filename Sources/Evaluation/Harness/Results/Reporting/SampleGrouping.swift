@@ -82,7 +82,11 @@ struct SampleGrouping {
                 PresumedGroup.isLabel(declared($0.id)) ? nil : declared($0.id)
             },
             Source("presumed prompt", samples) {
-                PresumedGroup.isLabel(declared($0.id)) ? declared($0.id) : nil
+                let group = declared($0.id)
+                return PresumedGroup.isLabel(group) && !PresumedGroup.isOfFirstFrame(group) ? group : nil
+            },
+            Source("first frame", samples) {
+                PresumedGroup.isOfFirstFrame(declared($0.id)) ? declared($0.id) : nil
             },
         ]
     }

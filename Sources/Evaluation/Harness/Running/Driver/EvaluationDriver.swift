@@ -266,6 +266,7 @@ package struct EvaluationDriver: Sendable {
         }
 
         var report = try unchanged ?? files.write(run, to: folder, inputs: .init(plan, decoded: runner.shown))
+        try files.write(plan.videoTable, to: folder)
         if let selected = plan.selectedSystems {
             report = try run.report(of: selected, withPublished: withPublished)
         }

@@ -57,10 +57,12 @@ struct RealClips: Sendable {
 
     /// - Parameters:
     ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
+    ///   - known: which of them each finished video has; nil for a test set.
     ///   - own: the samples' own videos, if they are the references.
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
-        _ given: [Sample], own: CutPlanner.Result?, for samples: [Sample], in suite: any Suite, hash: String,
+        _ given: [Sample], _ known: ClipMatching?, own: CutPlanner.Result?, for samples: [Sample],
+        in suite: any Suite, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
         (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
@@ -72,8 +74,8 @@ struct RealClips: Sendable {
             && frames.frames.systems.allSatisfy { $0.alignment != .time }
         let hasClips = suite.definition.clipStride != nil || takesFirstFrames
         framing = hasClips ? ComparisonProtocol(suite.protocolSettings) : nil
-        let isTestSetItself = own != nil && suite.finished == nil
-        let matching = ClipMatching(isTestSetItself ? [] : given, in: suite, configuration)
+        let isTestSetItself = own != nil
+        let matching = known ?? ClipMatching(isTestSetItself ? [] : given, in: suite, configuration)
         let matched = matching.files
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })

@@ -1,0 +1,197 @@
+import Files
+import Foundation
+import Hashing
+import Media
+import Tensor
+
+/// Checks finished videos against the input images of a test set.
+///
+/// Beyond what `TableCheck` finds, a video is reported if its first frame is much closer to another frame of the sample's source
+/// video, or if no view of the input resembles it at all.
+package struct InputImageCheck {
+    package struct Finding: Sendable, Hashable {
+        package enum Start: Sendable, Hashable, Codable {
+            case otherSample(String)
+            /// Frames of the source video, counted from 0.
+            case otherFrame(Int, expected: Int)
+            case unknownImage
+            /// A file could not be read.
+            case unchecked(String)
+        }
+
+        package var video: VideoMatch.Pair
+        package var start: Start
+
+        package var reason: String {
+            switch start {
+            case .otherSample(let id): "starts from the input image of “\(id)”, not of “\(video.sample)”"
+            case .otherFrame(let found, let expected):
+                "starts from frame \(found) of the source video, but the input image is frame \(expected)"
+            case .unknownImage: "its first frame does not resemble the input image of “\(video.sample)”"
+            case .unchecked(let reason): "could not be compared with its input image: \(reason)"
+            }
+        }
+    }
+
+    /// The best of all views of an unrelated image is further than this, a correlation of 0.75.
+    private static let unrelatedView: Float = 0.7
+
+    package private(set) var check: TableCheck
+    /// By model, in the order of its videos.
+    package private(set) var findings: [String: [Finding]] = [:]
+    /// The guesses that the frames contradict, and the videos that only their frames match.
+    package var wrongGuesses: [TableCheck.Fault] { check.faults.filter(\.isGuess) }
+
+    /// - Parameter rows: they need only the ids of their samples.
+    /// - Parameter isByOrder: whether the user has asked to match by position. If the frames show the test set's own order
+    ///   instead of the sorted one, the table follows it.
+    package init(
+        _ rows: [VideoTable.Row], of suite: any Suite, reader: TableCheck.Reader = .init(),
+        isByOrder: Bool = false
+    ) throws {
+        let hash = try suite.hash
+        let candidates = suite.samples.map { sample in
+            let source = FirstFrames.Source(path: sample.image ?? sample.id, content: "\(hash) \(sample.id)")
+            {
+                try suite.firstFrame(of: sample)
+            }
+            var inputs = sample
+            inputs.reference = sample.reference ?? sample.video
+            inputs.framesPerSecond = nil
+            inputs.row.origins = [.prompt: .stated, .image: .stated, .reference: .stated]
+            return TableCheck.Candidate(sample: inputs, source: source)
+        }
+        let positions = Dictionary(zip(suite.samples.map(\.id), suite.samples.indices)) { first, _ in first }
+        check = TableCheck(VideoTable(rows), reader: reader)
+        check.evidence = "the input images"
+
+        var reordered: [VideoTable.Row]?
+        for own in check.table.models {
+            let verdict = try compare(
+                own, claims: own.map { positions[rows[$0].sample.id] }, candidates, suite)
+            for index in verdict.doubted {
+                check.move(index, to: verdict.owners[index].map { candidates[$0].sample })
+            }
+            let owners = SampleMatching.order(of: own.map { rows[$0].video }).map {
+                verdict.owners[own[$0]] ?? -1
+            }
+            guard isByOrder, !verdict.doubted.isEmpty, own.allSatisfy({ rows[$0].hasSample }),
+                owners.uniqued() == Array(candidates.indices), owners == owners.sorted()
+            else { continue }
+            reordered = reordered ?? rows
+            for index in own { reordered?[index].sample.id = check.corrected.rows[index].sample.id }
+        }
+        if let reordered {
+            self = try InputImageCheck(reordered, of: suite, reader: reader)
+            return
+        }
+
+        for (index, row) in check.table.rows.enumerated() {
+            guard var sample = positions[row.sample.id].map({ candidates[$0].sample }) else { continue }
+            sample.video = row.video
+            sample.row.origins[.sample] = row.origin(.sample)
+            check.table.rows[index].sample = sample
+            if check.corrected.rows[index].sample.id == sample.id, row.origin(.sample) != .guessed {
+                check.corrected.rows[index].sample = sample
+            }
+        }
+    }
+
+    private mutating func compare(
+        _ own: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ suite: any Suite
+    )
+        throws -> TableCheck.Verdict
+    {
+        let rows = own.map { check.table.rows[$0] }
+        let videos = check.videos(own)
+        let frames = check.frames
+        let hasOffset = check.reader.hasOffset(rows[0].model)
+        var found: [Finding.Start?] = []
+        let verdict = try check.compare(own, .sample, claims: claims, with: candidates) { starts in
+            let details = rows.map(\.sample.id).joined(separator: "\n") + " \(hasOffset)"
+            found = try frames.remembered(
+                "wrong starts", about: videos + candidates.prefix(1).map(\.source), given: details
+            ) { [starts] in
+                Parallel.map(videos.count) { index -> Finding.Start? in
+                    guard let claim = claims[index] else { return nil }
+                    do {
+                        return try Self.explain(
+                            starts[index], of: videos[index], suite.samples[claim], in: suite,
+                            hasOffset: hasOffset)
+                    } catch {
+                        return .unchecked(error.readableDescription)
+                    }
+                }
+            }
+            // A video that starts elsewhere in its own source video still belongs to its sample.
+            for index in starts.indices where starts[index].rivalDistance != nil {
+                if case .otherSample? = found[index] { continue }
+                starts[index] = FirstFrames.Start(distance: starts[index].distance)
+            }
+        }
+        findings[rows[0].model] = zip(rows, found).compactMap { row, start in
+            start.map {
+                Finding(video: .init(sample: row.sample.id, index: row.seed, file: row.video), start: $0)
+            }
+        }
+        return verdict
+    }
+
+    /// nil if the video may well start from its own input image. Cost: decodes the source video of one that differs from it.
+    private static func explain(
+        _ start: FirstFrames.Start, of video: FirstFrames.Source, _ sample: Sample, in suite: any Suite,
+        hasOffset: Bool
+    ) throws -> Finding.Start? {
+        var distance = start.distance ?? .infinity
+        guard distance > FirstFrames.sameImage else { return nil }
+        let input = GreyImage(try suite.firstFrame(of: sample))
+        let frame = GreyImage(try video.read())
+        let source = try distances(of: frame, fromSourceOf: sample, in: suite)
+        let nearest = source.min() ?? .infinity
+        if let rival = start.rivalDistance, rival < 0.5 * nearest {
+            return .otherSample(suite.samples[start.fits[0]].id)
+        }
+
+        if hasOffset {
+            distance = min(distance, nearest)
+        } else if nearest < min(FirstFrames.similarImage, 0.5 * distance),
+            let number = source.firstIndex(of: nearest),
+            nearest < 0.8 * input.distanceOfAnyView(from: frame, refines: false)
+        {
+            return .otherFrame(number, expected: try suite.start(inClipOf: sample))
+        }
+        guard distance > FirstFrames.unrelatedImage else { return nil }
+        // Among hundreds of views, one fits an unrelated image somewhat by chance. So the best has to fit well.
+        return input.distanceOfAnyView(from: frame, refines: true) > unrelatedView ? .unknownImage : nil
+    }
+
+    /// By frame; empty for a sample without a video of its own.
+    private static func distances(of frame: GreyImage, fromSourceOf sample: Sample, in suite: any Suite)
+        throws -> [Float]
+    {
+        let pattern = frame.pattern
+        func distance(_ image: RGBImage) -> Float {
+            pattern.distance(toNearestOf: GreyImage(image).patterns(fittedTo: frame.aspectRatio))
+        }
+        guard let source = sample.video ?? sample.reference else {
+            return try suite.referenceFrames(of: sample)?.map(distance) ?? []
+        }
+        var distances: [Float] = []
+        let reader = try suite.decoder.video(at: source)
+        while let image = try reader.next() { distances.append(distance(image)) }
+        return distances
+    }
+
+    /// One sentence for the report of every run that uses these videos; nil if none is known to be wrong.
+    package func warning(about model: String) -> String? {
+        let videos = check.table.rows.count { $0.model == model && $0.hasSample }
+        let wrong = findings[model, default: []].filter {
+            if case .unchecked = $0.start { false } else { true }
+        }
+        guard let first = wrong.first else { return nil }
+        return "\(wrong.count) of \(CountText.text(videos, "video")) of \(model) "
+            + "\(wrong.count == 1 ? "does not start from its input image" : "do not start from their input images"), "
+            + "so the scores are not comparable (\(first.video.file.fileName): \(first.reason)). Generate from the "
+            + "images that `i2vbench suite export` writes, and name each video after its image."
+    }
+}

@@ -1,0 +1,218 @@
+import Files
+import Media
+
+// Finished videos without a test set.
+extension TableCheck {
+    /// Compares the videos with their input images, or else with each other, and then with their reference videos.
+    ///
+    /// - Parameter inputs: the samples of `--prompts` and `--images`.
+    /// - Parameter references: the files that the rows' reference videos were chosen from.
+    package mutating func compare(inputs: [Sample], references: [String] = []) throws {
+        let arePaired = try compareWithImages(inputs)
+        if faults.isEmpty, !arePaired { try compareModels() }
+        try compareWithReferences(references)
+    }
+
+    /// Returns whether the images vouch for the pairs of models, too.
+    private mutating func compareWithImages(_ inputs: [Sample]) throws -> Bool {
+        var candidates: [Candidate] = []
+        var positions: [String: [Int]] = [:]
+        /// The candidate with a sample's image, and if possible with its prompt. It is added if there is none.
+        func position(of sample: Sample, isListed: Bool) -> Int? {
+            guard let image = sample.image else { return nil }
+            let source = reader.source(image, nil)
+            let known = positions[source.content] ?? []
+            if let same = known.first(where: { candidates[$0].sample.prompt == sample.prompt }) {
+                return same
+            }
+            if !isListed, let first = known.first { return first }
+            let bare = Sample(
+                id: image.fileName.withoutEnding, category: Manifest.defaultCategory, image: image)
+            positions[source.content, default: []].append(candidates.count)
+            candidates.append(Candidate(sample: isListed ? sample : bare, source: source))
+            return candidates.count - 1
+        }
+        for input in inputs { _ = position(of: input, isListed: true) }
+        let claims = table.rows.map { position(of: $0.sample, isListed: false) }
+        guard candidates.count > 1 else { return false }
+
+        evidence = "the input images"
+        var owners: [Int: Int] = [:]
+        var doubted: Set<Int> = []
+        for rows in table.models {
+            let verdict = try compare(rows, .image, claims: rows.map { claims[$0] }, with: candidates)
+            owners.merge(verdict.owners) { first, _ in first }
+            doubted.formUnion(verdict.doubted)
+        }
+        guard doubted.isEmpty else {
+            regroup(by: owners, among: candidates.map(\.sample), doubted: doubted)
+            return false
+        }
+
+        guard starts.values.contains(where: { !$0.fits.isEmpty }) else { return false }
+        let samples = table.rows.indices.grouped { table.rows[$0].sample.id }
+        guard
+            samples.allSatisfy({ rows in claims[rows[0]] != nil && Set(rows.map { claims[$0] }).count == 1 })
+        else { return false }
+        for case (let index, let claim?) in claims.enumerated() where starts[index]?.fits == [claim] {
+            confirm(.sample, of: index)
+            if candidates[claim].sample.row.imageName != nil { confirm(.prompt, of: index) }
+        }
+        return true
+    }
+
+    /// Names every sample after its image, because the videos' names have proved unreliable.
+    private mutating func regroup(by owners: [Int: Int], among inputs: [Sample], doubted: Set<Int>) {
+        var taken = Set(
+            table.rows.indices.filter { owners[$0] == nil && !doubted.contains($0) }.map {
+                table.rows[$0].sample.id
+            })
+        let areNamesUnique = Set(inputs.map(\.id)).count == Set(inputs.map(\.image)).count
+        for rows in table.rows.indices.grouped(by: { owners[$0] }) {
+            guard let input = owners[rows[0]].map({ inputs[$0] }) else {
+                for index in rows where doubted.contains(index) { move(index, to: nil) }
+                continue
+            }
+            // A model whose names were right knows the sample's prompt and labels.
+            let sound = rows.filter { !doubted.contains($0) }.map { table.rows[$0].sample }.uniqued(
+                by: \.prompt)
+            for index in rows where doubted.contains(index) {
+                move(index, to: sound.count == 1 && sound[0].prompt != nil ? sound[0] : input)
+            }
+            let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { own in
+                Set(own.map { corrected.rows[$0].sample.prompt }).count > 1
+            }
+            for members in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
+                var id =
+                    areNamesUnique ? input.id : input.image?.withoutEnding.ends.suffix(2).first ?? input.id
+                if !taken.insert(id).inserted { id += " (\(members[0] + 1))" }
+                for index in members { corrected.rows[index].sample.id = id }
+            }
+        }
+    }
+
+    /// If no other model starts like the first few, the videos have no input images in common.
+    private static let mostLeaders = 3
+
+    /// The model with the most samples stands for the input images. Videos that it does not explain get another round.
+    private mutating func compareModels() throws {
+        var open = table.models
+        for _ in 0..<Self.mostLeaders where open.count > 1 {
+            let samples = open.map { rows in rows.uniqued { corrected.rows[$0].sample.id } }
+            let ranks = try samples.map(rank)
+            let leader = ranks.indices.max { ranks[$0].lexicographicallyPrecedes(ranks[$1]) } ?? 0
+            let leading = open.remove(at: leader)
+            let candidates = zip(samples[leader], videos(samples[leader])).map {
+                Candidate(sample: corrected.rows[$0].sample, source: $1)
+            }
+            guard candidates.count > 1 else { return }
+            let positions = Dictionary(
+                uniqueKeysWithValues: zip(candidates.map(\.sample.id), candidates.indices))
+            if starts.values.allSatisfy(\.fits.isEmpty) { evidence = "those of the other models" }
+
+            var unexplained: [[Int]] = []
+            for rows in open {
+                let claims = rows.map { positions[corrected.rows[$0].sample.id] }
+                let verdict = try compare(rows, .sample, claims: claims, with: candidates)
+                for index in verdict.doubted {
+                    move(index, to: verdict.owners[index].map { candidates[$0].sample })
+                }
+                unexplained.append(
+                    verdict.isRecognised ? rows.filter { verdict.owners[$0] == nil } : rows)
+            }
+            let confirmed = Set(
+                open.joined().filter { table.rows[$0].origin(.sample) == .frames }.map {
+                    table.rows[$0].sample.id
+                })
+            for index in leading where confirmed.contains(table.rows[index].sample.id) {
+                confirm(.sample, of: index)
+            }
+            open = unexplained.filter { !$0.isEmpty }
+        }
+    }
+
+    /// How well a model can stand for the others: its prompts are its own, it shows the most images, has names instead of a
+    /// counter, and repeats no job.
+    private func rank(ofSamples rows: [Int]) throws -> [Int] {
+        let first = table.rows[rows[0]]
+        let repeated = try frames.twins(among: videos(rows)).reduce(0) { $0 + $1.count - 1 }
+        return [
+            first.hasRejectedList ? 0 : 1, rows.count - repeated, first.origin(.sample) == .guessed ? 0 : 1,
+            -repeated,
+        ]
+    }
+
+    private mutating func compareWithReferences(_ given: [String]) throws {
+        let sources = (given + table.rows.compactMap(\.sample.reference)).uniqued().map {
+            reader.source($0, nil)
+        }
+        guard !given.isEmpty, sources.count > 1 else { return }
+        let candidates = sources.map { Candidate(sample: Sample(id: $0.path, category: ""), source: $0) }
+        let positions = Dictionary(uniqueKeysWithValues: zip(sources.map(\.path), sources.indices))
+        evidence = evidence ?? "the reference videos"
+        for rows in table.models {
+            let claims = rows.map { table.rows[$0].sample.reference.flatMap { positions[$0] } }
+            let verdict = try compare(rows, .reference, claims: claims, with: candidates)
+            let doubted = Set(verdict.doubted)
+            for index in rows where verdict.isRecognised {
+                let origin = doubted.contains(index) ? .frames : table.rows[index].origin(.reference)
+                corrected.rows[index].sample.link(
+                    .reference, to: verdict.owners[index].map { sources[$0].path }, origin)
+            }
+        }
+    }
+
+    /// A model that the list of prompts does not fit, and whose counter simply ends early. Any of its jobs may have failed, and
+    /// its frames do not show which.
+    package var modelWithUnknownGap: String? {
+        let all = table.rows.map(\.sample.id).uniqued().sorted(by: NaturalOrder.precedes)
+        return table.models.map { $0.map { table.rows[$0] } }.first { rows in
+            let own = Set(rows.map(\.sample.id))
+            return rows.allSatisfy { $0.origin(.sample) == .guessed }
+                && rows.contains(where: \.hasRejectedList)
+                && own == Set(all.prefix(own.count))
+        }?[0].model
+    }
+
+    /// Groups the samples without an input image whose videos have equal first frames in one model.
+    ///
+    /// - Parameter areSeedsGuessed: whether to compare all videos of a sample, instead of the first.
+    /// - Returns: whether equal frames were found in samples that counted as independent.
+    package mutating func groupEqualFrames(areSeedsGuessed: Bool) throws -> Bool {
+        func unit(_ index: Int) -> String { table.rows[index].sample.group ?? table.rows[index].sample.id }
+        var areRelated = false
+        for all in table.models {
+            var rows = all.filter { index in
+                let sample = table.rows[index].sample
+                return sample.image == nil && (sample.group == nil || PresumedGroup.isLabel(sample.group))
+            }
+            if !areSeedsGuessed { rows = rows.uniqued { table.rows[$0].sample.id } }
+            guard rows.count > 2 else { continue }
+            let families = try frames.twins(among: videos(rows)).map { $0.map { rows[$0] } }
+            let joining = families.filter { Set($0.map(unit)).count > 1 }
+            // One frame for most samples is a title, or one image with many prompts.
+            guard !joining.isEmpty, families.allSatisfy({ 2 * $0.count <= rows.count }) else { continue }
+            areRelated = true
+            for family in families {
+                for index in family { twins[index] = family[0] }
+            }
+
+            // If the groups that names suggest run across the frames, the frames replace them. Otherwise they join them.
+            let areCrossed = rows.grouped(by: unit).allSatisfy { Set($0.compactMap { twins[$0] }).count > 1 }
+            let keys = table.rows.indices.map { areCrossed ? table.rows[$0].sample.id : unit($0) }
+            var labels: [String: String] = [:]
+            for family in joining {
+                let known = family.compactMap { labels[keys[$0]] }.first
+                for index in family {
+                    labels[keys[index]] = known ?? PresumedGroup.frameLabel(table.rows[family[0]].sample.id)
+                }
+            }
+            // Guessed seeds that run across the frames leave no groups. The summary then offers the right pattern.
+            guard Set(rows.map { labels[keys[$0]] ?? keys[$0] }).count > 1 else { continue }
+            for (index, key) in keys.enumerated() where labels[key] != nil {
+                table.rows[index].sample.group = labels[key]
+            }
+        }
+        return areRelated
+    }
+}

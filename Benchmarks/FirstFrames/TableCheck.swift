@@ -1,0 +1,193 @@
+import Files
+import Media
+
+/// Checks a table of videos against their first frames, and corrects the guesses that they contradict.
+package struct TableCheck {
+    package typealias Link = VideoRow.Link
+
+    /// How the files are read.
+    package struct Reader {
+        /// - Parameter model: nil for a file that is no model's video.
+        package var source: (_ path: String, _ model: String?) -> FirstFrames.Source = { path, _ in
+            .init(path: path, content: (try? FileHash.of(path)) ?? path) {
+                try MediaDecoder().image(at: path)
+            }
+        }
+        /// Whether the user has said that a model's videos start at another frame than their input images.
+        package var hasOffset: (_ model: String) -> Bool = { _ in false }
+
+        package init() {}
+    }
+
+    /// A video that starts from something else than its row says.
+    package struct Fault {
+        package var row: VideoTable.Row
+        package var link: Link
+        package var isGuess: Bool
+        var found: String
+        /// nil if its name gave it no partner.
+        package var expected: String?
+
+        var text: String { "\(row.video) starts like \(found)" + (expected.map { ", not like \($0)" } ?? "") }
+    }
+
+    /// A sample that videos may start from.
+    struct Candidate {
+        var sample: Sample
+        var source: FirstFrames.Source
+    }
+
+    /// The given table, with the guesses that were confirmed.
+    package internal(set) var table: VideoTable
+    var corrected: VideoTable
+    package private(set) var faults: [Fault] = []
+    /// By row: the first comparison that recognised its video, or else the first at all.
+    var starts: [Int: FirstFrames.Start] = [:]
+    /// By row: the first video of its model that has the same first frame.
+    var twins: [Int: Int] = [:]
+    /// What the first frames were compared with, such as `the input images`.
+    var evidence: String?
+    let reader: Reader
+    let frames = FirstFrames()
+
+    package init(_ table: VideoTable, reader: Reader = Reader()) {
+        self.table = table
+        corrected = table
+        self.reader = reader
+    }
+
+    func videos(_ rows: [Int]) -> [FirstFrames.Source] {
+        rows.map { reader.source(table.rows[$0].video, table.rows[$0].model) }
+    }
+
+    /// What the frames of one model say.
+    struct Verdict {
+        /// By row: the candidate that it belongs to.
+        var owners: [Int: Int] = [:]
+        /// The rows whose guesses are void. Those without an owner are undecided.
+        var doubted: [Int] = []
+        var isRecognised = false
+    }
+
+    /// - Parameter rows: of one model.
+    /// - Parameter claims: by row, the candidate that its names say.
+    /// - Parameter review: may withdraw contradictions.
+    mutating func compare(
+        _ rows: [Int], _ link: Link, claims: [Int?], with candidates: [Candidate],
+        review: (inout [FirstFrames.Start]) throws -> Void = { _ in }
+    ) throws -> Verdict {
+        let margin =
+            reader.hasOffset(table.rows[rows[0]].model) ? FirstFrames.unrelatedImage : FirstFrames.margin
+        var found = try frames.starts(
+            of: videos(rows), claims: claims, among: candidates.map(\.source), margin: margin)
+        try review(&found)
+        let isUnmatched = claims.allSatisfy { $0 == nil }
+        func isGuess(_ index: Int) -> Bool { [nil, .guessed].contains(table.rows[index].origin(link)) }
+
+        var verdict = Verdict(isRecognised: found.contains { !$0.fits.isEmpty })
+        var owners: [Int?] = []
+        var isFaulty = false
+        for (index, (start, claim)) in zip(rows, zip(found, claims)) {
+            let row = table.rows[index]
+            // One image may have several prompts.
+            let knowsPrompt = start.fits.count > 1 && ![nil, .guessed].contains(row.origin(.prompt))
+            let fits = start.fits.filter { !knowsPrompt || candidates[$0].sample.prompt == row.sample.prompt }
+            owners.append(fits.count == 1 ? fits[0] : nil)
+            if starts[index] == nil || starts[index]?.fits == [] && !fits.isEmpty { starts[index] = start }
+
+            let isFound = isUnmatched && fits.count == 1 && row.origin(link) != .stated
+            guard start.rivalDistance != nil || isFound else { continue }
+            isFaulty = isFaulty || isFound || isGuess(index)
+            faults.append(
+                Fault(
+                    row: row, link: link, isGuess: isGuess(index),
+                    found: candidates[start.fits[0]].source.path,
+                    expected: claim.map { candidates[$0].source.path }))
+        }
+        for (index, (owner, claim)) in zip(rows, zip(owners, claims)) {
+            let isDoubted = isFaulty && (isUnmatched || isGuess(index))
+            verdict.owners[index] = isDoubted ? owner : claim
+            if isDoubted { verdict.doubted.append(index) }
+            if !isDoubted, owner != nil, owner == claim { confirm(link, of: index) }
+        }
+        return verdict
+    }
+
+    mutating func confirm(_ link: Link, of index: Int) {
+        guard table.rows[index].origin(link) == .guessed else { return }
+        table.rows[index].sample.row.origins[link] = .frames
+        corrected.rows[index].sample.row.origins[link] = .frames
+    }
+
+    /// Begins the id of a video whose sample the frames do not show.
+    package static let undecided = "undecided/"
+
+    /// Gives a video another sample's row, except for the cells that were no guesses.
+    mutating func move(_ index: Int, to owner: Sample?) {
+        let row = table.rows[index]
+        var sample = owner ?? Sample(id: "\(Self.undecided)\(index + 1)", category: row.sample.category)
+        if sample.category == Manifest.defaultCategory { sample.category = row.sample.category }
+        sample.video = row.video
+        sample.framesPerSecond = row.sample.framesPerSecond
+        sample.row.origins[.sample] = owner == nil ? .guessed : .frames
+        sample.row.origins[.image] = .frames
+        for link in [Link.prompt, .image, .reference] where [.name, .stated].contains(row.origin(link)) {
+            sample.link(link, to: row.sample[link], row.origin(link))
+        }
+        corrected.rows[index].sample = sample
+    }
+
+    /// The table according to the first frames. Videos that now share a sample are its seeds.
+    package var correction: VideoTable {
+        var rows = corrected.rows.filter(\.hasSample)
+        for videos in rows.indices.twins(by: { [rows[$0].model, rows[$0].sample.id] })
+        where Set(videos.map { rows[$0].seed }).count < videos.count {
+            for (seed, index) in videos.enumerated() { rows[index].seed = seed }
+        }
+        return VideoTable(rows)
+    }
+
+    /// Says what is wrong with some guesses, and how to go on.
+    ///
+    /// - Parameter folder: where the corrected table is written; nil in a dry run.
+    /// - Parameter use: says what to do with the table at a path.
+    package func message(about faults: [Fault], writingTo folder: String?, use: (String) -> String) throws
+        -> String
+    {
+        let example = faults[faults.count / 2]
+        let count = "\(Set(faults.map(\.row.video)).count) of \(CountText.text(table.rows.count, "video"))"
+        let problem =
+            example.expected == nil
+            ? "\(count) can be matched by their first frames, but not by their names"
+            : "the first frames of \(count) contradict what was guessed from their names"
+        let text = "\(problem): \(example.text). "
+        guard let folder else {
+            return text + "Without --dry-run, a corrected table of the videos is written"
+        }
+
+        let correction = correction
+        let open = correction.rows.count { $0.sample.id.hasPrefix(Self.undecided) }
+        var parts = ["A corrected table was written"]
+        if open > 0 {
+            parts.append("fill in the \(CountText.text(open, "row")) whose sample is “\(Self.undecided)…”")
+        }
+        let hasLostPrompts = zip(table.rows, corrected.rows).contains {
+            $0.sample.prompt != nil && $1.sample.prompt == nil
+        }
+        if hasLostPrompts || correction.rows.contains(where: { $0.origin(.prompt) == .guessed }) {
+            parts.append("check its prompts, which frames cannot confirm")
+        }
+        return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
+    }
+
+    /// One sentence for the report about the stated links of a model that its frames contradict; nil if there are none.
+    package func warning(about model: String) -> String? {
+        let own = faults.filter { $0.row.model == model && !$0.isGuess && $0.expected != nil }.uniqued(
+            by: \.row.video)
+        guard let first = own.first else { return nil }
+        return
+            "\(own.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "
+            + "\(own.count == 1 ? "shows" : "show") another sample in the first frame, so the scores are not comparable "
+            + "(\(first.text)). Correct the names or the manifest."
+    }
+}

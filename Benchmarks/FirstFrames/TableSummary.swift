@@ -1,0 +1,109 @@
+import Files
+
+/// A few lines about how the videos were understood, the same in the dry run and the run.
+package struct TableSummary {
+    /// Empty if equal names or a manifest have left nothing in doubt.
+    package private(set) var lines: [String] = []
+    private let check: TableCheck
+    private var rows: [VideoTable.Row] { check.table.rows }
+
+    /// - Parameter matches: how names were matched.
+    /// - Parameter seedNote: the one of them that is about guessed seeds.
+    /// - Parameter hasGrouped: whether equal first frames have joined samples.
+    package init(_ check: TableCheck, matches: [String], seedNote: String? = nil, hasGrouped: Bool = false) {
+        self.check = check
+        let names = varyingNames(hasSeedNote: seedNote != nil && !hasGrouped, hasGuessed: !matches.isEmpty)
+        let guessed = rows.indices.filter { index in
+            VideoRow.Link.allCases.contains { rows[index].origin($0) == .guessed }
+        }
+        let areRecognised = check.starts.values.contains { !$0.fits.isEmpty }
+        let hasStranger = areRecognised && guessed.contains { distance($0) > FirstFrames.unrelatedImage }
+        let mayHaveGap = !guessed.isEmpty && Set(samplesOfModels).count > 1
+        guard !rows.isEmpty, !matches.isEmpty || names != nil || hasGrouped || hasStranger || mayHaveGap
+        else { return }
+
+        lines = [counts] + matches.filter { names == nil || $0 != seedNote }
+        lines += [names, frames(areGuessed: !guessed.isEmpty), example(among: guessed)].compactMap(\.self)
+    }
+
+    private func distance(_ row: Int) -> Float { check.starts[row]?.distance ?? 0 }
+
+    private var samplesOfModels: [Int] {
+        check.table.models.map { own in Set(own.map { rows[$0].sample.id }).count }
+    }
+
+    private var counts: String {
+        let matched = rows.filter(\.hasSample)
+        let samples = Set(matched.map(\.sample.id)).count
+        let seeds = matched.grouped { [$0.model, $0.sample.id] }.map(\.count).max() ?? 1
+        let models = check.table.models.count
+        var parts = [CountText.text(models, "model"), CountText.text(samples, "sample")]
+        if seeds > 1 { parts.append("\(seeds) seeds") }
+        let missing = models * samples * seeds - matched.count
+        return "understood: \(CountText.text(matched.count, "video")) = \(parts.joined(separator: " × "))"
+            + (missing > 0 ? " − \(missing)" : "")
+    }
+
+    private func frames(areGuessed: Bool) -> String? {
+        let compared = check.starts.values.filter { $0.distance != nil }
+        let agreeing = compared.count { $0.fits.count == 1 && $0.rivalDistance == nil }
+        guard let evidence = check.evidence, agreeing > 0 else {
+            return areGuessed
+                ? "first frames: they cannot check these guesses; see \(VideoTable.fileName)" : nil
+        }
+        let unlike = compared.count { $0.fits.isEmpty || $0.rivalDistance != nil }
+        let unclear = compared.count - agreeing - unlike
+        return "first frames: \(agreeing) of \(compared.count) agree with \(evidence)"
+            + (unclear > 0 ? ", \(CountText.text(unclear, "fits", "fit")) several samples" : "")
+            + (unlike > 0 ? ", \(CountText.text(unlike, "differs", "differ"))" : "")
+    }
+
+    /// The most doubtful row, or a middle one: the first is right under almost any wrong order.
+    private func example(among guessed: [Int]) -> String? {
+        let all = (guessed.isEmpty ? Array(rows.indices) : guessed).filter { rows[$0].hasSample }
+        let last = all.filter { rows[$0].model == rows[all[all.count - 1]].model }
+        guard let furthest = all.max(by: { distance($0) < distance($1) }) else { return nil }
+        let row = rows[distance(furthest) > FirstFrames.sameImage ? furthest : last[last.count / 2]]
+        let partner = rows.first { $0.sample.id == row.sample.id && $0.model != row.model }
+        let prompt = row.sample.prompt.map { "“\($0.prefix { !$0.isNewline }.prefix(60))”" }
+        let parts = [
+            "sample \(row.sample.id)", row.sample.image?.fileName, prompt, row.sample.reference?.fileName,
+            partner.map { "paired with \($0.video.fileName) of \($0.model)" },
+        ]
+        return "example: \(row.video.fileName) → \(parts.compactMap(\.self).joined(separator: ", "))"
+    }
+
+    /// - Parameter hasSeedNote: whether a pattern with `{seed}` is offered already.
+    /// - Parameter hasGuessed: whether the seeds of a sample may be a guess.
+    private func varyingNames(hasSeedNote: Bool, hasGuessed: Bool) -> String? {
+        let models = check.table.models.map { $0.map { rows[$0] } }
+        var found: [VaryingNames] = []
+        var areSeedsKnown = true
+        for (own, positions) in zip(models, check.table.models) {
+            let samples = zip(own, positions).map { row, position -> String in
+                if let twin = check.twins[position] { return rows[twin].video }
+                return row.sample.group ?? row.sample.image.map { "\($0) \(row.sample.prompt ?? "")" }
+                    ?? row.sample.id
+            }
+            let ids = Set(own.map(\.sample.id)).count
+            let isExplained = ids < own.count && ids == Set(samples).count
+            areSeedsKnown = areSeedsKnown && isExplained
+            guard own[0].origin(.sample) != .stated, !isExplained || hasGuessed,
+                let names = VaryingNames(own.map(\.video), samples: samples)
+            else { return nil }
+            found.append(names)
+        }
+        let factor = found.first?.fields.first { $0.name != "seed" }
+        guard factor != nil || !hasSeedNote && !areSeedsKnown, let field = factor ?? found.first?.fields.first
+        else { return nil }
+
+        let values = field.values.prefix(3).joined(separator: ", ") + (field.values.count > 3 ? ", …" : "")
+        let words = zip(models, found).map { own, names in
+            let word = (models.count > 1 ? "\(own[0].model)=" : "") + names.pattern
+            return "'\(word.replacing("'", with: "'\\''"))'"
+        }
+        return
+            "names: a part (\(values)) varies among the videos of one sample, and they are pooled; if it is the "
+            + "\(field.name), use the pattern \(words.joined(separator: " "))"
+    }
+}

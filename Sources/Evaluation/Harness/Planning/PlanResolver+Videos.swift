@@ -1,0 +1,177 @@
+import Benchmarks
+import Files
+import Media
+import Reports
+
+// The table of finished videos, checked against their first frames.
+extension PlanResolver {
+    struct CheckedVideos {
+        var table = VideoTable([])
+        var summary: [String] = []
+        /// By model: that its videos do not start as their rows say.
+        var warnings: [String: String] = [:]
+    }
+
+    /// The folders and manifests of a plan with a test set.
+    ///
+    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
+    func folders(_ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite) throws
+        -> ([PlannedSystem], CheckedVideos)
+    {
+        guard !configuration.folders.isEmpty else { return ([], CheckedVideos()) }
+        let found = try SuiteVideos(configuration.folders, of: suite.samples, by: configuration.match)
+        // The guard creates the database, and a plan that cannot generate must leave no results folder.
+        let hasStore = store.map { PathKind(at: $0) != nil } ?? false
+        let reader = Self.reader(configuration, decoder: hasStore ? try guardedDecoder() : nil)
+        let all = found.variants.flatMap(\.rows)
+        let selected = Set(samples.map(\.id))
+        let failure = found.variants.lazy.compactMap(\.failure).first
+        let isByOrder = configuration.match == .order
+
+        var starts = try InputImageCheck(
+            all.filter { !isByOrder && selected.contains($0.sample.id) }, of: suite, reader: reader)
+        // A correction needs the videos of all samples.
+        if isByOrder || failure != nil || !starts.wrongGuesses.isEmpty {
+            starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)
+        }
+        guard starts.wrongGuesses.isEmpty else {
+            throw SuiteError.unmatched(
+                try starts.check.message(about: starts.wrongGuesses, writingTo: correctionFolder()) {
+                    "List it under “systems” in place of the folders: \($0)"
+                })
+        }
+        if let failure { throw failure }
+
+        let rows = starts.check.table.rows
+        let ordered = Dictionary(rows.map { ($0.video, $0.sample.id) }) { first, _ in first }
+        let systems = found.variants.map { variant in
+            var system = variant.system
+            for (index, video) in system.videos.enumerated() where isByOrder {
+                system.videos[index].sample = ordered[video.file] ?? video.sample
+            }
+            system.warning = starts.warning(about: system.name)
+            return PlannedSystem(system, label: variant.label)
+        }
+        let summary = TableSummary(starts.check, matches: found.notes).lines
+        return (
+            systems,
+            CheckedVideos(
+                table: VideoTable(rows.filter { selected.contains($0.sample.id) }), summary: summary)
+        )
+    }
+
+    /// The videos of `score`.
+    ///
+    /// - Parameter clips: nil unless a metric compares each video with its reference video.
+    /// - Throws: `SuiteError.unmatched` if a score or a verdict would depend on a contradicted guess.
+    func check(
+        _ found: VideoSet, of samples: [Sample], metrics: [MetricInfo], clips: ClipMatching?,
+        _ configuration: RunConfiguration
+    ) throws -> CheckedVideos {
+        guard case .score(_, let prompts, let images) = configuration.task else { return CheckedVideos() }
+        let read = Set(metrics.flatMap(\.readInputs)).subtracting([.referenceSet])
+        let inputs = VideoSet.inputSamples(
+            prompts: try locator.path(ofPrompts: prompts), images: images, options: configuration.input)
+        let reader = Self.reader(configuration, decoder: try guardedDecoder())
+        func compare(_ samples: [Sample]) throws -> TableCheck {
+            let table = Self.table(
+                of: found, samples, clips: clips, hasSettledPictures: read.contains(.firstFrame))
+            var check = TableCheck(table, reader: reader)
+            try check.compare(
+                inputs: inputs,
+                references: clips.map { $0.given + table.rows.compactMap(\.sample.reference) } ?? [])
+            return check
+        }
+        var check = try compare(samples)
+        // The true partner of a video may be among the samples that --limit leaves out.
+        let areInDoubt = check.table.rows.contains { $0.origin(.sample) == .guessed } || !check.faults.isEmpty
+        let selected = Set(samples.map(\.id))
+        if samples.count < found.samples.count, areInDoubt {
+            check = try compare(samples + found.samples.filter { !selected.contains($0.id) })
+        }
+
+        var advice: [String] = []
+        let correctable = check.faults.filter { $0.isGuess || $0.expected == nil }
+        if !correctable.isEmpty {
+            let text = try check.message(about: correctable, writingTo: correctionFolder()) {
+                "It replaces the videos, --prompts, --images\(clips == nil ? "" : ", --reference") and --match: "
+                    + "i2vbench score \(ShellText.quoted($0))"
+            }
+            let isNeeded = found.systems.count > 1 || !read.isEmpty || found.unmatchedImages != nil
+            if isNeeded, correctable.contains(where: \.isGuess) { throw SuiteError.unmatched(text) }
+            advice = [text]
+        }
+        if let error = found.unmatchedImages { throw error }
+        if let model = check.modelWithUnknownGap {
+            throw SuiteError.unmatched(
+                "the list of prompts does not fit the videos of \(model), and their first frames do not show whether a "
+                    + "failed or repeated job has moved their numbers; list the videos in a manifest with the columns "
+                    + "video, model and prompt, or add --match name if equal numbers are the same sample")
+        }
+
+        let hasGrouped = try check.groupEqualFrames(areSeedsGuessed: found.seedNote != nil)
+        let summary = TableSummary(
+            check, matches: found.matchNotes + (clips?.notes ?? []), seedNote: found.seedNote,
+            hasGrouped: hasGrouped)
+        var checked = CheckedVideos(
+            table: VideoTable(check.table.rows.filter { selected.contains($0.sample.id) }),
+            summary: summary.lines + advice)
+        for system in found.systems { checked.warnings[system.name] = check.warning(about: system.name) }
+        return checked
+    }
+
+    /// - Parameter hasSettledPictures: whether it is known that the pictures beside the videos are no previews.
+    private static func table(
+        of found: VideoSet, _ samples: [Sample], clips: ClipMatching?, hasSettledPictures: Bool
+    ) -> VideoTable {
+        var table = VideoTable(found, samples: samples)
+        for (index, row) in table.rows.enumerated() {
+            if row.sample.imageGuess == .sameName, !hasSettledPictures {
+                table.rows[index].sample.image = nil
+            }
+            let place = VideoPlace(sample: row.sample.id, system: row.model, seed: row.seed)
+            if let file = try? clips?.files[place]?.get() {
+                table.rows[index].sample.link(.reference, to: file, clips?.origins[place])
+            }
+        }
+        return table
+    }
+
+    /// nil where nothing may be written.
+    private func correctionFolder() throws -> String? {
+        try store.map { try folder?.make() ?? $0.standardizedPath.parentFolder }
+    }
+
+    private static func reader(_ configuration: RunConfiguration, decoder: GuardedDecoder?)
+        -> TableCheck.Reader
+    {
+        var reader = TableCheck.Reader()
+        var crops: [String: FrameCrop?] = [:]
+        reader.hasOffset = { configuration.frames.selection(for: [$0]).offset ?? 0 != 0 }
+        reader.source = { path, model in
+            if let model, crops[model] == nil {
+                crops[model] = .some(configuration.frames.selection(for: [model]).crop)
+            }
+            let crop = model.flatMap { crops[$0] ?? nil }
+            let content = try? FileHash.of(path)
+            return .init(path: path, content: "\(content ?? path) \(crop?.description ?? "")") {
+                // Scoring tries such a file last and alone.
+                if let content, decoder?.hasKilled(content) == true { throw CancellationError() }
+                func read() throws -> RGBImage {
+                    try MediaDecoder().image(at: path).cropped(to: crop, of: path)
+                }
+                return try decoder?.decode(path, content: content, read) ?? read()
+            }
+        }
+        return reader
+    }
+}
+
+extension RunPlan {
+    /// Records the summary in place of the separate notes about matches, and the groups of equal first frames.
+    mutating func take(_ videos: PlanResolver.CheckedVideos, inPlaceOf notes: [String]) {
+        files?.replace(notes, with: videos.summary)
+        let groups = videos.table.rows.compactMap { row in row.sample.group.map { (row.sample.id, $0) } }
+        declaredGroups = groups.isEmpty ? nil : Dictionary(groups) { first, _ in first }
+    }
+}

@@ -1,0 +1,172 @@
+import Files
+import Foundation
+
+/// Which model, sample and seed each finished video has, and what it is scored with. Its text is a manifest.
+package struct VideoTable: Sendable {
+    package struct Row: Sendable {
+        /// The variant's name in reports.
+        package var model: String
+        var label: VariantLabel?
+        package var seed = 0
+        /// The sample as this video has it. Its id is empty if the video has none.
+        package var sample: Sample
+        /// Whether it has another model's prompt, because the list of prompts did not fit its own model.
+        package var hasRejectedList = false
+
+        package init(unmatched video: String, model: String, label: VariantLabel? = nil) {
+            self.model = model
+            self.label = label
+            sample = Sample(id: "", category: Manifest.defaultCategory, video: video)
+        }
+
+        package var video: String { sample.video ?? "" }
+        package var hasSample: Bool { !sample.id.isEmpty }
+
+        package func origin(_ link: VideoRow.Link) -> VideoRow.Origin? {
+            sample[link] == nil ? nil : sample.row.origins[link] ?? .name
+        }
+    }
+
+    package static let fileName = "videos.csv"
+
+    package var rows: [Row]
+
+    package init(_ rows: [Row]) { self.rows = rows }
+
+    /// The videos of some samples of a set.
+    package init(_ set: VideoSet, samples: [Sample]) {
+        let shared = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
+        rows = set.systems.flatMap { system in
+            system.videos.compactMap { video -> Row? in
+                guard let sample = shared[video.sample],
+                    let own = set.inputs.video(of: video.sample, system: system.name, number: video.index)
+                else { return nil }
+                var row = Row(unmatched: video.file, model: system.name, label: set.labels[system.name])
+                row.seed = video.index
+                row.sample = set.inputs.sample(sample, system: system.name, number: video.index)
+                row.sample.framesPerSecond = own.framesPerSecond
+                row.hasRejectedList = own.prompt == nil && own.promptIssue != nil && row.sample.prompt != nil
+                // What comes from another model's video is only as certain as the pair.
+                for link in VideoRow.Link.allCases {
+                    row.sample.row.origins[link] = own.row.origins[own[link] == nil ? .sample : link]
+                }
+                return row
+            }
+        }
+    }
+
+    /// The positions of each model's rows.
+    package var models: [[Int]] { rows.indices.grouped { rows[$0].model } }
+}
+
+extension VideoTable {
+    /// The table as a CSV file in an existing folder. Columns without any cell are left out, except that of the prompts.
+    package func text(in folder: String) -> String {
+        let base = URL(fileURLWithPath: folder).resolvingSymlinksInPath().path
+        var folders: [String: String] = [:]
+        func relative(_ path: String?) -> String? {
+            guard let path else { return nil }
+            let parent = path.parentFolder
+            let known =
+                folders[parent]
+                ?? RelativePath.text(to: (parent.isEmpty ? "." : parent).standardizedPath, from: base)
+            folders[parent] = known
+            return known.isEmpty ? path.fileName : "\(known)/\(path.fileName)"
+        }
+        var columns: [[String]] = []
+        func add(_ header: String, _ cell: (Row) -> String?) {
+            let cells = rows.map { cell($0).map(Self.field) ?? "" }
+            if header == "prompt" || cells.contains(where: { !$0.isEmpty }) {
+                columns.append([Self.field(header)] + cells)
+            }
+        }
+
+        let variants = models.map { rows[$0[0]] }
+        func level(_ factor: String, _ row: Row) -> String? {
+            row.label?.settings.first { $0.name == factor }?.value
+        }
+        add("video") { relative($0.video) }
+        add("model") { row in
+            let isUnnamed =
+                row.label?.model == System.unnamed || variants.count == 1 && row.model == System.unnamed
+            return isUnnamed ? nil : row.label?.model ?? row.model
+        }
+        for factor in variants.flatMap({ $0.label?.settings ?? [] }).map(\.name).uniqued()
+        where Set(variants.map { level(factor, $0) }).count > 1 {
+            add("{\(factor)}") { level(factor, $0) }
+        }
+        add("sample", \.sample.id)
+        add("seed", \.seed.description)
+        add("category", \.sample.category)
+        add("group", \.sample.group)
+        add("prompt", \.sample.prompt)
+        add("image") { relative($0.sample.image) }
+        add("reference") { relative($0.sample.reference) }
+        add("fps", \.sample.framesPerSecond?.description)
+        add("objects") { $0.sample.objects.joined(separator: ", ") }
+        add("scene", \.sample.scene)
+        add("motion") { $0.sample.motion.joined(separator: ", ") }
+        add("color", \.sample.labels?.color)
+        add("relationship", \.sample.labels?.relationship)
+        add("style", \.sample.labels?.style)
+        add("action", \.sample.labels?.action)
+        add("dimensions") { $0.sample.row.dimensions?.joined(separator: ", ") }
+        add(ManifestColumns.origin) { row in
+            VideoRow.Link.allCases.compactMap { link in
+                row.origin(link).map { "\(link.rawValue): \($0.rawValue)" }
+            }
+            .joined(separator: ", ")
+        }
+        return (0...rows.count).map { line in columns.map { $0[line] }.joined(separator: ",") + "\r\n" }
+            .joined()
+    }
+
+    /// A leading space keeps a spreadsheet from computing a cell, and is ignored when the manifest is read.
+    private static func field(_ text: String) -> String {
+        let space = text.first.map("=+-@#".contains) == true ? " " : ""
+        guard !space.isEmpty || text.containsASCII(anyOf: "\",;|\t\r\n") else { return text }
+        return "\"\(space)\(text.containsASCII(anyOf: "\"") ? text.replacing("\"", with: "\"\"") : text)\""
+    }
+
+    /// Writes a table for the user to edit, so it never replaces another one. Returns its path.
+    package func writeCorrection(into folder: String) throws -> String {
+        var path = "\(folder)/videos-corrected.csv"
+        do {
+            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+            let bytes = Data(text(in: folder).utf8)
+            var number = 1
+            while PathKind(at: path) != nil {
+                if FileManager.default.contents(atPath: path) == bytes { return path }
+                number += 1
+                path = "\(folder)/videos-corrected-\(number).csv"
+            }
+            try bytes.write(to: URL(fileURLWithPath: path), options: .atomic)
+            return path
+        } catch {
+            throw SuiteError.unwritable(file: path, reason: error.systemReason)
+        }
+    }
+}
+
+extension Sample {
+    package subscript(link: VideoRow.Link) -> String? {
+        switch link {
+        case .sample: id.isEmpty ? nil : id
+        case .prompt: prompt
+        case .image: image
+        case .reference: reference
+        }
+    }
+
+    package mutating func link(_ link: VideoRow.Link, to value: String?, _ origin: VideoRow.Origin?) {
+        row.origins[link] = origin
+        switch link {
+        case .sample: id = value ?? ""
+        case .prompt: prompt = value
+        case .reference: reference = value
+        case .image:
+            image = value
+            imageGuess = nil
+        }
+    }
+}

@@ -1,0 +1,278 @@
+import Benchmarks
+import Checkpoints
+import Files
+import Foundation
+import Harness
+import Media
+import Statistics
+import Testing
+
+private let animals = ["tram", "kite", "otter", "wheel", "ferry", "moth", "crane", "sled"]
+
+private func prompt(_ sample: Int) -> String { "the \(animals[sample]) moves to the left" }
+
+/// Videos whose true samples are known. `@` stands for their folder.
+private final class Outputs {
+    let root =
+        FileManager.default.temporaryDirectory.appendingPathComponent("\(UUID().uuidString)/a/b").path + "/"
+    private var truth: [String: Int] = [:]
+
+    deinit { try? FileManager.default.removeItem(atPath: root.parentFolder.parentFolder) }
+
+    static func picture(_ scene: Int) -> RGBImage {
+        var random = SplitMix64(seed: UInt64(scene))
+        let blocks = (0..<64).map { _ in UInt8(60 + random.index(below: 160)) }
+        return RGBImage(width: 16, height: 16, pixels: (0..<768).map { blocks[$0 / 96 * 8 + $0 % 48 / 6] })
+    }
+
+    func write(_ bytes: [UInt8], to file: String) throws {
+        try FileManager.default.createDirectory(
+            atPath: (root + file).parentFolder, withIntermediateDirectories: true)
+        try Data(bytes).write(to: URL(fileURLWithPath: root + file))
+    }
+
+    func lines(_ lines: [String], to file: String) throws {
+        try write(Array(lines.joined(separator: "\n").utf8), to: file)
+    }
+
+    func video(_ name: String, of sample: Int, showing frame: RGBImage? = nil) throws {
+        let first = frame ?? Self.picture(sample)
+        let header =
+            "{'descr': '|u1', 'fortran_order': False, 'shape': (2, \(first.height), \(first.width), 3), }\n"
+        let start: [UInt8] = [0x93] + "NUMPY".utf8 + [1, 0, UInt8(header.utf8.count), 0]
+        let second = [UInt8](repeating: UInt8(truth.count), count: first.pixels.count)
+        try write(start + header.utf8 + first.pixels + second, to: name + ".npy")
+        truth[root + name + ".npy"] = sample
+    }
+
+    /// Writes the images to `in/`, their table to `list.csv`, and the prompts alone to `list.txt`.
+    func writeInputs(named name: (Int) -> String = { animals[$0] }) throws {
+        for sample in animals.indices {
+            try write(PNGWriter.encode(Self.picture(sample)), to: "in/\(name(sample)).png")
+        }
+        try lines(
+            ["image,prompt"] + animals.indices.map { "in/\(name($0)).png,\(prompt($0))" }, to: "list.csv")
+        try lines(animals.indices.map(prompt), to: "list.txt")
+    }
+
+    func full(_ word: String) -> String { word.replacing("@", with: root) }
+
+    /// - Parameter testSet: makes it a plan of these models instead of `score`.
+    func resolve(
+        _ words: [String], prompts: String? = nil, images: String? = nil, testSet: String? = nil,
+        by choice: SampleMatching.Choice? = nil
+    ) throws -> ResolvedPlan {
+        var configuration = RunConfiguration(
+            .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
+        if let testSet {
+            configuration = RunConfiguration(.generate(suite: "folder", files: full(testSet)))
+            configuration.generators = []
+            configuration.folders = words.map(full)
+        }
+        configuration.metrics = ["temporal_flickering"]
+        configuration.match = choice
+        let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
+        return try PlanResolver(suites: SuiteRegistry(), locator: locator, store: root + "runs/store.sqlite")
+            .resolve(configuration)
+    }
+
+    /// The table that a refusal ends with.
+    func advisedTable(_ error: SuiteError?) throws -> String {
+        let last = try #require(error?.description.split(separator: " ").last)
+        try #require(last.hasSuffix(".csv"), "\(error?.description ?? "")")
+        return String(last)
+    }
+
+    func expectTruth(
+        in plan: ResolvedPlan, hasPrompts: Bool = true, sourceLocation: SourceLocation = #_sourceLocation
+    ) {
+        let rows = plan.videoTable.rows
+        let samples = rows.map { truth[$0.video.standardizedPath] ?? 0 }
+        #expect(rows.count == truth.count, sourceLocation: sourceLocation)
+        #expect(
+            rows.indices.grouped { rows[$0].sample.group ?? rows[$0].sample.id }
+                == rows.indices.grouped { samples[$0] }, sourceLocation: sourceLocation)
+        if hasPrompts {
+            #expect(rows.map(\.sample.prompt) == samples.map(prompt), sourceLocation: sourceLocation)
+        }
+        #expect(plan.plan.wrongStarts == nil, sourceLocation: sourceLocation)
+    }
+}
+
+@Suite("The table of videos and their first frames")
+struct VideoTableTests {
+    private let outputs = Outputs()
+
+    enum Evidence: CaseIterable { case otherModel, images, rows, testSet }
+
+    @Test(arguments: Evidence.allCases, 0..<12)
+    func anyDisorderGivesTheTruthOrATableOfIt(evidence: Evidence, seed: Int) throws {
+        var random = SplitMix64(seed: UInt64(seed))
+        var jobs = Array(animals.indices)
+        if seed % 3 == 0 { jobs.shuffle(using: &random) }
+        if seed % 4 < 2 { jobs.remove(at: random.index(below: jobs.count)) }
+        if seed % 2 == 0 {
+            jobs.insert(jobs[random.index(below: jobs.count)], at: random.index(below: jobs.count))
+        }
+        let form = ["#", "ComfyUI_0000#_", "video_#", "job#7"][random.index(below: 4)]
+        let start = random.index(below: 2)
+        try outputs.writeInputs { "\($0 + 1)" }
+        for sample in animals.indices { try outputs.video("a/\(sample + 1)", of: sample) }
+        for (counter, sample) in jobs.enumerated() {
+            let barred = Outputs.picture(sample).window(x: 0, y: -8, width: 16, height: 32)
+            try outputs.video(
+                "b/" + form.replacing("#", with: "\(start + counter)"), of: sample,
+                showing: seed % 5 == 0 ? barred : nil)
+        }
+
+        let testSet = evidence == .testSet ? "@list.csv" : nil
+        do {
+            let plan = try outputs.resolve(
+                ["@a", "@b"], prompts: evidence == .rows ? "@list.csv" : "@list.txt",
+                images: evidence == .images ? "@in" : nil,
+                testSet: testSet)
+            outputs.expectTruth(in: plan)
+        } catch let error as SuiteError {
+            outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)], testSet: testSet))
+        }
+    }
+
+    @Test func anImportStopsWithATableThatItAccepts() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices.dropFirst() { try outputs.video("out/\(sample)", of: sample) }
+        let importer = SystemImport(
+            suite: try SuiteRegistry().suite("folder", files: outputs.full("@list.csv")))
+        func samples(_ videos: String) throws -> [String] {
+            try importer.run(name: "mine", videos: videos, folder: outputs.full("@systems")).system.videos
+                .map { "\($0.file.fileName) \($0.sample)" }
+        }
+        let error = #expect(throws: SuiteError.self) { try samples(outputs.full("@out")) }
+        #expect(try samples(outputs.advisedTable(error)) == (1..<8).map { "\($0).npy \(animals[$0])" })
+    }
+
+    @Test func aStatedLinkGetsOnlyAWarning() throws {
+        for sample in animals.indices {
+            try outputs.video("a/\(sample)", of: sample)
+            try outputs.video("b/\(sample)", of: 7 - sample)
+        }
+        let rows = ["a", "b"].flatMap { model in animals.indices.map { "\(model)/\($0).npy,\(model),\($0)" } }
+        try outputs.lines(["video,model,sample"] + rows, to: "all.csv")
+        #expect(try outputs.resolve(["@all.csv"]).plan.wrongStarts == [1])
+        #expect(try outputs.resolve(["@a", "@b"], by: .name).plan.wrongStarts == [1])
+    }
+
+    enum Blindness: CaseIterable { case textToVideo, black, oneImage, afterACut }
+
+    @Test(arguments: Blindness.allCases) func framesThatTellNothingDecideNothing(kind: Blindness) throws {
+        for sample in animals.indices {
+            var frame = Outputs.picture(
+                kind == .textToVideo ? 100 + sample : kind == .oneImage ? 0 : max(1, sample))
+            if kind == .black { frame.pixels = frame.pixels.map { _ in 0 } }
+            if kind == .afterACut, sample == 0 {
+                frame.pixels = zip(frame.pixels, Outputs.picture(99).pixels).map { $0 - 50 + $1 / 4 }
+            }
+            try outputs.video("a/\(sample)", of: sample)
+            try outputs.video("b/\(sample)", of: sample, showing: frame)
+        }
+        outputs.expectTruth(in: try outputs.resolve(["@a", "@b"]), hasPrompts: false)
+    }
+
+    @Test func aShortCounterBorrowsNoPromptsWithoutEvidence() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices {
+            try outputs.video("a/\(sample)", of: sample)
+            if sample < 7 {
+                try outputs.video("b/\(sample)", of: sample, showing: Outputs.picture(100 + sample))
+            }
+        }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
+        }
+        #expect(error?.description.contains("--match name") == true)
+        outputs.expectTruth(in: try outputs.resolve(["@a", "@b"], prompts: "@list.txt", by: .name))
+    }
+
+    @Test(arguments: [nil, "@list.csv"]) func rowsKeepTheirOrder(testSet: String?) throws {
+        try outputs.writeInputs()
+        for sample in animals.indices { try outputs.video("out/video_\(sample)", of: sample) }
+        outputs.expectTruth(
+            in: try outputs.resolve(["@out"], prompts: "@list.csv", testSet: testSet, by: .order))
+    }
+
+    @Test(arguments: [nil, "@in"]) func aPromptInTheNameBringsItsWholeRow(images: String?) throws {
+        try outputs.writeInputs()
+        for sample in animals.indices {
+            try outputs.video("out/\(90 - sample)_seed0_\(prompt(sample))", of: sample)
+        }
+        let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: images, by: .order)
+        outputs.expectTruth(in: plan)
+        #expect(plan.members.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
+    }
+
+    @Test(arguments: [
+        ("tune_e00000K_0N_202605041K1N07_42", 3), ("validation_step_K000_inference_steps_50_video_N", 3),
+        ("P_81K5N7_2026-05-04_1N-1K-NK", 1),
+    ])
+    func theOfferedPatternExplainsTheNames(form: String, variants: Int) throws {
+        for (sample, round) in animals.indices.flatMap({ [($0, 1), ($0, 2), ($0, 3)] }).prefix(18) {
+            let name = form.replacing("K", with: "\(round)").replacing("N", with: "\(sample)")
+            try outputs.video("out/" + name.replacing("P", with: prompt(sample)), of: sample)
+        }
+        let pooled = try outputs.resolve(["@out"])
+        // `video_0` is guessed to be a seed, which only the pattern corrects.
+        if !form.hasSuffix("video_N") { outputs.expectTruth(in: pooled, hasPrompts: false) }
+        let pattern = try #require(pooled.plan.files?.notes.joined().firstMatch(of: #/pattern '([^']*)'/#)).1
+        let stated = try outputs.resolve([String(pattern)])
+        outputs.expectTruth(in: stated, hasPrompts: false)
+        #expect(stated.members.count == 6)
+        #expect(stated.plan.systems.count == variants)
+        #expect(stated.members.allSatisfy { $0.prompt?.contains("2026") != true })
+    }
+
+    @Test(arguments: ["sample", "prompt"]) func aManifestStatesSeedsAndFactorsAndIsWrittenAgain(key: String)
+        throws
+    {
+        var rows = ["video,\(key),seed,cfg,seconds,objects"]
+        for job in 0..<32 {
+            try outputs.video("job\(job)", of: job / 4)
+            rows.append(
+                "job\(job).npy,\"=\(prompt(job / 4)), \"\"fast\"\"\",\(7 + job % 2),\(3 + job / 2 % 2),\(job).5,cat;dog"
+            )
+        }
+        try outputs.lines(rows, to: "jobs.csv")
+        let first = try outputs.resolve(["@jobs.csv"])
+        outputs.expectTruth(in: first, hasPrompts: false)
+        #expect(first.plan.systems.map(\.id) == ["cfg 3", "cfg 4"])
+        #expect(first.plan.systems.map(\.seeds) == [[7, 8], [7, 8]])
+        #expect(first.plan.files?.notes.contains { $0.contains("{seconds}") } == true)
+
+        try outputs.lines([first.videoTable.text(in: outputs.full("@runs"))], to: "runs/videos.csv")
+        #expect(try outputs.resolve(["@runs/videos.csv"]).plan.hash == first.plan.hash)
+    }
+
+    @Test func theListOfVBenchI2VKeepsItsDimensions() throws {
+        let dimensions = [#""i2v_subject", "temporal_flickering""#, #""camera_motion""#]
+        for sample in 0..<4 { try outputs.video("out/\(prompt(sample))-0", of: sample) }
+        let rows = (0..<4).map { #"{"prompt_en": "\#(prompt($0))", "dimension": [\#(dimensions[$0 % 2])]}"# }
+        try outputs.lines(["[", rows.joined(separator: ","), "]"], to: "info.json")
+        let plan = try outputs.resolve(["@out"], prompts: "@info.json")
+        #expect(plan.members.map(\.prompt) == [prompt(2), prompt(0)])
+        #expect(!plan.suite.definition.computes("i2v_subject", on: "camera_motion"))
+    }
+
+    @Test func aSamplesFolderIsNoCategory() throws {
+        for sample in 0..<4 {
+            try outputs.video("out/\(animals[sample / 2])/00\(sample % 2)/videos/output", of: sample)
+        }
+        #expect(try outputs.resolve(["@out"]).members.map(\.category) == ["kite", "kite", "tram", "tram"])
+    }
+
+    @Test func equalInputImagesPairModels() throws {
+        for (job, sample) in (Array(animals.indices) + animals.indices.reversed()).enumerated() {
+            let name = "\(job < 8 ? "a" : "b")/260504_1\(10 + job)07_\(977 * job)"
+            try outputs.video(name + "_37", of: sample)
+            try outputs.write(PNGWriter.encode(Outputs.picture(sample)), to: name + ".png")
+        }
+        outputs.expectTruth(in: try outputs.resolve(["@a", "@b"]), hasPrompts: false)
+    }
+}
