@@ -45,6 +45,23 @@ struct PublishedValuesTests {
         #expect(try values("part.safetensors", other, prefix: "b.").count == 1)
     }
 
+    @Test(.slow, .enabled(if: PublishedWeights.isAvailable, PublishedWeights.reason))
+    func theVAEIsOfficialAsDiffusersSavesIt() throws {
+        let original = try #require(try PublishedWeights.weights(for: "sd_vae_encoder") as? CheckpointWeights)
+            .checkpoint
+        let newNames = [
+            ".query.": ".to_q.", ".key.": ".to_k.", ".value.": ".to_v.", ".proj_attn.": ".to_out.0.",
+        ]
+        let entries = try original.weights.map { tensor in
+            let name = newNames.reduce(tensor.name) { $0.replacing($1.key, with: $1.value) }
+            return SafetensorsEntry(name, try original.tensor(tensor.name))
+        }
+        let path = folder.path("saved.safetensors")
+        try SafetensorsWriter.write(entries, to: path)
+        #expect(CheckpointWeights(try Checkpoint.open(path)).identity.provenance == .official)
+        #expect(try TensorValues(of: original) == OfficialFile.file(for: "sd_vae_encoder").values)
+    }
+
     @Test(arguments: [
         ("clip_vit_b32", "e6d1bd7789aa45192b3bf90570a789b478bae1b74ebcce7eddd908e83a2b7c31"),
         ("dino_vitb16", "93181583427d6de3e18ab0e6ee4df35736cfc51a3c1bf9ae0e9b53b1316598dc"),

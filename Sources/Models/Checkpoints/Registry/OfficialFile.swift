@@ -73,7 +73,9 @@ public struct OfficialFile: Sendable, Hashable {
     package var downloadSize: Int? { size ?? approximateSize }
 
     /// Whether a file can be shown to be this one or not. If not, it is reported as unverified.
-    package var isVerifiable: Bool { sha256 != nil || gitBlobID != nil || values != nil }
+    ///
+    /// The values of a model's component are known only from an edition, so the publisher's own file may have others.
+    package var isVerifiable: Bool { sha256 != nil || gitBlobID != nil || values != nil && !isComponent }
 
     /// Possible names of the file.
     public var fileNames: [String] {
@@ -440,7 +442,10 @@ extension OfficialFile {
                     HubFile("stabilityai/sd-vae-ft-mse", "diffusion_pytorch_model.safetensors"),
                     size: 334_643_276,
                     sha256: "a1d993488569e928462932c8c38a0760b874d166399b14414135bd9c42df5815")
-            ], approximateSize: 334_643_276),
+            ],
+            values: TensorValues(
+                count: 248, sha256: "de86783cf7243f03335edee9309a3f49b7f214fde2af576f6b138ccee8a800a0"),
+            approximateSize: 334_643_276),
         consistI2V.file(
             "text_encoder", networks: ["sd_text_encoder"], "text_encoder/model.safetensors",
             licence: licenceOfStableDiffusion,
@@ -497,7 +502,7 @@ extension OfficialFile {
         func file(
             _ part: String, networks: [String] = [], _ path: String, licence: String? = nil, size: Int? = nil,
             sha256: String? = nil, citation: String? = nil, editions: [Edition] = [],
-            approximateSize: Int = 1000, unconfirmedSHA256: String? = nil
+            values: TensorValues? = nil, approximateSize: Int = 1000, unconfirmedSHA256: String? = nil
         ) -> OfficialFile {
             OfficialFile(
                 id: "\(id)_\(part)", networks: networks, collection: id, location: "\(name)/\(path)",
@@ -505,7 +510,7 @@ extension OfficialFile {
                 mirrors: formerRepository.map { [.hub(HubFile($0, path))] } ?? [],
                 licence: licence ?? self.licence, size: size, sha256: sha256,
                 citation: citation ?? self.citation,
-                editions: editions, approximateSize: size == nil ? approximateSize : nil,
+                editions: editions, values: values, approximateSize: size == nil ? approximateSize : nil,
                 unconfirmedSHA256: unconfirmedSHA256)
         }
     }

@@ -25,10 +25,11 @@ public struct TensorValues: Sendable, Hashable {
         let lines = try Parallel.map(tensors.count, lanes: Compute.current.threads) { index in
             let tensor = tensors[index]
             defer { checkpoint.release(tensor.name) }
-            return "\(tensor.name) \(tensor.shape) \(try Self.digest(of: tensor, in: checkpoint))"
+            return "\(Self.label(of: tensor)) \(try Self.digest(of: tensor, in: checkpoint))"
         }
         self.init(
-            prefix: prefix, count: tensors.count, sha256: SHA256.hex(of: lines.joined(separator: "\n").utf8))
+            prefix: prefix, count: tensors.count,
+            sha256: SHA256.hex(of: lines.sorted().joined(separator: "\n").utf8))
     }
 
     /// Whether a checkpoint holds these values. The answer for an unchanged file is remembered.
@@ -42,7 +43,20 @@ public struct TensorValues: Sendable, Hashable {
     private static func counted(_ checkpoint: Checkpoint, _ prefix: String) -> [TensorDescription] {
         checkpoint.weights.filter {
             !$0.type.isInteger && !$0.type.isComplex && !$0.shape.isEmpty && $0.name.hasPrefix(prefix)
-        }.sorted { $0.name < $1.name }
+        }
+    }
+
+    /// Its name and shape. diffusers renames the attention layers of a VAE when it saves them again, and older files hold them as
+    /// 1×1 convolutions.
+    private static func label(of tensor: TensorDescription) -> String {
+        guard tensor.name.contains("coder.mid_block.attentions.") else {
+            return "\(tensor.name) \(tensor.shape)"
+        }
+        let newNames: [Substring: Substring] = [
+            "query": "to_q", "key": "to_k", "value": "to_v", "proj_attn": "to_out.0",
+        ]
+        let name = tensor.name.split(separator: ".").map { newNames[$0] ?? $0 }.joined(separator: ".")
+        return "\(name) \(Array(tensor.shape.prefix(2)))"
     }
 
     private static func digest(of tensor: TensorDescription, in checkpoint: Checkpoint) throws -> String {
