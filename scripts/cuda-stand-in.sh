@@ -7,8 +7,10 @@
 #   STAND_IN_GPUS        number of GPUs (default 1), unless CUDA_VISIBLE_DEVICES lists them
 #   STAND_IN_MEMORY_MIB  memory of a GPU (default 139 GiB)
 #   STAND_IN_DRIVER      newest CUDA version of the driver, such as 12040 (default 13000)
-#   STAND_IN_CAPABILITY  compute capability that the driver reports, such as 70 (default 90)
+#   STAND_IN_CAPABILITY  compute capability, such as 70 (default 90)
+#   STAND_IN_CUBLAS_MIB, STAND_IN_CUDNN_MIB   memory of a handle (default 8)
 #   STAND_IN_VERBOSE=1   prints when a process occupies a GPU, every new cuDNN handle, and the peak of device memory at the end
+#   STAND_IN_VERBOSE=2   also names every kernel that is launched
 set -euo pipefail
 
 folder="$(realpath "${1:?usage: scripts/cuda-stand-in.sh FOLDER}")"
