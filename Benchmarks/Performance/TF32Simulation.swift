@@ -27,7 +27,11 @@ struct TF32Simulation: ParsableCommand {
     func run() throws {
         let runner = try Device(named: "onnx-cpu").runner.map(RoundingRunner.init)
         let exact = try results(on: .cpu)
-        let rounded = try results(on: Device(name: "simulated-tf32", runner: runner))
+        // Under this name, the networks that use TF32 on a GPU get its limits in the device checks.
+        let rounded = try results(on: Device(name: "cuda-simulated", runner: runner))
+        for check in rounded.provenance.deviceChecks ?? [] where check.difference != nil {
+            print("\(check.network) differs from the CPU by \(check.differenceText)")
+        }
         print("| metric | values | largest change | % of the margin |\n|---|--:|--:|--:|")
         for metric in exact.metrics {
             let before = Self.values(of: metric, in: exact)
@@ -61,6 +65,7 @@ struct TF32Simulation: ParsableCommand {
             folder: folder.appendingPathComponent("results").path)
         evaluation.configuration.metrics = metrics.split(separator: ",").map(String.init)
         evaluation.configuration.compute.device = device
+        evaluation.configuration.compute.precision = device.generatorPrecision
         evaluation.isOffline = true
         return try evaluation.run().report.content
     }

@@ -238,6 +238,8 @@ extension ReportContent {
         public var reference: String?
         /// Known answers of the networks with official weights; nil if there are none.
         package var weightChecks: [WeightCheck]?
+        /// nil if no network ran on a device.
+        package var deviceChecks: [DeviceComparison]?
         /// Tells the run from one with the same number in another database; nil in reports of earlier versions.
         package var planHash: String?
         /// nil for a run that is not part of its folder's last experiment.

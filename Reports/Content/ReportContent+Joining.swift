@@ -154,6 +154,8 @@ extension ReportContent {
         provenance.weights = contents.flatMap(\.provenance.weights).uniqued()
         let checks = contents.flatMap { $0.provenance.weightChecks ?? [] }.uniqued()
         provenance.weightChecks = checks.isEmpty ? nil : checks
+        let comparisons = contents.flatMap { $0.provenance.deviceChecks ?? [] }.condensed
+        provenance.deviceChecks = comparisons.isEmpty ? nil : comparisons
         provenance.deviations = contents.flatMap(\.provenance.deviations).uniqued()
         provenance.codeVersion = contents.map(\.provenance.codeVersion).uniqued().joined(separator: "; ")
         provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")

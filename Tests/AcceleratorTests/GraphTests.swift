@@ -104,6 +104,8 @@ enum GraphDevice {
         #expect(endsRun("CUDNN_STATUS_EXECUTION_FAILED"))
         #expect(!endsRun("CUDA failure 2: out of memory"))
         #expect(!endsRun("Failed to allocate memory for requested buffer of size 4294967296"))
+        #expect(!endsRun("CUBLAS failure 3: the resource allocation failed"))
+        #expect(!endsRun("CUDNN failure 2: CUDNN_STATUS_ALLOC_FAILED"))
         #expect(AcceleratorError.noDriver.endsRun)
     }
 }

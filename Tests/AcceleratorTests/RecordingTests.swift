@@ -156,6 +156,10 @@ final class Recorder: GraphRunner {
 
     /// Runs a small version of a network on a device that records.
     static func record(_ id: String, on recorder: Recorder, _ precision: Precision) throws {
+        try run(id, Compute(precision: precision, device: Device(name: "recorder", runner: recorder)))
+    }
+
+    static func run(_ id: String, _ compute: Compute) throws {
         let (config, shapes) = try #require(networks[id], "add \(id) here, with a small configuration")
         let network = try NetworkRegistry.network(id)
         var inputs = shapes.mapValues { shape in
@@ -165,7 +169,6 @@ final class Recorder: GraphRunner {
         for (name, shape) in integers where network.inputs.contains(where: { $0.name == name }) {
             inputs[name] = .integer(shape: shape, values: Array(repeating: 5, count: shape.reduce(1, *)))
         }
-        let compute = Compute(precision: precision, device: Device(name: "recorder", runner: recorder))
         _ = try Compute.$current.withValue(compute) {
             try network.extract(
                 configJSON: Data(config.utf8), weights: SyntheticWeights(), inputs: NamedTensors(inputs))

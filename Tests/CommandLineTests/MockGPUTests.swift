@@ -17,6 +17,8 @@ struct MockGPUTests {
     private func run(_ arguments: [String], _ environment: [String: String]) throws -> ChildProcess {
         var environment = environment
         environment["STAND_IN_VERBOSE"] = "1"
+        // The mock would fail the comparison with the CPU.
+        environment["I2VBENCH_CHECKS"] = environment["I2VBENCH_CHECKS"] ?? "never"
         for name in ["I2VBENCH_ONNXRUNTIME", "LD_LIBRARY_PATH"] {
             environment[name] = ProcessInfo.processInfo.environment[name]
         }
@@ -30,7 +32,7 @@ struct MockGPUTests {
         for (number, name) in ["ball", "boat", "bird"].prefix(count).enumerated() {
             let pixels = Data(repeating: UInt8(100 + number), count: 3 * height * width * 3)
             try (Project.arrayHeader(shape: "3, \(height), \(width), 3") + pixels)
-                .write(to: URL(fileURLWithPath: "\(folder)/\(name).npy"))
+                .write(to: URL(fileURLWithPath: "\(folder)/\(name)\(width).npy"))
         }
         return folder
     }
@@ -56,6 +58,51 @@ struct MockGPUTests {
         #expect(try rows("SELECT count(*) FROM run") == ["2"])
         #expect(try rows("SELECT count(*) FROM score WHERE metric = 'subject_consistency'") == ["2"])
         #expect(try rows("SELECT count(*) FROM score WHERE metric = 'motion_smoothness'") == ["1"])
+    }
+
+    @Test(.withReports) func nonsenseStopsTheCommandUnlessChecksAreSkipped() throws {
+        let command = [
+            "run", "demo", "--limit", "1", "--generator", "still", "--metrics", "dynamic_degree", "--device",
+            "cuda",
+        ]
+        let stopped = try run(command, ["I2VBENCH_CHECKS": ""])
+        #expect(stopped.status == 1)
+        #expect(stopped.errors.contains("cuda:0 computes raft_things wrongly in tf32"), "\(stopped.errors)")
+
+        #expect(try run(command, [:]).status == 0)
+        let report = try String(contentsOfFile: workspace.path("out/report.md"), encoding: .utf8)
+        #expect(
+            report.replacing("\\", with: "").contains("skipped with I2VBENCH_CHECKS=never for raft_things"))
+    }
+
+    private func scoreAlternatingSizes(_ sizes: Int, _ environment: [String: String]) throws -> ChildProcess {
+        for size in 0..<sizes { _ = try drawVideos(2, width: 64 + 16 * size, height: 64) }
+        return try run(
+            [
+                "score", workspace.path("videos"), "--weights", "demo", "--metrics",
+                "subject_consistency,motion_smoothness", "--device", "cuda", "--jobs", "1",
+            ],
+            environment)
+    }
+
+    @Test func alternatingSizesBuildEachSessionOnce() throws {
+        let result = try scoreAlternatingSizes(7, [:])
+        #expect(result.status == 0, "\(result.errors)")
+        // Two networks, with two handles for each session. The estimate has sessions of its own.
+        let scoring = result.errors.components(separatedBy: "scoring video 0/").dropFirst().joined()
+        #expect(scoring.ranges(of: "cuDNN handle").count == 7 * 2 * 2)
+    }
+
+    @Test(arguments: ["STAND_IN_CUBLAS_MIB", "STAND_IN_CUDNN_MIB"])
+    func aLibraryWithoutMemoryGetsRoom(handle: String) throws {
+        let result = try scoreAlternatingSizes(2, [handle: "10000", "STAND_IN_MEMORY_MIB": "35000"])
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(!result.errors.contains("failure"), "\(result.errors)")
+    }
+
+    @Test func longWorkOnTheCPUNamesTheGPU() throws {
+        let result = try run(["sweep", "paper", "--table", "3", "--limit", "100", "--dry-run"], [:])
+        #expect(result.output.contains("add --device cuda to use this machine's stand-in H200"))
     }
 
     @Test func fullHDFitsIn24GB() throws {

@@ -109,6 +109,7 @@ def install_meter(folder: Path) -> None:
     subprocess.run(["cc", "-O2", "-shared", "-fPIC", "-o", meter, HERE / "meter.c", "-ldl"], check=True)
     os.environ["METER_RUNTIME"] = str(next(wheel.glob("onnxruntime/capi/libonnxruntime.so*")))
     os.environ["I2VBENCH_ONNXRUNTIME"] = str(meter)
+    os.environ["I2VBENCH_CHECKS"] = "never"  # Only the first command on a device pays for them.
 
 
 def main() -> None:

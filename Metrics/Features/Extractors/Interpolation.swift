@@ -13,7 +13,9 @@ extension ExtractorRegistration {
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try AMT.load(config, from: weights)
-        let graph = DeviceGraph()
+        let graph = weights.network(named: AMT.name).owningGraphs {
+            DeviceGraph(capacity: DeviceGraph.frameSizes)
+        }
         // Beside the maps of correlations; measured up to 3840×2160.
         let bytesPerPixel = 800
         return NetworkFeatures(memory: { clip in
@@ -81,7 +83,11 @@ private final class MidpointAccumulator: FeatureAccumulator {
         let fillers = DeviceGraph.isActive ? Self.pairs(ofPixels: width * height) - waiting.count : 0
         let batch = waiting + Array(repeating: waiting[0], count: fillers)
         let inputs = [batch.map(\.first), batch.map(\.second), batch.map(\.middle)].map(\.graphInput)
-        let rowErrors = try graph(inputs) { frames in
+        // A static video has hardly any errors, so differences count relative to at least 1 of 255 in every value of a row.
+        let comparison = CPUComparison(inputs: CPUComparison.firstEntries) { outputs in
+            [.init(device: outputs[0].device, cpu: outputs[0].cpu, leastScale: Double(3 * width))]
+        }
+        let rowErrors = try graph(inputs, comparison: comparison) { frames in
             let ends = frames[..<2].map { $0.divided(by: 255).replicatePadded(padding) }
             let interpolated = try network(between: ends[0], and: ends[1]).cropped(padding)
             return [interpolated.byteDifferences(to: frames[2])]

@@ -2,6 +2,7 @@ import Checkpoints
 import Foundation
 import Media
 import Networks
+import Synchronization
 import Tensor
 
 extension ExtractorRegistration {
@@ -18,7 +19,7 @@ extension ExtractorRegistration {
         }, published: RAFTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try RAFT.load(config, from: weights)
-        let graphs = FlowGraphs()
+        let graphs = weights.network(named: RAFT.name).owningGraphs { FlowGraphs() }
         // Beside the maps of correlations; measured at 1280×720.
         let bytesPerPixel = 800
         return NetworkFeatures(memory: { clip in
@@ -157,9 +158,45 @@ private final class FlowAccumulator: FeatureAccumulator {
 }
 
 /// A device gets the bytes of frames and returns the statistics of their flow. Features stay on it from one pair to the next.
-private struct FlowGraphs {
-    let firstFrame = DeviceGraph()
-    let nextFrames = DeviceGraph()
+private final class FlowGraphs: Sendable {
+    let firstFrame = DeviceGraph(capacity: DeviceGraph.frameSizes)
+    let nextFrames = DeviceGraph(capacity: DeviceGraph.frameSizes)
+    private let lastChecker = Mutex(WeakChecker())
+
+    private struct WeakChecker {
+        weak var checker: (any AnyObject & Sendable)?
+    }
+
+    /// Lets a new checker compare the device with the CPU on a moving texture of the video's size.
+    ///
+    /// A real pair may have no true flow. For black frames, noise or a cut, TF32's rounding alone changed the results by up to 36 %.
+    func checkDevice(_ network: RAFT, like frame: RGBImage) throws {
+        guard let checker = Compute.current.device.checker as? any AnyObject & DeviceChecking else { return }
+        try lastChecker.withLock { last in
+            guard last.checker !== checker else { return }
+            let pair = FlowSequence(network, self) { _ in }
+            try pair.begin(with: Self.texture(like: frame, shift: 0))
+            try pair.append(Self.texture(like: frame, shift: 3))
+            last.checker = checker
+        }
+    }
+
+    /// Squares of random colours, moved to the left.
+    private static func texture(like frame: RGBImage, shift: Int) -> RGBImage {
+        let side = 6
+        var pixels: [UInt8] = []
+        for top in stride(from: 0, to: frame.height, by: side) {
+            let colours = Tensor.noise([frame.width / side + 2, 3], key: UInt64(top), scale: 100, bias: 128)
+            let bytes = colours.values.map { UInt8($0) }
+            var row: [UInt8] = []
+            for column in 0..<frame.width {
+                let start = (column + shift) / side * 3
+                row += bytes[start..<start + 3]
+            }
+            for _ in top..<min(top + side, frame.height) { pixels += row }
+        }
+        return RGBImage(width: frame.width, height: frame.height, pixels: pixels)
+    }
 }
 
 private final class FlowSequence {
@@ -190,11 +227,8 @@ private final class FlowSequence {
                 found: "\(frame.width)×\(frame.height)")
         }
         guard previous != nil else {
-            let features = try graphs.firstFrame([frame].graphInput) { frames in
-                try network.features(network.padded(frames)).keptOnDevice()
-            }
-            previous = (frame, features)
-            return
+            try graphs.checkDevice(network, like: frame)
+            return try begin(with: frame)
         }
         waiting.append(frame)
         // Frames that are encoded together; a pyramid of correlations takes 4/3 of its finest level.
@@ -203,6 +237,13 @@ private final class FlowSequence {
         // A device prepares the network anew for every size of a batch, which takes longer than many pairs.
         let batch = DeviceGraph.isActive ? 1 : fitting
         if waiting.count == batch || waiting.count == wanted { try flush() }
+    }
+
+    func begin(with frame: RGBImage) throws {
+        let features = try graphs.firstFrame([frame].graphInput) { frames in
+            try network.features(network.padded(frames)).keptOnDevice()
+        }
+        previous = (frame, features)
     }
 
     func flush() throws {

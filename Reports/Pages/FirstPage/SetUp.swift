@@ -32,6 +32,7 @@ struct SetUp {
             "Videos": videos, "Reference clips": referenceClips, "Cost": costs,
             "Tests": tests,
             "Weight checks": suites.flatMap { $0.content.provenance.weightChecks ?? [] }.summary,
+            "Device checks": suites.flatMap { $0.content.provenance.deviceChecks ?? [] }.summary,
         ]
         let items = facts.filter { !$1.isEmpty }.map {
             [Span.strong($0 + ":"), .text(" \($1).".withSingleFullStops)]

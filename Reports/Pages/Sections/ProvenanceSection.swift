@@ -12,6 +12,9 @@ struct ProvenanceSection: ReportSection {
             [.strong("Code: "), .text(provenance.codeVersion)],
             [.strong("Machine: "), .text(provenance.machine)], [.strong("Date: "), .text(provenance.date)],
         ]
+        if let checks = provenance.deviceChecks {
+            facts.append([.strong("Device checks: "), .text(checks.summary)])
+        }
         if let run = provenance.run { facts.append([.strong("Run: "), .code(run)]) }
         let tables = [weights, weightChecks, metricSources].filter { !$0.rows.isEmpty }
         return [

@@ -34,6 +34,17 @@ public struct Accelerator: GraphRunner, ByteGraphRunner {
         ].compactMap(\.self).joined(separator: ", ")
     }
 
+    /// What `details` leaves out: which card it is, and the files of its libraries, not all of which state a version.
+    package var installation: [String] {
+        guard let runtime = try? ONNXRuntime.shared() else { return [] }
+        func stamp(_ path: String) -> String {
+            var status = stat()
+            return stat(path, &status) == 0 ? "\(path) \(status.st_size) \(status.st_mtim.tv_sec)" : path
+        }
+        guard case .cuda(let index) = target else { return [stamp(runtime.path)] }
+        return ["\(GPUModel(index).uuid)"] + ([runtime.path] + runtime.toolkitFiles).map(stamp)
+    }
+
     public var freeMemory: Int? {
         guard case .cuda(let index) = target else { return nil }
         let free = Int(ox_gpu_free_memory(Int32(index)))

@@ -13,6 +13,9 @@ package enum CUDADriver {
         return count
     }
 
+    /// One for each GPU that this process may use; none without a driver.
+    package static var deviceNames: [String] { (0..<((try? deviceCount()) ?? 0)).map { GPUModel($0).name } }
+
     /// The newest major version of CUDA that the loaded driver supports, such as 12; nil if it does not say.
     static var supportedVersion: Int? {
         let version = Int(ox_gpu_driver_version())

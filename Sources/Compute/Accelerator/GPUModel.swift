@@ -4,6 +4,8 @@ import Tensor
 /// One NVIDIA GPU, and which build of ONNX Runtime has kernels for it.
 struct GPUModel {
     let name: String
+    /// Tells it from other cards of the same model.
+    let uuid: [UInt8]
     /// Such as 86 for 8.6; nil if the driver does not say.
     private let capability: Int?
     /// Such as 92900 for 9.29.0; nil before cuDNN is loaded.
@@ -17,6 +19,7 @@ struct GPUModel {
         var gpu = ox_gpu_describe(Int32(index))
         let name = withUnsafeBytes(of: &gpu.name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
         self.name = name.isEmpty ? "NVIDIA GPU" : name
+        uuid = withUnsafeBytes(of: &gpu.uuid) { Array($0) }
         capability = gpu.capability > 0 ? Int(gpu.capability) : nil
         cudnn = gpu.cudnn_version > 0 ? Int(gpu.cudnn_version) : nil
     }

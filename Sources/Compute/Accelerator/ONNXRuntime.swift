@@ -124,7 +124,7 @@ public final class ONNXRuntime: @unchecked Sendable {
         if let needed = cudaVersion, let supported = CUDADriver.supportedVersion, supported < needed {
             throw AcceleratorError.oldDriver(path: path, needed: needed, supported: supported)
         }
-        var waiting = (providerLibraries + ["libcudnn.so.9"]).map { toolkitFile($0) ?? $0 }
+        var waiting = toolkitFiles
         // Some need others of them.
         while !waiting.isEmpty {
             let failed = waiting.compactMap { file -> (file: String, reason: String)? in
@@ -138,6 +138,9 @@ public final class ONNXRuntime: @unchecked Sendable {
             waiting = failed.map(\.file)
         }
     }
+
+    /// Paths, or names for the loader.
+    var toolkitFiles: [String] { (providerLibraries + ["libcudnn.so.9"]).map { toolkitFile($0) ?? $0 } }
 
     private var providerLibraries: [String] {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
@@ -253,9 +256,8 @@ public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
                     ? "cuda:0 to cuda:\(count - 1)." : "another machine, or check CUDA_VISIBLE_DEVICES.")
         case .missing(let library, let reason):
             "The GPU needs \(library), which does not open (\(reason)). Install it: \(GPUModel.installation)"
-        case .refused(let device, let reason) where isOutOfMemory:
-            "\(device) has too little free memory. Use smaller frames or a smaller batch, or end other programs on this GPU "
-                + "(\(reason))"
+        case .refused(let device, _) where isOutOfMemory:
+            "\(device) has too little free memory. Use smaller frames or a smaller batch, or end other programs on this GPU."
         case .refused(let device, let reason) where reason.contains("no kernel image"):
             "\(device): this ONNX Runtime has no kernels for the GPU (\(reason)). Delete its folder, then install: "
                 + GPUModel.installationForCUDA12
@@ -268,8 +270,7 @@ public enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
 
     package var isOutOfMemory: Bool {
         guard case .refused(_, let reason) = self else { return false }
-        let text = reason.lowercased()
-        return text.contains("out of memory") || text.contains("allocate memory")
+        return ox_is_out_of_memory(reason)
     }
 
     public var exitCode: Int32 {

@@ -13,13 +13,16 @@ final class Session: PreparedGraph, @unchecked Sendable {
     private let shrunkPool: String?
     /// nil on the CPU.
     private let gpuMemory: GPUMemory?
+    /// Networks in Float32, such as those of metrics, share their working memory. A generator in Float16 keeps its own, which
+    /// is then freed with it.
+    private let sharedPool: SharedPoolUse?
     /// On a GPU, the runs of a session take turns, and so do those of all large sessions. Several videos in flight then need
-    /// no more working memory than one, while different networks still run at the same time.
+    /// little more working memory than one, while different networks still run at the same time.
     private let turn: NSLock?
     private static let turnOfLargeSessions = NSLock()
 
-    /// Every session has a pool of its own. With tensors of 1 GiB, such as the correlations of large frames, the pools of two
-    /// networks do not fit side by side, and allocating takes little time beside computing.
+    /// A session with tensors of 1 GiB, such as the correlations of large frames, gives its memory back after every run.
+    /// Allocating takes little time beside its computing.
     private static let largeTensor = 1 << 28
 
     /// - Parameter isHalf: whether the device computes in Float16. Inputs and outputs are Float32 either way.
@@ -33,10 +36,12 @@ final class Session: PreparedGraph, @unchecked Sendable {
         let isLarge = !isHalf && graph.largestTensor >= Self.largeTensor
         if case .cuda(let index) = accelerator.target {
             shrunkPool = isLarge ? "gpu:\(index)" : nil
+            sharedPool = isLarge || isHalf ? nil : try SharedPoolUse(gpu: index)
             gpuMemory = GPUMemory(gpu: index)
             turn = isLarge ? Self.turnOfLargeSessions : NSLock()
         } else {
             shrunkPool = nil
+            sharedPool = nil
             gpuMemory = nil
             turn = nil
         }
@@ -67,6 +72,7 @@ final class Session: PreparedGraph, @unchecked Sendable {
         var settings = ox_settings(
             threads: Int32(Compute.current.threads), optimization: isProcessor ? 2 : 99,
             provider: isProcessor ? nil : memory.text("CUDA"), gpu: gpuMemory?.gpu ?? 0,
+            shares_pool: sharedPool != nil,
             option_names: memory.texts(options.map(\.name)),
             option_values: memory.texts(options.map(\.value)), option_count: options.count)
         var session: OpaquePointer?

@@ -1,4 +1,5 @@
 import Checkpoints
+import Foundation
 import Generators
 import Media
 
@@ -29,6 +30,7 @@ public struct VideoGeneration {
     /// File (PNG) that also gets a contact sheet of the frames.
     public var contactSheet: String?
     private let sourceWarnings: [String]
+    private let cache: URL
 
     /// Opens a generator and downloads its published weights if they are missing.
     ///
@@ -47,6 +49,7 @@ public struct VideoGeneration {
         interruption: Interruption = Interruption()
     ) throws {
         try GeneratorRegistry.check(setup.options, for: id)
+        cache = setup.locator.cache
         sourceWarnings = try GeneratorRegistry.checkWeights(of: id, setup)
         if !isOffline {
             try NeededWeights(
@@ -119,6 +122,14 @@ public struct VideoGeneration {
         to output: String, observer: any RunObserver = SilentObserver(),
         interruption: Interruption = Interruption()
     ) throws -> [String: Double] {
+        try DeviceChecker.checking(cache: cache, observer: observer) {
+            try write(to: output, observer, interruption)
+        }
+    }
+
+    private func write(to output: String, _ observer: any RunObserver, _ interruption: Interruption) throws
+        -> [String: Double]
+    {
         try checkFirstFrame()
         let format = generator.settings.format
         // Opened first, so that an output that cannot be written is known before the work is done.

@@ -192,10 +192,12 @@ extension Store {
         try read { try self.run(of: request, in: $0)?.isFinished } == true
     }
 
-    /// Replaces the description of a run's machine, unless the run is finished.
-    package func record(machine: String, run: Int64) throws {
-        try write {
-            try $0.run("UPDATE run SET machine = ? WHERE id = ? AND state <> 'finished'", [machine, run])
+    /// Changes the description of a run's machine, unless the run is finished. Several processes may do so at the same time.
+    package func updateMachine(run: Int64, _ change: (String) throws -> String) throws {
+        try write { database in
+            let query = "SELECT machine FROM run WHERE id = ? AND state <> 'finished'"
+            guard let machine = try String.fetchOne(database, sql: query, arguments: [run]) else { return }
+            try database.run("UPDATE run SET machine = ? WHERE id = ?", [try change(machine), run])
         }
     }
 

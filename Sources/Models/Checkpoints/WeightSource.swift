@@ -23,6 +23,11 @@ extension WeightSource {
     /// Publishers ship whatever their training code saved. In any other file, a leftover tensor more likely means
     /// another architecture, such as more layers or adapters, and ignoring it would give wrong numbers.
     package var acceptsUnusedTensors: Bool { (self as? CheckpointWeights)?.standsForPublishedFile ?? false }
+
+    /// Hashing can take seconds, and only the checks of a device need it.
+    package func network(named name: String) -> LoadedNetwork {
+        LoadedNetwork(name: name, weights: Compute.current.device == .cpu ? nil : identity.sha256)
+    }
 }
 
 /// A prefix in a state dict, from which a network takes its tensors.
@@ -65,7 +70,9 @@ package func loadWeights<Result>(
     _ build: (WeightScope) throws -> Result
 ) throws -> Result {
     let ledger = WeightLedger(source: source)
-    let result = try build(WeightScope(ledger: ledger, prefix: ""))
+    let result = try source.network(named: network).owningGraphs {
+        try build(WeightScope(ledger: ledger, prefix: ""))
+    }
     try ledger.finish(network: network) { optional($0) || source.acceptsUnusedTensors }
     return result
 }

@@ -102,7 +102,7 @@ package struct LPIPS: Sendable {
         }
         let images = Normalization.imageNet(.stacked([one, other].map { $0.reshaped([1] + $0.shape) }))
         trace?.recordImages("input", images)
-        let features = try graph([images]) { self.features(of: $0[0]) }
+        let features = try graph([images], batch: 2) { self.features(of: $0[0]) }
         for (place, map) in features.enumerated() { trace?.recordImages("relu\(place + 1)", map) }
         let maps = zip(features, stages).map { $0.unitDifference(weights: $1.head) }
         for (place, map) in maps.enumerated() { trace?.record("map\(place + 1)", map) }

@@ -10,7 +10,7 @@
 // that has all of these.
 enum {
     GetErrorMessage = 2,
-    CreateEnv = 3,
+    CreateEnvWithCustomLogger = 4,
     Run = 9,
     CreateSessionOptions = 10,
     DisableMemPattern = 17,
@@ -37,13 +37,17 @@ enum {
     GetAvailableProviders = 125,
     ReleaseAvailableProviders = 126,
     AddSessionConfigEntry = 130,
+    CreateArenaCfg = 156,
+    ReleaseArenaCfg = 157,
     AddRunConfigEntry = 165,
+    UnregisterAllocator = 177,
     SessionOptionsAppendExecutionProvider_CUDA_V2 = 204,
     CreateCUDAProviderOptions = 205,
     UpdateCUDAProviderOptions = 206,
     ReleaseCUDAProviderOptions = 208,
     CreateOpAttr = 211,
     ReleaseOpAttr = 212,
+    CreateAndRegisterAllocatorV2 = 259,
     ReleaseValueInfo = 285,
     ReleaseNode = 286,
     ReleaseGraph = 287,
@@ -112,9 +116,28 @@ static char *message(const ox_library *library, void *status) {
 
 char *ox_preload(const char *path) { return dlopen(path, RTLD_NOW | RTLD_GLOBAL) ? NULL : strdup(dlerror()); }
 
+_Bool ox_is_out_of_memory(const char *message) {
+    static const char *const signs[] = {
+        "out of memory", "allocate memory", "allocation failed", "_ALLOC_FAILED", "_ALLOCATION_FAILED",
+        "CUBLAS failure 3:", "CUDNN failure 4004:",
+    };
+    for (size_t index = 0; index < sizeof signs / sizeof *signs; index++) {
+        if (strcasestr(message, signs[index])) return 1;
+    }
+    return 0;
+}
+
+/// The caller recovers from a lack of memory, or reports it in its own words.
+static void log_error(void *state, int severity, const char *category, const char *id, const char *place, const char *text) {
+    (void)state, (void)severity, (void)category, (void)id, (void)place;
+    if (!ox_is_out_of_memory(text)) fprintf(stderr, "ONNX Runtime: %s\n", text);
+}
+
 static char *start(ox_library *library) {
     // 3: errors only. They come back as statuses too, but a provider's own are told nowhere else.
-    TRY(CALL(library->api, CreateEnv, (int, const char *, void **), 3, "i2vbench", &library->environment));
+    TRY(CALL(
+        library->api, CreateEnvWithCustomLogger, (function, void *, int, const char *, void **), (function)log_error, NULL,
+        3, "i2vbench", &library->environment));
     TRY(CALL(library->api, CreateCpuMemoryInfo, (int, int, void **), 0, 0, &library->memory));
     TRY(CALL(library->api, GetAllocatorWithDefaultOptions, (void **), &library->allocator));
     return NULL;
@@ -186,10 +209,12 @@ ox_gpu ox_gpu_describe(int index) {
     int (*get)(int *, int) = (int (*)(int *, int))dlsym(RTLD_DEFAULT, "cuDeviceGet");
     int (*name)(char *, int, int) = (int (*)(char *, int, int))dlsym(RTLD_DEFAULT, "cuDeviceGetName");
     int (*attribute)(int *, int, int) = (int (*)(int *, int, int))dlsym(RTLD_DEFAULT, "cuDeviceGetAttribute");
+    int (*uuid)(void *, int) = (int (*)(void *, int))dlsym(RTLD_DEFAULT, "cuDeviceGetUuid");
     if (get && get(&device, index) == 0) {
         enum { capability_major = 75, capability_minor = 76 };
         int major = 0, minor = 0;
         if (name) name(gpu.name, sizeof gpu.name, device);
+        if (uuid) uuid(gpu.uuid, device);
         if (attribute && attribute(&major, capability_major, device) == 0
             && attribute(&minor, capability_minor, device) == 0) {
             gpu.capability = 10 * major + minor;
@@ -212,19 +237,63 @@ size_t ox_gpu_free_memory(int index) {
     return memory && choose_gpu(index) && memory(&unused, &total) == 0 ? unused : 0;
 }
 
+/// CUDA keeps a thread's last error, and the provider would take it for one of its next kernel.
+static void clear_gpu_error(void) {
+    int (*clear)(void) = (int (*)(void))dlsym(RTLD_DEFAULT, "cudaGetLastError");
+    if (clear) clear();
+}
+
 void *ox_gpu_allocate(int index, size_t bytes) {
     int (*allocate)(void **, size_t) = (int (*)(void **, size_t))dlsym(RTLD_DEFAULT, "cudaMalloc");
-    int (*clear_error)(void) = (int (*)(void))dlsym(RTLD_DEFAULT, "cudaGetLastError");
     void *block = NULL;
     if (allocate && choose_gpu(index) && allocate(&block, bytes) == 0) return block;
-    // The provider would otherwise take this error for one of its next kernel.
-    if (clear_error) clear_error();
+    clear_gpu_error();
     return NULL;
 }
 
 void ox_gpu_release(int index, void *block) {
     int (*release)(void *) = (int (*)(void *))dlsym(RTLD_DEFAULT, "cudaFree");
     if (release && choose_gpu(index)) release(block);
+}
+
+_Bool ox_gpu_read(int index, const void *source, void *target, size_t bytes) {
+    typedef int copier(void *, const void *, size_t, int);
+    enum { device_to_host = 2 };
+    copier *copy = (copier *)dlsym(RTLD_DEFAULT, "cudaMemcpy");
+    return copy && choose_gpu(index) && copy(target, source, bytes, device_to_host) == 0;
+}
+
+enum { plain_memory = 0, pooled_memory = 1 };
+
+static char *describe_gpu_memory(const ox_library *library, int gpu, int kind, void **memory) {
+    return message(
+        library, CALL(library->api, CreateMemoryInfo, (const char *, int, int, int, void **), "Cuda", kind, gpu, 0, memory));
+}
+
+char *ox_pool_create(const ox_library *library, int gpu) {
+    enum { powers_of_two = 0, standard = -1 };
+    void *memory = NULL, *growth = NULL;
+    TRY(CALL(
+        library->api, CreateArenaCfg, (size_t, int, int, int, void **), SIZE_MAX, powers_of_two, standard, standard, &growth));
+    char *failure = describe_gpu_memory(library, gpu, pooled_memory, &memory);
+    if (!failure) {
+        failure = message(
+            library, CALL(
+                library->api, CreateAndRegisterAllocatorV2,
+                (void *, const char *, const void *, const void *, const char *const *, const char *const *, size_t),
+                library->environment, "CUDAExecutionProvider", memory, growth, NULL, NULL, 0));
+        FREE(library, ReleaseMemoryInfo, memory);
+    }
+    FREE(library, ReleaseArenaCfg, growth);
+    return failure;
+}
+
+void ox_pool_release(const ox_library *library, int gpu) {
+    void *memory = NULL;
+    free(describe_gpu_memory(library, gpu, pooled_memory, &memory));
+    if (!memory) return;
+    free(message(library, CALL(library->api, UnregisterAllocator, (void *, const void *), library->environment, memory)));
+    FREE(library, ReleaseMemoryInfo, memory);
 }
 
 // MARK: - Graph
@@ -428,6 +497,11 @@ static char *configure(const ox_library *library, void *options, const ox_settin
     TRY(set(options, "session.disable_cpu_ep_fallback", "1"));
     // With a memory pattern, the second run takes one large block in addition to those that the first run keeps.
     TRY(CALL(library->api, DisableMemPattern, (void *), options));
+    if (settings->shares_pool) {
+        TRY(set(options, "session.use_env_allocators", "1"));
+        // Weights would split the pool's large blocks for as long as their session lives.
+        TRY(set(options, "session.use_device_allocator_for_initializers", "1"));
+    }
     return append_cuda(library, options, settings);
 }
 
@@ -455,14 +529,12 @@ char *ox_session_create(ox_graph *graph, const ox_settings *settings, ox_session
                 library->environment, model, options, &session->session));
     }
     if (!failure && settings->provider) {
-        failure = message(
-            library, CALL(
-                library->api, CreateMemoryInfo, (const char *, int, int, int, void **), "Cuda", 0, settings->gpu, 0,
-                &session->gpu_memory));
+        failure = describe_gpu_memory(library, settings->gpu, plain_memory, &session->gpu_memory);
     }
     if (options) FREE(library, ReleaseSessionOptions, options);
     if (model) FREE(library, ReleaseModel, model);
     ox_graph_destroy(graph);
+    if (failure && settings->provider) clear_gpu_error();
     if (failure) ox_session_destroy(session); else *result = session;
     return failure;
 }
@@ -498,6 +570,7 @@ char *ox_session_run(
     }
     for (size_t index = 0; index < count; index++) if (values[index]) FREE(library, ReleaseValue, values[index]);
     if (options) FREE(library, ReleaseRunOptions, options);
+    if (failure && session->gpu_memory) clear_gpu_error();
     free(values);
     return failure;
 }

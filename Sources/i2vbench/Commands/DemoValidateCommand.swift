@@ -81,7 +81,9 @@ extension DemoCommand {
 
         func run() throws {
             try Compute.$current.withValue(computing.compute.checked()) {
-                try generator ? validateGenerator() : validateMetrics()
+                try DeviceChecker.checking(observer: ConsoleObserver(output)) {
+                    try generator ? validateGenerator() : validateMetrics()
+                }
             }
         }
 

@@ -68,7 +68,9 @@ struct ExtractCommand: ExampleCommand {
         // Outputs are compared with those of other programs.
         if computing.precision == nil { compute.precision = .float32 }
         let outputs = try Compute.$current.withValue(compute.checked()) {
-            try network.extract(configJSON: configuration, weights: source, inputs: inputs, trace: trace)
+            try DeviceChecker.checking(observer: ConsoleObserver(OutputOptions.parse([]))) {
+                try network.extract(configJSON: configuration, weights: source, inputs: inputs, trace: trace)
+            }
         }
         let identity = source.identity
         try SafetensorsWriter.write(

@@ -71,12 +71,14 @@ struct StatsCommand: ExampleCommand {
             let watch = SignalWatch(interruption) {
                 printToStandardError("\nstopping after the videos in progress")
             }
+            defer { withExtendedLifetime(watch) {} }
+            let console = ConsoleObserver(messages)
             let built = try Compute.$current.withValue(computing.compute.checked()) {
-                try withExtendedLifetime(watch) {
+                try DeviceChecker.checking(observer: console) {
                     try builder.build(
                         videos: reference, to: output,
                         store: Store(path: store ?? output + ".features.sqlite"), compute: computing.compute,
-                        interruption: interruption, observer: ConsoleObserver(messages))
+                        interruption: interruption, observer: console)
                 }
             }
             for failure in built.failures { messages.note("failed: \(failure)") }

@@ -240,6 +240,8 @@ final class PackedWeights: @unchecked Sendable {
     private let lock = NSLock()
     private let panelsLock = NSLock()
     private var given: Tensor?
+    /// Graphs share the given matrix, so it stays when the CPU computes with the layer too.
+    private var isInGraph = false
     private var floats: Tensor?
     private var pairs: Tensor?
     private var transforms: [KernelTier: Tensor] = [:]
@@ -265,14 +267,15 @@ final class PackedWeights: @unchecked Sendable {
 
     /// The panels in Float32, packed when first asked for; the given matrix is let go.
     private var packedPanels: Tensor? {
-        guard let weight = given else { return floats }
+        guard floats == nil, let weight = given else { return floats }
         let panels = Tensor([panelCount, depth, 32])
         let (from, to, shape, gated) = (Elements(weight.pointer), Elements(panels.pointer), shape, isGated)
         Parallel.forEach(panelCount) { panel in
             ck_pack_weights(
                 from.base, shape.rows, shape.channels, shape.taps, gated ? 1 : 0, panel, panel + 1, to.base)
         }
-        (floats, given) = (panels, nil)
+        floats = panels
+        if !isInGraph { given = nil }
         return withExtendedLifetime(weight) { panels }
     }
 
@@ -286,6 +289,7 @@ final class PackedWeights: @unchecked Sendable {
 
     /// The weight as it was given, `[N, channels · taps]`.
     var unpacked: Tensor {
+        if Graph.isRecording { panelsLock.withLock { isInGraph = true } }
         if let given = panelsLock.withLock({ given }) { return given.reshaped([shape.rows, depth]) }
         let weight = Tensor([shape.rows, depth])
         let panels = panels

@@ -77,6 +77,30 @@ package struct TokenShortlist: NextTokens {
         return .joined(best, graph.columns(ofLargest: best))
     }
 
+    /// What compares a device's table with the CPU's logits: its scores, and those that the CPU gives to its tokens. The tokens
+    /// themselves may differ where scores are nearly equal.
+    package static func pairs(table: Tensor, logits: Tensor, excluded: Tensor) -> [CPUComparison.Pair] {
+        let listed = table.width / 2
+        var best: [Float] = []
+        var chosen: [Float] = []
+        for (row, number) in excluded.values.enumerated() {
+            let without = number < 0 ? nil : Int(number)
+            let (highest, logSum) = logits.logSum(ofRow: row, without: without)
+            var scores = logits.entry(row).values.map { $0 - highest - Float(logSum) }
+            if let without { scores[without] = -1e30 }
+            let top = logits.bestTokens(listed, ofRow: row, without: without).map { scores[Int($0.token)] }
+            best += top + Array(repeating: .nan, count: listed - top.count)
+            chosen += table.entry(row).values[listed...].map { token in
+                guard let index = Int(exactly: token), scores.indices.contains(index) else { return .nan }
+                return scores[index]
+            }
+        }
+        let expected = Tensor([table.rows, listed], best)
+        return [table.columns(0..<listed), Tensor(expected.shape, chosen)].map {
+            .init(device: $0, cpu: expected)
+        }
+    }
+
     /// - Parameters:
     ///   - table: rows of the result of `table(of:count:excluded:)`.
     ///   - excluded: the tokens that these rows were selected without.

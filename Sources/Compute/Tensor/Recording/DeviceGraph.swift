@@ -7,6 +7,8 @@ public struct Device: Sendable, Hashable {
     public let name: String
     /// Runs graphs on the device; nil for the processor.
     public let runner: (any GraphRunner)?
+    /// Compares its results with those of the CPU; nil for no comparison.
+    package var checker: (any DeviceChecking)?
 
     public static let cpu = Device(name: "cpu", runner: nil)
 
@@ -72,6 +74,9 @@ public final class DeviceGraph: Sendable {
 
     private let capacity: Int
     private let followsPrecision: Bool
+    private let network = LoadedNetwork.current
+    /// Tells it from the other graphs of that network.
+    private let part = LoadedNetwork.nameNextGraph()
     /// The latest one last.
     private let prepared = Mutex<[(key: Key, graph: any PreparedGraph)]>([])
 
@@ -87,6 +92,9 @@ public final class DeviceGraph: Sendable {
     /// Videos that are scored on a device at once. With more than a network keeps graphs, videos of different sizes would
     /// replace each other's graphs in every call.
     package static let videosInFlight = 4
+
+    /// The capacity for small networks that take frames of any size. Generated videos are scored as they come, not by size.
+    package static let frameSizes = 16
 
     /// Images in one call of an image network. Many videos have 8n + 1 frames, so larger batches would mostly add padding.
     package static let imageBatch = 8
@@ -116,6 +124,13 @@ public final class DeviceGraph: Sendable {
     public func callAsFunction(
         _ inputs: [Tensor], variant: some Hashable = 0, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
+        try self(inputs, variant: variant, comparison: CPUComparison(), body)
+    }
+
+    package func callAsFunction(
+        _ inputs: [Tensor], variant: some Hashable = 0, comparison: CPUComparison,
+        _ body: ([Tensor]) throws -> [Tensor]
+    ) throws -> [Tensor] {
         let compute = Compute.current
         guard Self.isActive, let runner = compute.device.runner else {
             return try body(inputs.map(\.widened))
@@ -125,6 +140,23 @@ public final class DeviceGraph: Sendable {
             device: compute.device, precision: followsPrecision ? compute.precision : .float32,
             usesTF32: compute.usesTF32, shapes: inputs.map(\.shape),
             byteInputs: inputs.indices.filter { inputs[$0].holdsBytes }, variant: variant.hashValue)
+        let outputs = try forward(inputs, key, runner, body)
+        try compute.device.checker?.check(compared(key, variant: variant)) {
+            try comparison.result(of: outputs, for: inputs, body)
+        }
+        return outputs
+    }
+
+    private func compared(_ key: Key, variant: some Hashable) -> ComparedGraph {
+        let unnamed = LoadedNetwork(name: "a network", weights: nil)
+        return ComparedGraph(
+            network: network ?? unnamed, part: "\(part) \(variant)",
+            arithmetic: key.usesTF32 ? "tf32" : key.precision.rawValue)
+    }
+
+    private func forward(
+        _ inputs: [Tensor], _ key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor]
+    ) throws -> [Tensor] {
         func run() throws -> [Tensor] {
             let graph = try preparedGraph(for: key, runner, body)
             return try graph(inputs)
@@ -132,7 +164,7 @@ public final class DeviceGraph: Sendable {
         do {
             return try Self.access.shared(run)
         } catch  where error.isOutOfDeviceMemory {
-            if !followsPrecision { Self.crowdedDevices.withLock { _ = $0.insert(compute.device) } }
+            if !followsPrecision { Self.crowdedDevices.withLock { _ = $0.insert(key.device) } }
             return try Self.access.exclusive {
                 Self.releaseAll()
                 do {
@@ -153,13 +185,15 @@ public final class DeviceGraph: Sendable {
         _ inputs: [Tensor], batch: Int, variant: some Hashable = 0, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
         let count = inputs[0].shape[0]
+        let comparison = count > 0 ? CPUComparison(inputs: CPUComparison.firstEntries) : CPUComparison()
         guard Self.isActive, count > 0, count != batch else {
-            return try self(inputs, variant: variant, body)
+            return try self(inputs, variant: variant, comparison: comparison, body)
         }
         let calls = try stride(from: 0, to: count, by: batch).map { start in
             let entries = start..<min(start + batch, count)
             let outputs = try self(
-                inputs.map { $0[entries].padded(toEntries: batch) }, variant: variant, body)
+                inputs.map { $0[entries].padded(toEntries: batch) }, variant: variant, comparison: comparison,
+                body)
             return outputs.map { $0[0..<entries.count] }
         }
         return calls[0].indices.map { output in .stacked(calls.map { $0[output] }) }

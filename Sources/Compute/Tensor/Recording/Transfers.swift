@@ -4,6 +4,9 @@ import Synchronization
 /// A block of a device's memory, which is released with this object.
 package protocol DeviceMemory: AnyObject, Sendable {
     var address: UnsafeMutableRawPointer { get }
+
+    /// Fills a tensor in main memory from an address within the block.
+    func read(from address: UnsafeRawPointer, into tensor: Tensor) throws
 }
 
 /// A runner whose graphs take bytes as they are. Others get them as Float32.
@@ -54,6 +57,14 @@ extension Tensor {
         let target = result.pointer
         for index in 0..<count { target[index] = Float(source[index]) }
         return withExtendedLifetime(self) { result }
+    }
+
+    /// The numbers in main memory, from any of the forms.
+    func onHost() throws -> Tensor {
+        guard case .device(let memory) = storage.content else { return widened }
+        let result = Tensor(shape)
+        try memory.read(from: address, into: result)
+        return result
     }
 
     /// Marks a result of a graph that the host never reads, but only passes to further graphs. A GPU then keeps it.

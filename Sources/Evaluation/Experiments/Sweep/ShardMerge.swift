@@ -4,6 +4,7 @@ import Files
 import Foundation
 import Harness
 import Hashing
+import Reports
 import SourceCommit
 import Store
 
@@ -27,6 +28,7 @@ public struct ShardMerge {
         var versions: Set<String>
         var isInterrupted: Bool
         var libraries: LibraryVersions?
+        var deviceChecks: [DeviceComparison]
 
         var versionText: String { versions.sorted().joined(separator: ", ") }
     }
@@ -72,7 +74,7 @@ public struct ShardMerge {
             // A link where the disk is the same, else a copy.
             try store.record(folder.placeVideos(in: target, linking: true))
         }
-        try recordLibraries(of: parts, in: store)
+        try recordMachines(of: parts, in: store)
         try target.supersedeShards(in: store)
         return store
     }
@@ -81,16 +83,17 @@ public struct ShardMerge {
         runs.compactMap(\.libraries).reduce(nil) { $1.adding($0) }
     }
 
-    /// A merged run has the machine of one shard, but results that were computed with the libraries of all.
-    private func recordLibraries(of parts: [Part], in store: Store) throws {
+    /// A merged run has the machine of one shard, but results that were computed with the libraries and devices of all.
+    private func recordMachines(of parts: [Part], in store: Store) throws {
         let records = try store.runs()
         for (index, plan) in plans.enumerated() {
             guard let libraries = Self.libraries(of: parts.map { $0.runs[index] }) else { continue }
             let hash = try plan.hash
             for record in records where record.planHash == hash {
-                var machine = try CanonicalJSON.value(MachineDescription.self, record.machine)
-                machine.libraries = libraries.adding(machine.libraries)
-                try store.record(machine: try CanonicalJSON.text(machine), run: record.id)
+                try store.changeMachine(of: record.id) { machine in
+                    machine.libraries = libraries.adding(machine.libraries)
+                    machine.add(parts.flatMap { $0.runs[index].deviceChecks })
+                }
             }
         }
     }
@@ -188,7 +191,8 @@ public struct ShardMerge {
                 .filter { $0 == record.codeVersion || counts($0) }
             return Run(
                 plan: found, versions: versions.isEmpty ? [record.codeVersion] : versions,
-                isInterrupted: record.state == .interrupted, libraries: record.libraries)
+                isInterrupted: record.state == .interrupted, libraries: record.libraries,
+                deviceChecks: record.deviceChecks)
         }
         return Part(folder: folder, shard: shard, runs: runs)
     }

@@ -375,5 +375,5 @@ extension Compute {
 
 extension Device {
     /// The name without the number: all GPUs of a machine compute alike.
-    fileprivate var kind: String { String(name.prefix { $0 != ":" }) }
+    var kind: String { String(name.prefix { $0 != ":" }) }
 }

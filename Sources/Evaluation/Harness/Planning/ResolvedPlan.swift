@@ -4,6 +4,7 @@ import Generators
 import Hashing
 import Media
 import Metrics
+import Reports
 import Store
 import Tensor
 import Workers
@@ -199,6 +200,8 @@ public struct ResolvedPlan: Sendable {
     var excludesImages = false
     /// Paths of the stores of other results folders that have some of the same systems.
     var relatedStores: [String] = []
+    /// The device checks of the other stores that it takes scores or features from.
+    var borrowedChecks: [DeviceComparison] = []
     /// By the hash of a generator: its name in the first suite of the command that has it. Its videos' folder has that name.
     var firstNames: [String: String] = [:]
     /// Other folders of the same results, from which the command restores deleted videos.

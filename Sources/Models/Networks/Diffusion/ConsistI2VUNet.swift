@@ -105,7 +105,7 @@ public struct ConsistI2VUNet: Network {
             activatedEmbedding: embedding.activated(.silu), trace: trace)
         return try trunk([sample, firstFrame], pass) { inputs in
             // Each video's first frame stands in front of its noisy ones.
-            .stacked((0..<shape[0]).flatMap { [inputs[1].entry($0), inputs[0].entry($0)] })
+            .stacked((0..<inputs[0].shape[0]).flatMap { [inputs[1].entry($0), inputs[0].entry($0)] })
         } result: { output in
             let noisy = stride(from: 0, to: output.shape[0], by: frames).map { output[$0 + 1..<$0 + frames] }
             return Tensor.stacked(noisy).reshaped([-1, frames - 1] + output.shape[1...])

@@ -65,7 +65,7 @@ public struct LookBackUNet: Network {
             activatedEmbedding: trunk.timeEmbedding([timestep]).activated(.silu),
             holdsFirstFrame: holdsFirstFrame, trace: trace)
         return try trunk([sample], pass) {
-            $0[0].reshaped([shape[0] * shape[1]] + shape[2...])
+            $0[0].reshaped([-1] + shape[2...])
         } result: {
             $0.reshaped([-1, shape[1]] + $0.shape[1...])
         }

@@ -161,9 +161,15 @@ struct UNetTrunk: Sendable {
     ) throws -> Tensor {
         let (text, embedding) = (inputs.count, inputs.count + 1)
         let variant = [pass.conditioning.spatial, pass.conditioning.temporal, pass.holdsFirstFrame]
-        return try graph(inputs + [pass.text.prompts, pass.activatedEmbedding], variant: variant) { given in
+        let firstVideo = CPUComparison(inputs: { [frames = pass.frames] given in
+            let rows = min(frames, given[embedding].shape[0])
+            return CPUComparison.firstEntries(of: given.dropLast()) + [given[embedding][0..<rows]]
+        })
+        let isOnDevice = DeviceGraph.isActive || DeviceGraph.isRecording
+        let all = inputs + [pass.text.prompts, pass.activatedEmbedding]
+        return try graph(all, variant: variant, comparison: firstVideo) { given in
             var pass = pass
-            if DeviceGraph.isRecording { pass.text = prepare(text: given[text]) }
+            if isOnDevice { pass.text = prepare(text: given[text]) }
             pass.activatedEmbedding = given[embedding]
             return [result(forward(images(given), pass))]
         }[0]

@@ -92,8 +92,14 @@ final class DeviceDecoding {
         let filler =
             steps.first ?? Tensor([memories.count * items, sizes.beams * memories[0].width], filledWith: 0)
         let earlier = steps + Array(repeating: filler, count: earlierSteps - steps.count)
+        let comparison = CPUComparison(pairs: { outputs in
+            TokenShortlist.pairs(table: outputs[0].device, logits: outputs[0].cpu, excluded: excluded) + [
+                outputs[1]
+            ]
+        })
         let outputs = try graph(
-            [embedded, mask(for: slots), excluded] + memories + earlier, variant: sizes, record)
+            [embedded, mask(for: slots), excluded] + memories + earlier, variant: sizes,
+            comparison: comparison, record)
         steps.append(outputs[1])
         return TokenShortlist(
             outputs[0].gathered(rows: slots), excluded: rows.map(\.excluded), vocabulary: sizes.vocabulary)
@@ -129,7 +135,8 @@ final class DeviceDecoding {
         return mask
     }
 
-    /// The graph of `step`, whose results are the shortlist and the new keys and values.
+    /// The graph of `step`, whose results are the shortlist and the new keys and values. The CPU gives all logits instead of
+    /// a shortlist.
     private func record(_ inputs: [Tensor]) -> [Tensor] {
         let layers = memories.count
         let earlier = Tensor.joined(inputs.suffix(earlierSteps)).reshaped([
@@ -137,9 +144,8 @@ final class DeviceDecoding {
         ])
         let context = Context(memories: Array(inputs[3..<3 + layers]), mask: inputs[1], earlier: earlier)
         let logits = logits(inputs[0], context).reshaped([-1, sizes.vocabulary])
-        return [
-            TokenShortlist.table(of: logits, count: sizes.choices, excluded: inputs[2]),
-            Tensor.stacked(context.added).reshaped([layers * items, -1]).keptOnDevice(),
-        ]
+        let added = Tensor.stacked(context.added).reshaped([layers * items, -1]).keptOnDevice()
+        guard DeviceGraph.isRecording else { return [logits, added] }
+        return [TokenShortlist.table(of: logits, count: sizes.choices, excluded: inputs[2]), added]
     }
 }

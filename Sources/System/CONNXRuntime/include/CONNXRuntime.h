@@ -49,6 +49,7 @@ char *ox_providers(const ox_library *library);
 
 typedef struct {
     char name[256];
+    unsigned char uuid[16];
     /// Compute capability, such as 86 for 8.6; 0 if unknown.
     int capability;
     /// Such as 92900 for 9.29.0; 0 if unknown.
@@ -66,6 +67,16 @@ size_t ox_gpu_free_memory(int index);
 /// Memory on a GPU; NULL if there is too little.
 void *ox_gpu_allocate(int index, size_t bytes);
 void ox_gpu_release(int index, void *block);
+/// Copies from a GPU's memory to main memory. Returns whether that worked.
+_Bool ox_gpu_read(int index, const void *source, void *target, size_t bytes);
+
+/// Whether a message of ONNX Runtime, CUDA, cuBLAS or cuDNN means that memory has run out.
+_Bool ox_is_out_of_memory(const char *message);
+
+/// Creates the pool of a GPU that sessions with `shares_pool` take their working memory from.
+char *ox_pool_create(const ox_library *library, int gpu);
+/// Its memory is freed when no session uses it any more.
+void ox_pool_release(const ox_library *library, int gpu);
 
 char *ox_graph_create(const ox_library *library, ox_graph **graph);
 char *ox_graph_node(
@@ -86,6 +97,8 @@ typedef struct {
     /// NULL for the CPU, else "CUDA".
     const char *provider;
     int gpu;
+    /// Whether to use the pool of `ox_pool_create` instead of one of its own.
+    _Bool shares_pool;
     /// Options of the provider.
     const char *const *option_names;
     const char *const *option_values;

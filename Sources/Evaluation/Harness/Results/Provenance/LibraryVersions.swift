@@ -2,8 +2,10 @@ import Foundation
 import Generators
 import Hashing
 import Media
+import Reports
 import Statistics
 import Store
+import Tensor
 
 /// The versions of the system libraries that can change videos or scores.
 ///
@@ -74,8 +76,26 @@ extension ResolvedPlan {
             var machine = try CanonicalJSON.value(MachineDescription.self, request.machine)
             let hasResults = try earlier.map { try !store.engines(run: $0.id).isEmpty } ?? false
             machine.libraries = LibraryVersions.current.adding(hasResults ? earlier?.libraries : nil)
+            machine.add(try (earlier?.deviceChecks ?? []) + deviceChecks(in: store) + borrowedChecks)
             request.machine = try CanonicalJSON.text(machine)
         }
         return try store.register(request)
+    }
+
+    /// The checks of earlier runs with the same weights and device, whose results may be reused without running a network.
+    func deviceChecks(in store: Store) throws -> [DeviceComparison] {
+        let device = Compute.current.device
+        guard device != .cpu else { return [] }
+        func networks(of plan: RunPlan) -> [NetworkWeights] { plan.metrics.flatMap { $0.components ?? [] } }
+        let ofMetrics = networks(of: plan)
+        let ofModels = sources.filter(\.isBundledModel).flatMap { $0.system.generator?.weights ?? [] }
+        return try store.runs().filter { !$0.deviceChecks.isEmpty }.flatMap { run in
+            // A plan's hash for a metric's network may cover more than its weights, so plans are compared.
+            let shared = networks(of: try run.decodedPlan()).filter(ofMetrics.contains).map(\.extractor)
+            return run.deviceChecks.filter { check in
+                let isOfModel = ofModels.contains { $0.sha256 == check.weights }
+                return check.device == device.kind && (isOfModel || shared.contains(check.network))
+            }
+        }
     }
 }

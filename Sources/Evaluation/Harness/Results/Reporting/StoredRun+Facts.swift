@@ -178,6 +178,7 @@ extension StoredRun {
         provenance.suiteStatus = status
         provenance.suiteCount = suiteCount > 1 ? suiteCount : nil
         provenance.weightChecks = machine.weightChecks
+        provenance.deviceChecks = machine.deviceChecks
         if !earlierRuns.isEmpty { provenance.earlierCommands = earlierRuns.map(\.command) }
         return provenance
     }

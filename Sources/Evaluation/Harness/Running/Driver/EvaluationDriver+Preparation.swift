@@ -9,7 +9,7 @@ import Workers
 
 extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
-    func prepare(_ plans: [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws
+    func prepare(_ plans: inout [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws
         -> [PlanEstimate]
     {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
@@ -19,8 +19,12 @@ extension EvaluationDriver {
         }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
-        for (plan, request) in zip(plans, requests) {
-            try takeFeatures(for: plan, of: request, into: store)
+        for (index, request) in requests.enumerated() {
+            let plan = plans[index]
+            let lenders = try takeFeatures(for: plan, of: request, into: store) + plan.relatedStores
+            for path in lenders where compute.device != .cpu {
+                plans[index].borrowedChecks += try plan.deviceChecks(in: Store(path: path, access: .readOnly))
+            }
             if plan.hasUnusedReference(request.configuration) {
                 observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
             }
@@ -85,22 +89,26 @@ extension EvaluationDriver {
             + "\(ByteText.text(free)) free; choose another folder with --out"
     }
 
-    /// Takes features of scored and real videos from the stores of other results beside this one.
-    private func takeFeatures(for plan: ResolvedPlan, of request: Request, into store: Store) throws {
+    /// Takes features of scored and real videos from the stores of other results beside this one, and returns their paths.
+    private func takeFeatures(for plan: ResolvedPlan, of request: Request, into store: Store) throws
+        -> [String]
+    {
         let others = try storesAround(for: plan, of: request, store)
-        guard !others.isEmpty else { return }
+        guard !others.isEmpty else { return [] }
         let findings = plan.cachedContents
         let contents = findings.keys.sorted()
         let ofImages = plan.members.compactMap(\.imageHash).map(StoredFindings.key(ofPicture:))
         let extractors = FeatureCache(store, plan.plan).extractors(
             of: plan.metrics.map(\.descriptor).frameFeatures)
         var own = try store.features(of: contents, by: extractors)
+        var lenders: [String] = []
         for other in others {
             guard
                 let theirs = try? Store(path: other, access: .readOnly).features(
                     of: contents, by: extractors),
                 !theirs.isSubset(of: own)
             else { continue }
+            lenders.append(other)
             do {
                 // Copying locks both stores, and the other may be in use: a few videos at a time.
                 let wanted = theirs.subtracting(own).map(\.content).uniqued().sorted()
@@ -116,6 +124,7 @@ extension EvaluationDriver {
                 continue
             }
         }
+        return lenders
     }
 
     /// Paths of the stores of other results beside this one's. They are asked once, before a plan is begun.

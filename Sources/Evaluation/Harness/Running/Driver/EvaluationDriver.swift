@@ -1,3 +1,4 @@
+import Checkpoints
 import Foundation
 import Hashing
 import Reports
@@ -116,7 +117,7 @@ package struct EvaluationDriver: Sendable {
                 }
                 if part != .joined {
                     try takeEarlierWork(for: plans, into: store, observer)
-                    let estimates = try prepare(plans, in: store, observer)
+                    let estimates = try prepare(&plans, in: store, observer)
                     try checkWeights(of: plans.map(\.plan), estimates, observer, interruption)
                 }
                 results = try evaluate(&plans, &wholes, of: experiment, in: store, observer, interruption)
@@ -230,6 +231,7 @@ package struct EvaluationDriver: Sendable {
         _ observer: any RunObserver = SilentObserver(), _ interruption: Interruption = Interruption()
     ) throws -> Runner {
         var environment = RunEnvironment()
+        environment.cache = context.locator.cache
         environment.machine.weightChecks = try weightChecks(of: plan.plan, in: store)
         return try Runner(
             plan, store: store, videoRoot: home.appendingPathComponent("videos").path, part: part,

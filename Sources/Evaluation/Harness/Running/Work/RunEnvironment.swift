@@ -1,3 +1,4 @@
+import Checkpoints
 import Foundation
 import Media
 import Reports
@@ -12,6 +13,8 @@ public struct RunEnvironment: Sendable {
     /// Seconds of a monotonic clock.
     public var uptime: @Sendable () -> Double
     public var codeVersion: String
+    /// Remembers which networks a device computes correctly.
+    var cache = WeightLocator.standard.cache
 
     public init(
         decoder: MediaDecoder = MediaDecoder(),
@@ -45,11 +48,14 @@ public struct MachineDescription: Sendable, Hashable, Codable {
     /// What is known of the run's networks on this machine; nil without official weights.
     package var weightChecks: [WeightCheck]?
 
+    /// Nil if no network has run on a device.
+    package var deviceChecks: [DeviceComparison]?
+
     /// Nil until a run is recorded, and for imported scores.
     package var libraries: LibraryVersions?
 
     private enum CodingKeys: String, CodingKey {
-        case processor, cores, memory, system, accelerator, weightChecks, libraries
+        case processor, cores, memory, system, accelerator, weightChecks, deviceChecks, libraries
     }
 
     package init(
@@ -89,6 +95,29 @@ public struct MachineDescription: Sendable, Hashable, Codable {
                 in: CharacterSet(charactersIn: " \t\""))
         }
         return nil
+    }
+}
+
+extension MachineDescription {
+    package mutating func add(_ comparisons: [DeviceComparison]) {
+        if !comparisons.isEmpty { deviceChecks = ((deviceChecks ?? []) + comparisons).condensed }
+    }
+}
+
+extension RunRecord {
+    package var deviceChecks: [DeviceComparison] {
+        (try? CanonicalJSON.value(MachineDescription.self, machine))?.deviceChecks ?? []
+    }
+}
+
+extension Store {
+    /// Does nothing for a finished run.
+    package func changeMachine(of run: Int64, _ change: (inout MachineDescription) -> Void) throws {
+        try updateMachine(run: run) { text in
+            var machine = try CanonicalJSON.value(MachineDescription.self, text)
+            change(&machine)
+            return try CanonicalJSON.text(machine)
+        }
     }
 }
 

@@ -30,6 +30,7 @@ public final class Runner {
     /// The plan that the command runs next. The custom models and metrics that it uses too stay loaded for it.
     var nextPlan: ResolvedPlan?
     private let references: ReferenceReader
+    private let cache: URL
     private var hasWarnedOfReferences = false
     /// Registers the plan again.
     private let makeSuccessor: () throws -> Runner
@@ -54,6 +55,7 @@ public final class Runner {
                 interruption: interruption,
                 observer: observer, environment: environment)
         }
+        cache = environment.cache
         recorded = try RecordedRun(resolved, part, in: store, environment)
         share = SharedWork(store, observer, interruption, uptime: environment.uptime)
         let logs = URL(fileURLWithPath: videoRoot).deletingLastPathComponent().appendingPathComponent("logs")
@@ -85,7 +87,7 @@ public final class Runner {
         do {
             var stillNeeded: ResolvedPlan?
             defer { endPrograms(except: stillNeeded) }
-            try complete()
+            try DeviceChecker.checking(cache: cache, tell: share.tell, record: record, complete)
             stillNeeded = nextPlan
             outcome = try recorded.outcome(after: share.done)
             outcome.failedReferences = references.latest.failures().count
@@ -108,6 +110,10 @@ public final class Runner {
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
         return outcome
+    }
+
+    private func record(_ comparison: DeviceComparison) throws {
+        try recorded.store.changeMachine(of: recorded.id) { $0.add([comparison]) }
     }
 
     private var isSuperseded: Bool {

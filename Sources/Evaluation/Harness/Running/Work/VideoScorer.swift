@@ -48,7 +48,25 @@ struct VideoScorer {
             },
             commit: commit, fail: fail)
         return try pipeline.process(
-            open, as: .score, done: units.count - unscored.count, total: total, waits: waits, steps)
+            groupedBySize(open), as: .score, done: units.count - unscored.count, total: total, waits: waits,
+            steps)
+    }
+
+    /// A device prepares its networks for every frame size, and keeps only the last few.
+    private func groupedBySize(_ units: [RunUnit]) -> [RunUnit] {
+        guard resolved.hasNetworks, Compute.current.device != .cpu else { return units }
+        // A file that cannot be opened fails when it is scored.
+        return units.grouped { try? frameSize(of: $0) }.flatMap(\.self)
+    }
+
+    private func frameSize(of unit: RunUnit) throws -> [Int] {
+        if let file = unit.file { return [file.width, file.height] }
+        try share.interruption.check()
+        let path = try resolved.path(of: unit, in: store)
+        let head = try reader.decoder.decode(path, content: resolved.content(of: unit)) {
+            try MediaDecoder().head(of: path)
+        }
+        return [head.properties.width, head.properties.height]
     }
 
     /// What identifies a video that is decoded alone, and beside its real clip.

@@ -52,13 +52,11 @@ private struct FailedChecks: UserFacingError {
     var description: String {
         checks.map { "the check \($0.id) failed on \($0.device): \($0.problem)\n" }.joined()
             + "Nothing was computed. `i2vbench weights verify` finds damaged files, and `i2vbench doctor` faults of the device. "
-            + "To run anyway, set \(EvaluationDriver.checksVariable)=never."
+            + "To run anyway, set \(CheckChoice.variable)=never."
     }
 }
 
 extension EvaluationDriver {
-    /// `always` or `never`; otherwise only long runs are checked.
-    static let checksVariable = "I2VBENCH_CHECKS"
     /// The number of the plan that has a worker run the checks instead.
     static let planOfChecks = -1
 
@@ -78,14 +76,10 @@ extension EvaluationDriver {
         let isLong =
             seconds >= Self.longSeconds
             || untimed.reduce(0) { $0 + max($1.missingVideos, $1.missingScores) } >= Self.manyVideos
-        switch ProcessInfo.processInfo.environment[Self.checksVariable] ?? "" {
-        case "": guard isLong else { return }
-        case "never": return
-        case "always": break
-        case let other:
-            throw RunnerError.option(
-                Self.checksVariable, expected: "always or never", found: other,
-                advice: "Unset it to check only before long commands.")
+        switch try CheckChoice() {
+        case .usual: guard isLong else { return }
+        case .never: return
+        case .always: break
         }
         guard leavesDeviceToWorkers, case .coordinator(let processes) = context.role else {
             return try runChecks(of: plans, observer, interruption)

@@ -1,0 +1,102 @@
+import Accelerator
+import Checkpoints
+import Foundation
+import Generators
+import Harness
+import Metrics
+import Reports
+import Store
+import Tensor
+import TestSupport
+import Testing
+
+@Suite(
+    "Devices are compared with the CPU", .slow,
+    .enabled(
+        if: ProcessInfo.processInfo.environment[ONNXRuntime.variable]?.isEmpty == false,
+        "needs ONNX Runtime; set I2VBENCH_ONNXRUNTIME to what scripts/onnxruntime.sh prints"))
+final class DeviceCheckerTests {
+    private let folder = NSTemporaryDirectory() + "device-checks-\(UUID().uuidString)"
+    private let provider: any GraphRunner
+
+    init() throws {
+        provider = try #require(try Device(named: "onnx-cpu").runner)
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: folder) }
+
+    @discardableResult
+    private func run(
+        _ runner: CorruptingRunner, out: String = "out", rows: String? = nil, precision: Precision = .float32,
+        metrics: [String] = ["subject_consistency"]
+    ) throws -> [DeviceComparison] {
+        var configuration = RunConfiguration(.generate(suite: "demo", files: nil))
+        configuration.limit = 1
+        configuration.metrics = metrics
+        configuration.generatorOptions = ["frames": .integer(3)]
+        if let rows {
+            configuration.study = try .ablation(rows)
+            configuration.generatorOptions["steps"] = .integer(1)
+        } else {
+            configuration.generators = [ChosenGenerator("still")]
+        }
+        configuration.compute = Compute(
+            threads: 1, precision: precision, device: Device(name: "wrapped", runner: runner))
+        let locator = WeightLocator(
+            environment: [:], home: URL(fileURLWithPath: folder), demoFolder: DemoWeights.folder)
+        var evaluation = try Evaluation(
+            configuration, folder: ResultFolder("\(folder)/\(out)"), locator: locator)
+        evaluation.context.writesReports = false
+        return try evaluation.run().report.content.provenance.deviceChecks ?? []
+    }
+
+    private func count(_ rows: String) throws -> [String] {
+        try Store(path: folder + "/out/store.sqlite", access: .readOnly).rows(
+            "SELECT count(*) FROM \(rows)")
+    }
+
+    @Test(arguments: [(0, "VAE", 0), (1, "text encoder", 0), (2, "U-Net", 0), (3, "VAE", 0), (4, "U-Net", 1)])
+    func noWrongVideoIsStored(output: Int, network: String, soundVideos: Int) throws {
+        let error = #expect(throws: (any Error).self) {
+            try self.run(
+                CorruptingRunner(self.provider, output: output), rows: "full,tcond", precision: .float16,
+                metrics: ["flicker"])
+        }
+        #expect("\(try #require(error))".contains("\(network) wrongly in fp16"))
+        #expect(try count("video WHERE status <> 'planned'") == ["\(soundVideos)"])
+    }
+
+    @Test(arguments: ["subject_consistency", "dynamic_degree", "fid"], [Float(2), .nan])
+    func noWrongScoreIsStored(metric: String, factor: Float) throws {
+        let error = #expect(throws: (any Error).self) {
+            try self.run(CorruptingRunner(self.provider, output: 0) { factor * $0 }, metrics: [metric])
+        }
+        #expect("\(try #require(error))".contains("wrongly in fp32"))
+        #expect(try count("score") == ["0"])
+        #expect(
+            try count(
+                "feature JOIN extractor ON extractor.id = feature.extractor WHERE arithmetic LIKE '%wrapped'")
+                == ["0"])
+    }
+
+    @Test func aSmallDifferenceIsReportedAlsoWhereItsScoresAreReused() throws {
+        let checks = try run(CorruptingRunner(provider, output: 0) { 1.012 * $0 })
+        #expect(
+            checks.summary
+                == "the largest difference from the CPU is 1.2 % (dino_vitb16, fp32); more than the usual rounding for dino_vitb16"
+        )
+
+        let idle = CorruptingRunner(provider, output: nil)
+        #expect(try run(idle, metrics: ["subject_consistency", "flicker"]) == checks)
+        #expect(idle.outputCount == 0)
+    }
+
+    @Test func aPassIsRememberedForItsCard() throws {
+        let first = try run(CorruptingRunner(provider, output: nil))
+        #expect(first.map(\.exceedsRounding) == [false])
+        #expect(try run(CorruptingRunner(provider, output: 0), out: "second") == first)
+        #expect(throws: (any Error).self) {
+            try self.run(CorruptingRunner(self.provider, output: 0, details: "other card"), out: "third")
+        }
+    }
+}
