@@ -71,6 +71,7 @@ struct PaperSweepTests {
         let total = try #require(text.components(separatedBy: "\n\n").last)
         #expect(total.contains("videos     70, 70 still to do"), "\(total)")
         for name in ["download", "time", "disk"] { #expect(total.contains("\n\(name) ")) }
+        #expect(total.contains("add --device cuda"))
         let licences = total.split(separator: "\n").map { $0.dropFirst("licences   ".count) }
         #expect(licences.contains("sd21_base: CreativeML Open RAIL++-M"), "\(total)")
         #expect(text.contains("the dataset UCF-101 is not at"))

@@ -120,6 +120,9 @@ struct GenerateCommand: ExampleCommand {
         if seconds > PlanText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
+        if computing.device == .cpu, let advice = PlanText.gpuAdvice(secondsOnCPU: seconds) {
+            messages.note(advice)
+        }
         try require(
             generation.hasFirstFrame, "--image is missing: the model \(generator) needs a first frame.")
         try report(generation.run(to: output, observer: console, interruption: interruption), of: generation)

@@ -45,7 +45,11 @@ struct DryRun {
     var text: String {
         let plans = previews.map { PlanText($0, isNamed: previews.count > 1).text }
         let disk = diskWarning.map { "\n" + PlanText.table([PlanText.Fact("warning", [$0])]) } ?? ""
-        return (plans + (previews.count > 1 ? [total] : [])).joined(separator: "\n\n") + disk
+        let seconds = previews.map { PlanText($0).secondsOfNetworksOnCPU }.reduce(0, +)
+        let advice =
+            PlanText.gpuAdvice(secondsOnCPU: seconds).map { "\n" + PlanText.table([.init("advice", [$0])]) }
+            ?? ""
+        return (plans + (previews.count > 1 ? [total] : [])).joined(separator: "\n\n") + advice + disk
     }
 
     private var total: String {

@@ -1,3 +1,4 @@
+import Accelerator
 import Benchmarks
 import Checkpoints
 import Downloads
@@ -194,8 +195,30 @@ struct PlanText {
 
     /// Seconds of work from which on a person is told before it begins.
     static let longWork = 60.0
+    private static let workForGPU = 3600.0
     /// Seconds of scoring from which on the slowest network is named.
     private static let noticeableWork = 5.0
+
+    /// The time of the work that a GPU would take over. Custom models choose their device themselves.
+    var secondsOfNetworksOnCPU: Double {
+        guard !plan.arithmetic.hasSuffix("-cuda") else { return 0 }
+        let hasBundledModel = plan.systems.contains { system in
+            system.kind == .generated && system.isControl != true
+                && system.generator?.id != GeneratorIdentity.customID
+        }
+        let hasNetworks = plan.metrics.contains { $0.components?.isEmpty == false || $0.unavailable != nil }
+        let generating = hasBundledModel ? estimate.generationSeconds : nil
+        let scoring = hasNetworks ? estimate.scoringSeconds : nil
+        return (generating ?? 0) + (scoring ?? 0)
+    }
+
+    /// nil for work of an hour or less.
+    static func gpuAdvice(secondsOnCPU seconds: Double) -> String? {
+        guard seconds > workForGPU else { return nil }
+        let gpus = CUDADriver.deviceNames.uniqued().joined(separator: " or ")
+        return "this estimate is for the CPU; add --device cuda "
+            + (gpus.isEmpty ? "on a machine with an NVIDIA GPU" : "to use this machine's \(gpus)")
+    }
 
     /// What somebody wants to know before the work begins: what it is worth, and how long it takes if that is long.
     var notices: [Notice] {

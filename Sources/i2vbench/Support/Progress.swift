@@ -197,11 +197,18 @@ final class ConsoleObserver: NoticeObserver {
 
     var stage: RunStage? { state.withLock(\.stage) }
 
+    /// Of all test sets so far.
+    private let secondsOnCPU = Mutex(0.0)
+
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
-        for notice in PlanText(plan: plan, estimate: estimate).notices where !Self.hasAnnounced(notice.topic)
-        {
-            receive(notice)
+        let text = PlanText(plan: plan, estimate: estimate)
+        let seconds = secondsOnCPU.withLock { seconds in
+            seconds += text.secondsOfNetworksOnCPU
+            return seconds
         }
+        var notices = text.notices
+        if let advice = PlanText.gpuAdvice(secondsOnCPU: seconds) { notices.append(Notice(note: advice)) }
+        for notice in notices where !Self.hasAnnounced(notice.topic) { receive(notice) }
     }
 
     func begin(_ stage: RunStage, total: Int, done: Int) {
