@@ -159,8 +159,8 @@ package struct Comparability {
             found.append(.setting(name: "frame size", found: size, published: publishedSize))
         }
 
-        // The row of a table says which components are off.
-        let known = sides + [VariantSetting.weights] + system.components.map(\.name)
+        // The row of a table says which components are off. The adapter for the authors' code is told where it is, and where to run.
+        let known = sides + [VariantSetting.weights, "checkout", "device"] + system.components.map(\.name)
         let chosenFirst =
             settings.filter { $0.origin != .standard } + settings.filter { $0.origin == .standard }
         for setting in chosenFirst where !known.contains(setting.name) {

@@ -83,7 +83,8 @@ extension RunnerError: UserFacingError {
             return "\(name): expected \(expected), found “\(found)”. \(advice)"
         case .notAblatable(let generator):
             return
-                "the model “\(generator)” does not support ablations."
+                "the model “\(generator)” does not support ablations. A custom model needs the flags no-frameinit, "
+                + "no-temporal-conditioning and no-spatial-conditioning among its options."
         case .noFrameInit(let generator):
             return
                 "the model “\(generator)” does not use FrameInit. Use consisti2v."

@@ -22,6 +22,8 @@ public final class Checkpoint: Sendable {
     private let stored: [StoredTensor]
     private let positions: [String: Int]
     let files: [MappedFile]
+    /// Several for a checkpoint in shards.
+    package var filePaths: [String] { files.map(\.path) }
 
     /// Opens a checkpoint file, the index of a sharded one, or a folder of a diffusers or transformers component.
     ///

@@ -35,6 +35,8 @@ package final class ExternalGenerator: VideoGenerator {
     package let identity: GeneratorIdentity
     package let code: ProgramCode
     package let floats: ModelFloats
+    /// The bundled generator whose weights and settings it runs; nil for a model that has its own.
+    package let original: ConsistI2VGenerator?
 
     /// - Parameters:
     ///   - program: the program and its options.
@@ -42,7 +44,7 @@ package final class ExternalGenerator: VideoGenerator {
     /// - Throws: `WorkerError` for a program that does not start or describe itself, and for options that it does not have.
     package init(
         _ program: WorkerProgram, _ processes: Processes, pool: WorkerPool, history: ProgramHistory,
-        others: [ExternalGenerator]
+        others: [ExternalGenerator], reference: ReferenceSetup? = nil
     ) throws {
         var described: Worker?
         for other in others where described == nil && other.processes == processes {
@@ -51,6 +53,8 @@ package final class ExternalGenerator: VideoGenerator {
         let first = try described ?? Worker(program, timeLimit: processes.timeLimit, history: history)
         self.processes = processes
         self.pool = pool
+        original = reference?.original
+        first.environment.merge(reference?.environment ?? [:]) { $1 }
         description = first.description
         try Self.checkCut(of: first)
         var settings = Self.settings(of: first)
@@ -60,7 +64,8 @@ package final class ExternalGenerator: VideoGenerator {
         first.code = code
         identity = GeneratorIdentity(
             id: Self.id, version: description.protocol,
-            settings: code.settings.merging(["program": code.revision]) { $1 }, weights: [])
+            settings: code.settings.merging(["program": code.revision]) { $1 },
+            weights: original?.model.weights ?? [])
 
         workers = [first] + (1..<processes.count).map { _ in Worker(like: first) }
         if processes.count > 1 {
@@ -99,7 +104,7 @@ package final class ExternalGenerator: VideoGenerator {
         return description.frameStride
     }
 
-    package var declaredFrames: Int? { description.frames }
+    package var declaredFrames: Int? { original?.settings.frames ?? description.frames }
 
     package var declaredFit: String? { description.imageFit }
 
@@ -141,6 +146,26 @@ package final class ExternalGenerator: VideoGenerator {
     /// The option that a name such as `steps` stands for; nil if it is no alias.
     package func option(withAlias alias: String) -> String? { description.option(withAlias: alias) }
 
+    /// The options that switch off the paper's three components; empty unless it has all of them.
+    package var componentFlags: [Ablation.Component: String] {
+        var flags: [Ablation.Component: String] = [:]
+        for component in Ablation.Component.allCases {
+            guard let name = optionNames.spelt(like: component.flag) ?? option(withAlias: component.flag),
+                description.options?[name]?.type == .flag
+            else { return [:] }
+            flags[component] = name
+        }
+        return flags
+    }
+
+    /// nil for a model without these components.
+    package var components: Ablation? {
+        guard !componentFlags.isEmpty else { return nil }
+        var components = Ablation()
+        for (component, flag) in componentFlags { components[component] = options[flag] != .flag(true) }
+        return components
+    }
+
     package var ignoresNegativePrompt: Bool { description.ignores?.contains("negative_prompt") == true }
 
     var title: String { description.name }
@@ -159,7 +184,15 @@ package final class ExternalGenerator: VideoGenerator {
 
     package var abilities: GeneratorAbilities {
         var abilities = GeneratorAbilities()
-        abilities.title = title
+        abilities.title = components?.title(of: title) ?? title
+        if let original {
+            let same = original.abilities
+            abilities.format = original.settings.format
+            abilities.firstFrame = same.firstFrame
+            abilities.cutsPrompts = same.cutsPrompts
+            abilities.inactiveSettings = same.inactiveSettings
+            abilities.warnings = same.warnings
+        }
         abilities.frameStride = frameStride
         if let frames = description.frames, let width = description.width, let height = description.height,
             let pace = description.fps

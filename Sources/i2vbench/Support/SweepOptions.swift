@@ -31,6 +31,13 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .value("file", "Annotation file of the dataset; SUITE=FILE if the plan has several."))
     var annotations: [String] = []
 
+    @Option(
+        help: .value(
+            "a,b",
+            "Models to run in place of the plan's systems. With a custom model, the paper's Table 5 is skipped."
+        ))
+    var generator: String?
+
     @OptionGroup var common: CommonOptions
     @OptionGroup var models: ModelOptions
     @OptionGroup(title: "Verdicts") var comparison: BaselineOption
@@ -42,6 +49,8 @@ struct SweepOptions: ParsableArguments {
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
     func validate() throws {
+        try require(
+            generator.map(HarnessOptions.list) != [], "--generator is empty; see `i2vbench list generators`.")
         if let odd = tables.first(where: { Int($0) == nil }) {
             throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
         }
@@ -56,6 +65,7 @@ struct SweepOptions: ParsableArguments {
         overrides.baseline = comparison.baseline
         overrides.values.merge(models.shared.given) { $1 }
         overrides.modelOptions = models.customOptions
+        overrides.generators = HarnessOptions.list(generator ?? "")
         overrides.vary = models.vary
         overrides.options = sampling.values
         overrides.device = computing.chosenDevice?.name

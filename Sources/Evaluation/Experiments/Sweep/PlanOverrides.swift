@@ -65,6 +65,8 @@ public struct PlanOverrides: Sendable {
     package var values: [String: OptionValue] = [:]
     /// Options of custom models, each as `name=value`.
     package var modelOptions: [String] = []
+    /// Models in place of the plan's `systems`.
+    package var generators: [String] = []
     package var precision: String?
     package var isExact = false
 
@@ -103,6 +105,7 @@ public struct PlanOverrides: Sendable {
                 add("--\(name)", [value?.text])
             }
         }
+        add("--generator", [list(generators)])
         add("--generator-option", modelOptions)
         add("--vary", vary)
         add("--match", [match?.rawValue])
@@ -130,6 +133,7 @@ public struct PlanOverrides: Sendable {
             let text = values[option.name]?.text
             fields.set(option.key, option.name.hasSuffix("weights") ? text.map(Self.weights) : text)
         }
+        fields.set("systems", list: generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 })
         fields.set("precision", precision)
         fields.set("exact", isExact ? "true" : nil)
         fields.set("margin", margin)
@@ -164,9 +168,16 @@ public struct PlanOverrides: Sendable {
         fields["options"] = .mapping(common)
     }
 
+    private var hasCustomGenerator: Bool {
+        generators.contains { GeneratorRegistry.ids.spelt(like: $0) == nil }
+    }
+
+    /// The paper's table for which first frames are generated, which only bundled models do.
+    private static let textToVideoTable = 5
+
     private var changesSuites: Bool {
         PlanOption.all.contains { $0.scope == .suite && values[$0.name] != nil } || input != InputOptions()
-            || !tables.isEmpty
+            || !tables.isEmpty || hasCustomGenerator
             || !(data + annotations + categories + reference).isEmpty
     }
 
@@ -182,6 +193,15 @@ public struct PlanOverrides: Sendable {
                 found: "\(odd)", advice: "`i2vbench sweep paper --table 3` runs the paper's ablation.")
         }
         if !tables.isEmpty { entries.removeAll { !tables.contains($0["table"]?.int ?? 0) } }
+        if hasCustomGenerator {
+            guard !tables.contains(Self.textToVideoTable) else {
+                throw RunnerError.option(
+                    "--table", expected: "image-to-video tables for a custom model",
+                    found: "\(Self.textToVideoTable)",
+                    advice: "Only bundled models generate their first frames.")
+            }
+            entries.removeAll { $0["table"]?.int == Self.textToVideoTable }
+        }
         func definition(of entry: Node) -> SuiteDefinition? {
             (entry["suite"]?.string).flatMap(suites.ids.spelt).flatMap { try? suites.definition($0) }
         }

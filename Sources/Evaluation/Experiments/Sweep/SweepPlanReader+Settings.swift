@@ -106,8 +106,10 @@ extension SweepPlanReader {
     private func study(_ fields: PlanFields, _ generators: [NamedGenerator]) -> Study {
         guard let names = fields.texts("ablations") else { return .single }
         for generator in generators {
-            let type = try? GeneratorRegistry.generator(generator.choice.id)
-            guard type?.descriptor.isAblatable != true, type?.descriptor.isControl != true else { continue }
+            // A custom model is asked when its variants are planned.
+            guard let descriptor = generator.choice.bundled?.descriptor, !descriptor.isAblatable,
+                !descriptor.isControl
+            else { continue }
             problems.add(
                 "systems: “\(generator.choice.id)” does not support ablations; remove it or “ablations”",
                 at: generator.line)

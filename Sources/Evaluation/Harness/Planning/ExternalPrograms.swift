@@ -63,7 +63,10 @@ public final class ExternalPrograms: Sendable {
     }
 
     /// - Throws: `WorkerError`.
-    func generator(_ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ sources: Sources)
+    func generator(
+        _ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ sources: Sources,
+        reference: ReferenceSetup? = nil
+    )
         throws
         -> ExternalGenerator
     {
@@ -71,7 +74,8 @@ public final class ExternalPrograms: Sendable {
         if let known = generators.withLock({ $0[key] }) { return known }
         let others = described.withLock { $0 }
         let generator = try ExternalGenerator(
-            program, processes, pool: pool, history: history(in: sources), others: others)
+            program, processes, pool: pool, history: history(in: sources), others: others,
+            reference: reference)
         if !others.contains(where: { $0.model == generator.model }) {
             described.withLock { $0.append(generator) }
         }

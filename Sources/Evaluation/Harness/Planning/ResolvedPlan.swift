@@ -46,7 +46,7 @@ public struct PlannedSystem: Sendable {
         self.init(
             System(
                 id: abilities.title ?? generator.identity.id, generator: generator.identity,
-                toggles: abilities.ablation?.current), .generator { generator }, cost: abilities.cost)
+                toggles: generator.components), .generator { generator }, cost: abilities.cost)
         (format, firstFrameCheck) = (abilities.format, generator.firstFrameCheck)
         self.abilities = abilities
         custom = generator as? ExternalGenerator
@@ -290,6 +290,11 @@ extension ResolvedPlan {
         request.role = role
         return request
     }
+}
+
+extension VideoGenerator {
+    /// Which of the paper's three components it runs with; nil for a model without them.
+    var components: Ablation? { (self as? ExternalGenerator)?.components ?? abilities.ablation?.current }
 }
 
 extension VideoEncoding {

@@ -36,7 +36,7 @@ package struct NeededWeights: Sendable {
                 for generator in configuration.generators {
                     for options in settings.firstFrameOptions(of: generator) {
                         for choice in settings.weights(of: generator, otherwise: weights) {
-                            add(generator.id, weights: choice, options: options)
+                            add(generator.original?.id ?? generator.id, weights: choice, options: options)
                         }
                     }
                 }

@@ -1,4 +1,5 @@
 import Networks
+import Records
 
 extension ConsistI2VSettings {
     public static var options: [SettingOption<Self>] {
@@ -174,5 +175,21 @@ extension ConsistI2VSettings {
             values["no-chunk-frameinit"] == nil || values["chunks"]?.integer ?? 1 != 1,
             "--no-chunk-frameinit",
             "--chunks 2 or more as well", "a single chunk", "Use --no-frameinit for a video of one chunk.")
+    }
+}
+
+extension Ablation.Component {
+    /// The option that switches it off.
+    package var flag: String {
+        switch self {
+        case .frameInit: "no-frameinit"
+        case .temporalConditioning: "no-temporal-conditioning"
+        case .spatialConditioning: "no-spatial-conditioning"
+        }
+    }
+
+    package init?(flag: String) {
+        guard let component = Self.allCases.first(where: { $0.flag == flag }) else { return nil }
+        self = component
     }
 }

@@ -70,6 +70,8 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     package let warnings: [String]
     /// The checkpoints that are not official ones.
     private let customFiles: [Component: Checkpoint]
+    /// Where each component comes from, for another program that runs the model.
+    let origins: [String: ReferenceSetup.Origin]
     private let autoencoderPart: LazyPart<StableDiffusionAutoencoder>
     private let textEncoderPart: LazyPart<StableDiffusionTextEncoder>
     private let unetPart: LazyPart<UNet>
@@ -99,6 +101,7 @@ public final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
         let sources: [Component: any WeightSource] = [
             .unet: unet, .autoencoder: autoencoder, .textEncoder: textEncoder,
         ]
+        origins = Dictionary(uniqueKeysWithValues: sources.map { ($0.key.rawValue, .init($0.value)) })
         customFiles = sources.filter { $0.value.identity.provenance != .official }
             .compactMapValues { ($0 as? CheckpointWeights)?.checkpoint }
         unetPart = LazyPart {

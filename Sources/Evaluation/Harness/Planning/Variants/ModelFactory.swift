@@ -12,8 +12,13 @@ protocol ModelFactory {
     var settingNames: [String] { get }
     /// The setting that one of i2vbench's options stands for, such as `num_inference_steps` for `steps`.
     func setting(withAlias alias: String) -> String?
+    /// The settings that switch off the paper's three components; empty for a model without them.
+    var componentFlags: [Ablation.Component: String] { get }
     /// - Parameter values: by `settingNames`.
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator
+    /// What `build` has made of these values, with other components.
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+        -> BuiltGenerator
 }
 
 struct BuiltGenerator {
@@ -59,6 +64,21 @@ struct BundledFactory: ModelFactory {
     var settingNames: [String] { type.settings.map(\.name) }
 
     func setting(withAlias alias: String) -> String? { nil }
+
+    var componentFlags: [Ablation.Component: String] {
+        guard type.descriptor.isAblatable else { return [:] }
+        return Dictionary(uniqueKeysWithValues: Ablation.Component.allCases.map { ($0, $0.flag) })
+    }
+
+    func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+        -> BuiltGenerator
+    {
+        var ablated = built
+        if let ablation = built.generator.abilities.ablation {
+            ablated.generator = try ablation.make(components)
+        }
+        return ablated
+    }
 
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
         let weights = values[VariantSetting.weights]?.text ?? commonWeights
@@ -180,18 +200,45 @@ struct CustomFactory: ModelFactory {
 
     func setting(withAlias alias: String) -> String? { first.option(withAlias: alias) }
 
+    var componentFlags: [Ablation.Component: String] { first.componentFlags }
+
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+        -> BuiltGenerator
+    {
+        var values = values
+        for (component, flag) in componentFlags where !components[component] {
+            values[flag] = .init(.flag(true))
+        }
+        return try build(values)
+    }
+
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
+        try build(values, reference: nil)
+    }
+
+    mutating func build(_ values: SettingValues, reference: ReferenceSetup?) throws -> BuiltGenerator {
         let options = values.filter { first.optionNames.contains($0.key) }
-        let isFirst = count == 0 && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
+        // A switch with several values is an ablation, whose full model has none of them.
+        let dropsSwitch = componentFlags.values.contains {
+            options[$0] == nil && first.options[$0] == .flag(true)
+        }
+        let isFirst =
+            count == 0 && !dropsSwitch && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
         // A variant may have other options than the first, such as another pipeline's. It must not drop any.
         let generator =
             try isFirst
             ? first
             : programs.generator(
-                Self.program(path, options, required: Array(options.keys)), processes, sources)
+                Self.program(path, options, required: Array(options.keys)), processes, sources,
+                reference: reference)
         count += 1
-        let shown = generator.options.map { name, value in
+        var shown = generator.options.filter { !componentFlags.values.contains($0.key) }.map { name, value in
             VariantSetting(name, VariantSetting.text(ofNumber: value.text))
+        }
+        if let components = generator.components {
+            shown += Ablation.Component.allCases.map {
+                VariantSetting($0.rawValue, Ablation.level(isOn: components[$0]))
+            }
         }
         let ignored = generator.ignoresNegativePrompt ? [VariantSetting.negativePrompt] : []
         return BuiltGenerator(generator: generator, networks: count, values: shown, ignored: ignored)
@@ -209,18 +256,45 @@ struct CustomFactory: ModelFactory {
     }
 }
 
-extension Ablation.Component {
-    /// The option that switches it off.
-    var flag: String {
-        switch self {
-        case .frameInit: "no-frameinit"
-        case .temporalConditioning: "no-temporal-conditioning"
-        case .spatialConditioning: "no-spatial-conditioning"
-        }
+/// The authors' PyTorch code. Each variant is planned as one of the bundled generator, whose weights and settings the adapter gets.
+struct ReferenceFactory: ModelFactory {
+    /// Settings that the bundled generator turns into others.
+    private static let resolvedSettings = ["preset", VariantSetting.stopFrequency, VariantSetting.weights]
+
+    var bundled: BundledFactory
+    var adapter: CustomFactory
+
+    var settingNames: [String] {
+        adapter.settingNames.filter { $0 != ReferenceSetup.modelOption } + Self.resolvedSettings
     }
 
-    init?(flag: String) {
-        guard let component = Self.allCases.first(where: { $0.flag == flag }) else { return nil }
-        self = component
+    var componentFlags: [Ablation.Component: String] { bundled.componentFlags }
+
+    func setting(withAlias alias: String) -> String? { nil }
+
+    mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
+        try adapted(bundled.build(values), values)
+    }
+
+    mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to components: Ablation) throws
+        -> BuiltGenerator
+    {
+        let original = try bundled.build(values)
+        return try adapted(bundled.ablate(original, values, to: components), values)
+    }
+
+    private mutating func adapted(_ original: BuiltGenerator, _ values: SettingValues) throws
+        -> BuiltGenerator
+    {
+        guard let generator = original.generator as? ConsistI2VGenerator else {
+            preconditionFailure("the adapter has no setting that gives another generator")
+        }
+        let setup = try ReferenceSetup(generator)
+        let own = values.filter { !bundled.settingNames.contains($0.key) }
+        var built = try adapter.build(
+            own.merging(setup.options.mapValues { .init($0) }) { $1 }, reference: setup)
+        built.values = built.values.filter { $0.name != ReferenceSetup.modelOption } + original.values
+        built.warnings = original.warnings
+        return built
     }
 }

@@ -27,6 +27,8 @@ struct ModelVariants {
     private let choice: ChosenGenerator
     /// The settings that the model has, under its own names for them.
     private let given: [GivenSetting]
+    /// The settings that switch off components.
+    private let flags: [Ablation.Component: String]
     private let factors: [SettingLevels]
     private let rows: [Ablation]
     private let study: Study
@@ -40,11 +42,12 @@ struct ModelVariants {
 
     /// - Throws: `RunnerError` for a level that is given twice, and for a study that the model cannot take part in.
     init(
-        _ choice: ChosenGenerator, settings: [GivenSetting], study: Study, studyOrigin: VariantSetting.Origin
+        _ choice: ChosenGenerator, settings: [GivenSetting], flags: [Ablation.Component: String],
+        study: Study, studyOrigin: VariantSetting.Origin
     )
         throws
     {
-        let canAblate = choice.bundled?.descriptor.isAblatable == true
+        let canAblate = !flags.isEmpty
         var rows = [Ablation()]
         switch study {
         case .single: break
@@ -52,14 +55,15 @@ struct ModelVariants {
             guard canAblate else { throw RunnerError.notAblatable(generator: choice.id) }
             rows = ablations
         case .grid(let grid):
-            guard choice.bundled != nil else { throw RunnerError.notAblatable(generator: choice.id) }
-            guard canAblate else { throw RunnerError.noFrameInit(generator: choice.id) }
+            guard canAblate, choice.original != nil else {
+                throw RunnerError.noFrameInit(generator: choice.id)
+            }
             if grid.includesBaseline { rows.append(Ablation(frameInit: false)) }
         }
         var factors: [SettingLevels] = []
         for setting in settings where setting.isFactor {
             let levels = try SettingLevels(setting, keepsDescendingOrder: study.isGrid)
-            if canAblate, let component = Ablation.Component(flag: setting.name) {
+            if let component = flags.first(where: { $0.value == setting.name })?.key {
                 rows = try Self.rows(rows, varying: component, setting)
             } else {
                 factors.append(levels)
@@ -68,6 +72,7 @@ struct ModelVariants {
         self.choice = choice
         self.factors = factors
         self.rows = rows
+        self.flags = flags
         self.study = study
         self.studyOrigin = studyOrigin
         given = settings
@@ -126,7 +131,10 @@ struct ModelVariants {
             let built = try factory.build(values)
             titles.insert(built.generator.abilities.title)
             warnings += built.warnings + built.generator.abilities.warnings
-            variants += try rows.map { try variant(of: built, combination, values, row: $0) }
+            for row in rows {
+                let ablated = try ablate(built, values, row: row, with: &factory)
+                variants.append(variant(of: ablated, combination, values, row: row))
+            }
         }
         // Variants without some factor are the same for all its levels, and follow the others.
         variants = variants.uniqued { Place(choices: $0.choices, row: $0.row) }
@@ -184,33 +192,34 @@ struct ModelVariants {
     }
 
     private func isConditional(_ name: String) -> Bool {
-        choice.bundled != nil && Self.conditional.contains(name)
+        choice.original != nil && Self.conditional.contains(name)
     }
 
     private func components(of variant: Variant) -> Ablation {
-        variant.built.generator.abilities.ablation?.current ?? Ablation()
+        variant.built.generator.components ?? Ablation()
+    }
+
+    private func ablate(
+        _ built: BuiltGenerator, _ values: SettingValues, row: Ablation, with factory: inout some ModelFactory
+    )
+        throws -> BuiltGenerator
+    {
+        guard row != Ablation(), var components = built.generator.components else { return built }
+        // What an option has switched off stays off in every row.
+        for component in Ablation.Component.allCases where !row[component] { components[component] = false }
+        return try factory.ablate(built, values, to: components)
     }
 
     private func variant(
-        of base: BuiltGenerator, _ combination: [Choice], _ values: SettingValues, row: Ablation
-    )
-        throws -> Variant
-    {
-        var built = base
-        if row != Ablation(), let ablation = base.generator.abilities.ablation {
-            // What an option has switched off stays off in every row.
-            var components = ablation.current
-            for component in Ablation.Component.allCases where !row[component] {
-                components[component] = false
-            }
-            built.generator = try ablation.make(components)
-        }
+        of built: BuiltGenerator, _ combination: [Choice], _ values: SettingValues, row: Ablation
+    ) -> Variant {
         let identified = choice.bundled == nil ? [] : built.generator.identity.optionValues
         var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
-        for (name, value) in values where !(choice.bundled != nil && Ablation.Component(flag: name) != nil) {
+        for (name, value) in values where !flags.values.contains(name) {
             let effect = name == VariantSetting.stopFrequency ? "ds" : name
             // The identity of a layout video is its hash, and that of τ = 1000 is 999.
-            if !isConditional(name) || settings[effect] != nil, choice.bundled != nil || settings[name] == nil
+            if !isConditional(name) || settings[effect] != nil,
+                choice.original != nil || settings[name] == nil
             {
                 settings[name] = VariantSetting.text(ofNumber: value.text)
             }
@@ -280,12 +289,12 @@ extension ModelVariants {
         return names.uniqued().map { name in
             var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
             setting.level = variant.choices.first { $0.factor == name }?.level.label
-            if choice.bundled != nil, let component = Ablation.Component(rawValue: name) {
+            if let component = Ablation.Component(rawValue: name), let flag = flags[component] {
                 let isVaried = Set(rows.map { $0[component] }).count > 1
                 let isAblated = rows.contains { !$0[component] }
-                setting.origin = origin(component.flag) ?? (isAblated ? studyOrigin : nil)
+                setting.origin = origin(flag) ?? (isAblated ? studyOrigin : nil)
                 setting.level =
-                    isVaried && origin(component.flag) == nil || isVariedFlag(component)
+                    isVaried && origin(flag) == nil || isVariedFlag(component)
                     ? setting.value : nil
             }
             if ["ds", "dt"].contains(name) {
@@ -297,7 +306,7 @@ extension ModelVariants {
     }
 
     private func isVariedFlag(_ component: Ablation.Component) -> Bool {
-        given.contains { $0.name == component.flag && $0.isFactor }
+        given.contains { $0.name == flags[component] && $0.isFactor }
     }
 }
 

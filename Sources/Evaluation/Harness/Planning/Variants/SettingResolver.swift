@@ -34,7 +34,7 @@ package struct SettingResolver {
             negativePrompt: choice.negativePrompt, origin: .system)
         return (suiteSettings + common + ofPrograms + configuration.settings + own + choice.settings)
             .filter { isCustom || !$0.isForCustomModels }
-            .map { choice.bundled?.inOwnTerms($0) ?? $0 }
+            .map { choice.original?.inOwnTerms($0) ?? $0 }
     }
 
     /// The strongest value of each setting, in the order in which the settings were first given.
@@ -109,6 +109,11 @@ struct SuiteSettings {
 extension ChosenGenerator {
     /// nil for a custom model.
     package var bundled: (any BundledGenerator.Type)? { GeneratorRegistry.all.first { $0.id == id } }
+
+    /// The bundled generator whose weights and settings it takes: itself, or ours for the authors' PyTorch code.
+    var original: (any BundledGenerator.Type)? {
+        id == ReferenceSetup.adapter ? ConsistI2VGenerator.self : bundled
+    }
 }
 
 extension BundledGenerator {

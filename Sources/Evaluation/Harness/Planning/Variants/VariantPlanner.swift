@@ -117,30 +117,40 @@ struct VariantPlanner {
         -> Model
     {
         let winners = settings.winners(for: choice)
-        let factory: any ModelFactory =
-            if let type = choice.bundled {
-                BundledFactory(
-                    type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
-            } else {
-                try CustomFactory(choice, settings: winners, configuration, resolver)
-            }
+        let factory = try factory(for: choice, settings: winners, resolver)
         var model = Model(
             choice: choice, factory: factory, offered: settings.all(for: choice), winners: winners)
         model.resolveAliases()
         return model
     }
 
+    private func factory(for choice: ChosenGenerator, settings: [GivenSetting], _ resolver: PlanResolver)
+        throws
+        -> any ModelFactory
+    {
+        guard let type = choice.original else {
+            return try CustomFactory(choice, settings: settings, configuration, resolver)
+        }
+        let bundled = BundledFactory(
+            type, setup, weights: weights, standsInForOfficial: resolver.hasStandInGenerators)
+        guard choice.bundled == nil else { return bundled }
+        let own = settings.filter { !bundled.settingNames.contains($0.name) }
+        return ReferenceFactory(
+            bundled: bundled, adapter: try CustomFactory(choice, settings: own, configuration, resolver))
+    }
+
     private func variants(of model: Model) throws -> ModelVariants {
         try ModelVariants(
-            model.choice, settings: model.settings, study: model.isControl ? .single : configuration.study,
+            model.choice, settings: model.settings, flags: model.factory.componentFlags,
+            study: model.isControl ? .single : configuration.study,
             studyOrigin: configuration.studyOrigin)
     }
 
     private func plan(_ variants: ModelVariants, of model: inout Model) throws {
         var factory = model.factory
-        let isBundled = model.choice.bundled != nil
+        let followsSuite = model.choice.original != nil
         model.planned = try model.choice.placing {
-            try variants.plan(with: &factory) { isBundled ? origin(ofDefault: $0) : .standard }
+            try variants.plan(with: &factory) { followsSuite ? origin(ofDefault: $0) : .standard }
         }
     }
 
@@ -328,7 +338,7 @@ extension VariantPlanner.Model {
                 ? .aliasOf(name) : .replaced(by: winner.origin)
         }
         guard planned.unused.contains(name) else { return nil }
-        return choice.bundled == nil ? .unknown : .inapplicable
+        return choice.original == nil ? .unknown : .inapplicable
     }
 }
 

@@ -1,0 +1,57 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite("Ablations of custom models", .slow)
+struct CustomAblationTests {
+    private let script: ScriptProject
+
+    init() throws { script = try ScriptProject(samples: 1) }
+
+    @Test func aModelWithTheThreeFlagsGetsThePapersRows() throws {
+        let refused = try script.run("ablate A --generator model.py --metrics flicker --out out", status: 64)
+        #expect(refused.messages.contains("no-temporal-conditioning"))
+
+        try script.writeModel(
+            "print(*sorted(k for k, v in request['options'].items() if v is True), file=open('flags.txt', 'a'), end=';')",
+            options: """
+                "no_frameinit": {"type": "flag"}, "no-temporal-conditioning": {"type": "flag", "default": False}, \
+                "flat": {"type": "flag", "aliases": ["no-spatial-conditioning"]}
+                """)
+        try script.plan("ablations: paper")
+        try script.sweep()
+        #expect(
+            Set(try script.project.text("flags.txt").components(separatedBy: ";")) == [
+                "", "no_frameinit", "no-temporal-conditioning no_frameinit",
+                "flat no-temporal-conditioning no_frameinit",
+            ])
+        let rows: [String] = try script.column(
+            "SELECT variant || ' ' || frameinit || tcond || scond FROM variants")
+        #expect(
+            Set(rows) == [
+                "Model 111", "Model w/o FrameInit 011", "Model w/o FrameInit & T.Cond. 001",
+                "Model w/o FrameInit, T.Cond. & S.Cond. 000",
+            ])
+        #expect(
+            try script.run(
+                "run A --generator model.py --vary no-frameinit=true,false --metrics flicker --out out"
+            ).calls == 0)
+
+        let paper = try script.project.run(
+            ["sweep", "paper", "--generator", "model.py", "--print-plan"], status: 0
+        ).output
+        #expect(paper.contains("table-3"))
+        #expect(!paper.contains("table-5"))
+        try script.run("sweep paper --generator model.py --table 5", status: 64)
+    }
+
+    @Test func theAuthorsCodeNamesWhatIsMissing() throws {
+        let command = "ablate demo --generator consisti2v_pytorch --dry-run"
+        #expect(try script.run(command, status: 65).messages.contains("checkout=FOLDER"))
+
+        try script.project.write("", to: "fork/consisti2v/pipelines/pipeline_conditional_animation.py")
+        try script.project.write("- diffusers==0.0.1", to: "fork/environment.yaml")
+        let messages = try script.run(command + " --generator-option checkout=fork", status: 65).messages
+        #expect(messages.contains("pip install torch torchvision diffusers==0.0.1 transformers==4.25.1"))
+    }
+}
