@@ -27,6 +27,26 @@ struct SharedOptionTests {
         try script.run("\(command) --workers 0", status: 64)
     }
 
+    @Test(arguments: [
+        "{systems: [m]}",
+        "{suites: [A], systems: [m, {system: still, options: {fps: 4, frames: 2, width: 16, height: 16}}]}",
+    ])
+    func aFolderInAPlanGetsItsFrameRate(plan: String) throws {
+        try script.project.put("m/0.npy", 0, frames: 12)
+        try script.project.write(plan, to: "plan.yaml")
+        let options = "--metrics dynamic_degree@flow --weights demo --limit 1"
+        func flow(in folder: String) throws -> [Double] {
+            try script.column(
+                "SELECT value FROM current_scores WHERE variant NOT LIKE 'still%' AND value NOTNULL",
+                in: folder)
+        }
+        try script.sweep("\(options) --fps 16")
+        try script.run("score m \(options) --fps 16 --out fast")
+        try script.run("score m \(options) --out slow")
+        #expect(try flow(in: "out") == flow(in: "fast"))
+        #expect(try flow(in: "out") != flow(in: "slow"))
+    }
+
     @Test func aModelKeepsItsNameInEveryTestSet() throws {
         for (number, model) in ["seine", "mine"].enumerated() {
             for suite in ["easy", "hard"] { try script.project.put("\(model)/\(suite)/0.npy", number) }

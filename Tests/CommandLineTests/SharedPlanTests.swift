@@ -3,7 +3,7 @@ import GRDB
 import TestSupport
 import Testing
 
-/// `run` applies its options directly, whereas `sweep` writes them into its plan and reads that.
+/// `PlanOptionTests` has the table of options. This adds the parser, and the settings of generators.
 @Suite("Every option that run and sweep share gives them the same plan", .slow) struct SharedPlanTests {
     private static let small =
         "--limit 1 --metrics flicker --weights demo --steps 1 --frames 2 --width 32 --height 32"

@@ -49,7 +49,7 @@ struct CompareCommand: ExampleCommand {
     @Option(help: .value("title", "Model or variant to compare it with."))
     var baseline: String?
 
-    @OptionGroup var margin: MarginOption
+    @OptionGroup var margin: PlanArguments<Groups.Margin>
 
     @Flag(help: "Exit with 3 or 4 unless the first model is shown to be no worse than the margin.")
     var failIfWorse = false

@@ -66,7 +66,7 @@ struct ExtractCommand: ExampleCommand {
         let source = try locator.weights(for: network.id, WeightChoice(weights))
         var compute = computing.compute
         // Outputs are compared with those of other programs.
-        if computing.precision == nil { compute.precision = .float32 }
+        if !computing.hasPrecision { compute.precision = .float32 }
         let outputs = try Compute.$current.withValue(compute.checked()) {
             try DeviceChecker.checking(observer: ConsoleObserver(OutputOptions.parse([]))) {
                 try network.extract(configJSON: configuration, weights: source, inputs: inputs, trace: trace)

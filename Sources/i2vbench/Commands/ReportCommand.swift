@@ -63,7 +63,7 @@ struct ReportCommand: ExampleCommand {
                 + " or all."))
     var formats = "all"
 
-    @OptionGroup var margin: MarginOption
+    @OptionGroup var margin: PlanArguments<Groups.Margin>
     @OptionGroup(title: "One table or figure") var excerpt: ExcerptArguments
 
     func validate() throws {

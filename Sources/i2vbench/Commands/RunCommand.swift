@@ -35,7 +35,7 @@ struct RunCommand: ShortHelpCommand {
     var ablate = false
 
     @OptionGroup var options: HarnessOptions
-    @OptionGroup(title: "Verdicts") var comparison: BaselineOption
+    @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
@@ -43,7 +43,7 @@ struct RunCommand: ShortHelpCommand {
     func run() throws {
         var configuration = try generation.configuration(options, sampling.values, computing)
         configuration.study = ablate ? .ablation(Ablation.paperRows) : .single
-        configuration.baseline = comparison.baseline
+        configuration.apply(checked: comparison.given)
         try options.evaluate(
             configuration, on: computing.device, folder: generation.folder(of: configuration), messages)
     }
@@ -90,7 +90,7 @@ struct AblateCommand: ShortHelpCommand {
     var factorial = false
 
     @OptionGroup var options: HarnessOptions
-    @OptionGroup(title: "Verdicts") var comparison: BaselineOption
+    @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
     @OptionGroup(title: "Sampling") var sampling: SamplingOptions
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
@@ -104,7 +104,7 @@ struct AblateCommand: ShortHelpCommand {
         let study = try Study.ablation(rows ?? (factorial ? "factorial" : "paper"))
         var configuration = try generation.configuration(options, sampling.values, computing)
         configuration.study = study
-        configuration.baseline = comparison.baseline
+        configuration.apply(checked: comparison.given)
         try options.evaluate(
             configuration, on: computing.device, folder: generation.folder(of: configuration, "-ablation"),
             messages)

@@ -46,32 +46,17 @@ struct ScoreCommand: ShortHelpCommand {
     )
     var videos: [String]
 
-    @Option(
-        help: .value(
-            "file",
-            "Prompts by video name: a CSV with the columns name and prompt, JSON, JSONL, YAML, or lines such "
-                + "as “fish: a fish swims to the left”. The word vbench stands for VBench's prompts and labels."
-        ))
-    var prompts: String?
-
-    @Option(
-        help: .value(
-            "folder",
-            "Folder of input images, matched by name, or none to ignore images in the videos' folders."
-        ))
-    var images: String?
-
+    @OptionGroup(title: "Input files") var images: PlanArguments<Groups.Images>
     @OptionGroup var options: HarnessOptions
-    @OptionGroup(title: "Verdicts") var comparison: BaselineOption
-    @OptionGroup(title: "Frames") var rate: FrameRateArgument
+    @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
+    @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.Rate>
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Messages") var messages: OutputOptions
 
     func run() throws {
         var configuration = try options.configuration(
-            .score(videos: videos, prompts: prompts, images: images), computing)
-        configuration.baseline = comparison.baseline
-        try rate.add(to: &configuration.frames)
+            .score(videos: videos, prompts: nil, images: nil), computing)
+        configuration.apply(checked: images.given.replaced(by: comparison.given, rate.given))
         if videos == ["-"] {
             try require(
                 try computing.device.devices().count == 1,

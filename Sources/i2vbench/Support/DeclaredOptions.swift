@@ -13,7 +13,7 @@ struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomRef
 
     init(from decoder: any Decoder) throws {
         let values = try decoder.container(keyedBy: FieldName.self)
-        fields = try Selection.options.map { try Field($0.option, in: values) }
+        fields = try Selection.options.map { try Field($0, in: values) }
     }
 
     var customMirror: Mirror {
@@ -22,17 +22,43 @@ struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomRef
             displayStyle: .struct)
     }
 
-    /// By the names of the options.
-    var given: [String: OptionValue] { fields.reduce(into: [:]) { $0[$1.name] = $1.value } }
+    var given: PlanValues {
+        fields.reduce(into: [:]) { $0[$1.name] = PlanValue($1.entries.map { .init($0) }) }
+    }
 
-    var values: GeneratorOptionValues {
-        fields.reduce(into: GeneratorOptionValues()) { $0[$1.name] = $1.value }
+    var values: GeneratorOptionValues { given.mapValues { $0.entries[0].value } }
+
+    /// Whether an option was given with nothing but commas.
+    var hasEmptyList: Bool { fields.contains(where: \.isEmptyList) }
+
+    func validate() throws {
+        let given = given
+        for option in Selection.options.compactMap(\.shared) {
+            guard let problem = given[option.name].flatMap(option.problem) else { continue }
+            throw ValidationError("\(option.flag): \(problem).")
+        }
     }
 }
 
 struct OptionDeclaration {
     var option: GeneratorOption
     var help: ArgumentHelp
+    /// nil for an option of generators.
+    var shared: PlanOption?
+
+    fileprivate var list: PlanOption.ListForm? {
+        if case .list(let form) = shared?.kind { form } else { nil }
+    }
+
+    /// nil unless it takes several arguments.
+    fileprivate var repetition: ArrayParsingStrategy? {
+        switch list {
+        case .words: .upToNextOption
+        // An offset may be negative.
+        case .repeated: shared?.group == .frames ? .unconditionalSingleValue : .singleValue
+        case .commas, .whole, nil: nil
+        }
+    }
 }
 
 extension OptionDeclaration {
@@ -44,17 +70,20 @@ extension OptionDeclaration {
         self.init(option: option, help: ArgumentHelp(option.help + note))
     }
 
-    fileprivate init(_ shared: PlanOption) {
+    init(_ shared: PlanOption) {
         let kind: GeneratorOption.Kind =
             switch shared.kind {
             case .integer: .integer
             case .number: .number
             case .flag: .flag
-            case .text: .text
+            case .text, .list: .text
+            case .choice(let words): .choice(words)
             }
+        var help = shared.help
+        if case .choice(let words) = shared.kind { help += " (values: \(words.joined(separator: ", ")))" }
         self.init(
             option: GeneratorOption(shared.name, kind, help: shared.help),
-            help: ArgumentHelp(shared.help, valueName: shared.valueName))
+            help: ArgumentHelp(help, valueName: shared.valueName), shared: shared)
     }
 }
 
@@ -74,16 +103,9 @@ enum OptionsBesideGrid: OptionSelection {
     }
 }
 
-enum CommonPlanOptions: OptionSelection {
-    static var options: [OptionDeclaration] {
-        PlanOption.all.filter { $0.scope != .generating }.map(OptionDeclaration.init)
-    }
-}
-
-enum GeneratingPlanOptions: OptionSelection {
-    static var options: [OptionDeclaration] {
-        PlanOption.all.filter { $0.scope == .generating }.map(OptionDeclaration.init)
-    }
+/// In a plan, `--fps` is a `PlanOption`, because it also holds for folders.
+enum OptionsBesideRate: OptionSelection {
+    static var options: [OptionDeclaration] { EveryOption.options.filter { $0.option.name != "fps" } }
 }
 
 typealias SamplingOptions = DeclaredOptions<EveryOption>
@@ -92,14 +114,18 @@ typealias SamplingOptions = DeclaredOptions<EveryOption>
 private struct Field {
     let name: String
     let wrapper: Any
-    let value: OptionValue?
+    private(set) var entries: [OptionValue] = []
+    private(set) var isEmptyList = false
 
     init(_ declaration: OptionDeclaration) {
         let option = declaration.option
         let help = declaration.help
         let long = NameSpecification.customLong(option.name)
         name = option.name
-        value = nil
+        if let repetition = declaration.repetition {
+            wrapper = Option<[String]>(wrappedValue: [], name: long, parsing: repetition, help: help)
+            return
+        }
         wrapper =
             switch option.kind {
             case .integer: Option<Int?>(name: long, help: help)
@@ -111,9 +137,18 @@ private struct Field {
             }
     }
 
-    init(_ option: GeneratorOption, in values: KeyedDecodingContainer<FieldName>) throws {
+    init(_ declaration: OptionDeclaration, in values: KeyedDecodingContainer<FieldName>) throws {
+        let option = declaration.option
         name = option.name
         let key = FieldName(stringValue: option.name)
+        if declaration.repetition != nil {
+            let parsed = try values.decode(Option<[String]>.self, forKey: key)
+            wrapper = parsed
+            entries = parsed.wrappedValue.map(OptionValue.text)
+            return
+        }
+
+        let value: OptionValue?
         switch option.kind {
         case .integer:
             let parsed = try values.decode(Option<Int?>.self, forKey: key)
@@ -128,5 +163,9 @@ private struct Field {
             let parsed = try values.decode(Flag<Bool>.self, forKey: key)
             (wrapper, value) = (parsed, parsed.wrappedValue ? .flag(true) : nil)
         }
+        guard let value else { return }
+        entries =
+            declaration.list == .commas ? HarnessOptions.list(value.text).map(OptionValue.text) : [value]
+        isEmptyList = entries.isEmpty
     }
 }

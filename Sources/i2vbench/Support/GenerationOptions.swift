@@ -39,7 +39,6 @@ struct GenerationOptions: ParsableArguments {
     @Option(help: .value("a,b", "Imported models to include: names from `i2vbench import`, all, or files."))
     var systems: String?
 
-    @OptionGroup var prompts: PromptsOption
     @OptionGroup var chosen: SystemOption
 
     @OptionGroup var models: ModelOptions
@@ -76,13 +75,12 @@ struct GenerationOptions: ParsableArguments {
         var configuration = try harness.configuration(
             .generate(suite: choice.id, files: choice.files), computing)
         configuration.annotations = annotations
-        configuration.input.prompts = prompts.prompts
         configuration.generators = choices
         configuration.onlySystems = chosen.names
         configuration.systems = try SystemFolder(out: harness.out, suite: choice).files(systems)
         configuration.generatorOptions = sampling
         configuration.batch = sharing.batch
-        try configuration.apply(models.shared.given)
+        configuration.apply(checked: models.shared.given)
         configuration.settings = models.customOptions.map(GivenSetting.init(customOption:))
         let fixed = sampling.names + configuration.settings.map(\.name) + models.shared.given.fixedSettings
         configuration.settings += try GivenSetting.factors(models.vary, besides: fixed)
@@ -104,7 +102,7 @@ struct ModelOptions: ParsableArguments {
                 + "generator-weights=ckpt-500,ckpt-1000. Repeat it to combine several settings."))
     var vary: [String] = []
 
-    @OptionGroup var shared: DeclaredOptions<GeneratingPlanOptions>
+    @OptionGroup var shared: PlanArguments<Groups.Generating>
 
     func validate() throws {
         if let odd = customOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {

@@ -84,8 +84,6 @@ struct SuiteOptions: ParsableArguments {
     }
 }
 
-extension SampleMatching.Choice: ExpressibleByArgument {}
-
 /// How many videos are scored at once.
 enum JobCount: ExpressibleByArgument {
     case auto
@@ -100,32 +98,6 @@ enum JobCount: ExpressibleByArgument {
     var defaultValueDescription: String { number.map(String.init) ?? "auto" }
 
     var number: Int? { if case .fixed(let number) = self { number } else { nil } }
-}
-
-/// What videos are compared with, and how they are matched.
-struct ReferenceOptions: ParsableArguments {
-    @Option(
-        parsing: .upToNextOption,
-        help: .value(
-            "paths",
-            "Reference videos for FVD, FID, PSNR and similar metrics. For FVD and FID, an .npz file "
-                + "from `i2vbench stats build` works too (default: the test set's reference videos, if it "
-                + "has any)."))
-    var reference: [String] = []
-
-    @Option(
-        help: .value(
-            "rule",
-            "How to match files with samples. name: by file name only. order: by position. By "
-                + "default, files are matched by name, and numbering that looks offset (0–9 against 1–10) "
-                + "is an error."))
-    var match: SampleMatching.Choice?
-
-    @Flag(help: "For psnr, ssim and lpips: resize and crop reference videos of a different size.")
-    var matchSize = false
-
-    @Flag(help: "For psnr, ssim and lpips: compare only the common frames if the reference is shorter.")
-    var matchLength = false
 }
 
 /// How the work is done; the same for `score`, `run`, `ablate`, `grid` and `sweep`.
@@ -216,45 +188,24 @@ struct JobsOption: ParsableArguments {
 
 /// What every command that evaluates takes, with or without a plan.
 struct CommonOptions: ParsableArguments {
-    @OptionGroup var shared: DeclaredOptions<CommonPlanOptions>
-
-    @Option(help: .value("a,b", "Use only these categories."))
-    var categories: String?
-
-    @OptionGroup(title: "Reference videos") var references: ReferenceOptions
-    @OptionGroup(title: "Frames") var frames: FrameArguments
-    @OptionGroup(title: "Verdicts") var verdicts: VerdictOptions
+    @OptionGroup var shared: PlanArguments<Groups.Common>
+    @OptionGroup(title: "Reference videos") var references: PlanArguments<Groups.References>
+    @OptionGroup(title: "Frames") var frames: PlanArguments<Groups.Frames>
+    @OptionGroup(title: "Verdicts") var margin: PlanArguments<Groups.Margin>
+    @OptionGroup(title: "Verdicts") var stopping: PlanArguments<Groups.Stopping>
+    @OptionGroup(title: "Input files") var prompts: PlanArguments<Groups.Prompts>
     @OptionGroup(title: "Input files") var own: SuiteOptions
-    @OptionGroup(title: "Input files") var input: InputArguments
+    @OptionGroup(title: "Input files") var files: PlanArguments<Groups.Files>
 
-    /// For a command with a plan.
-    var overrides: PlanOverrides {
-        var overrides = PlanOverrides()
-        overrides.values = shared.given
-        overrides.categories = categories.map(HarnessOptions.list) ?? []
-        overrides.reference = references.reference
-        overrides.match = references.match
-        overrides.matchesSize = references.matchSize
-        overrides.matchesLength = references.matchLength
-        overrides.frames = frames.options
-        overrides.margin = verdicts.margin.text
-        overrides.untilDecided = verdicts.decidingMetrics
-        overrides.input = input.options
-        return overrides
+    var given: PlanValues {
+        shared.given.replaced(
+            by: references.given, frames.given, margin.given, stopping.given, prompts.given, files.given)
     }
 
-    /// For a command without one.
-    func apply(to configuration: inout RunConfiguration) throws {
-        try configuration.apply(shared.given)
-        configuration.categories = categories.map(HarnessOptions.list) ?? []
-        configuration.reference = references.reference
-        configuration.match = references.match
-        configuration.fitting.matchesSize = references.matchSize
-        configuration.fitting.matchesLength = references.matchLength
-        configuration.frames = frames.options
-        configuration.reportSettings.margins = verdicts.margin.margins
-        configuration.untilDecided = verdicts.decidingMetrics
-        configuration.input = input.options
+    func validate() throws {
+        try require(
+            !stopping.hasEmptyList,
+            "--until-decided: expected metrics separated by commas, such as subject_consistency,clipsim.")
     }
 }
 
@@ -296,7 +247,7 @@ struct HarnessOptions: ParsableArguments {
         var configuration = RunConfiguration(task)
         configuration.compute = computing.compute
         configuration.metrics = metrics.map(Self.list)
-        try common.apply(to: &configuration)
+        configuration.apply(checked: common.given)
         let name = CommandLine.arguments.first.map { URL(fileURLWithPath: $0).lastPathComponent }
         configuration.record(
             SuiteOptions.completing(

@@ -24,22 +24,17 @@ struct ComputeOptionsFor<Devices: DeviceArgument>: ParsableArguments {
 
     var device: Devices { chosenDevice ?? .cpu }
 
-    @Option(
-        help: """
-            Numeric precision. bf16 needs a CPU with AVX512_BF16. fp16 needs a GPU, where it is the \
-            default for generating. Metrics on a GPU use fp32, or TF32 where that is harmless; fp32 turns TF32 off.
-            """)
-    var precision: Precision?
+    @OptionGroup var arithmetic: PlanArguments<Groups.Arithmetic>
 
-    @Flag(help: "Compute 3×3 convolutions without Winograd's algorithm, and use no TF32 on a GPU.")
-    var exact = false
+    var hasPrecision: Bool { arithmetic.given["precision"] != nil }
 
     /// The setting for `Compute.$current.withValue`. The device is opened by `Compute.checked()`.
     var compute: Compute {
-        Compute(
-            threads: workers.count, precision: precision ?? device.first.generatorPrecision,
-            allowsWinograd: !exact,
-            device: device.first)
+        var compute = arithmetic.given.configuration.compute
+        compute.threads = workers.count
+        compute.device = device.first
+        if !hasPrecision { compute.precision = device.first.generatorPrecision }
+        return compute
     }
 }
 
@@ -60,8 +55,6 @@ extension ArgumentHelp {
     static func value(_ name: String, _ text: String) -> ArgumentHelp { ArgumentHelp(text, valueName: name) }
 }
 
-extension Precision: ExpressibleByArgument {}
-
 extension Device: ExpressibleByArgument {
     public init?(argument: String) { try? self.init(named: argument) }
     public static var allValueStrings: [String] { ["cpu", "cuda"] }
@@ -74,8 +67,7 @@ extension Device: DeviceArgument {
 }
 
 extension DeviceList: DeviceArgument {
-    static let help =
-        "cuda:1 is the second GPU; several GPUs share the videos. GPUs are experimental."
+    static let help = PlanOption.device.help
 
     package init?(argument: String) { try? self.init(argument) }
     package static var allValueStrings: [String] { ["cpu", "cuda", "cuda:0,1", "cuda:all"] }

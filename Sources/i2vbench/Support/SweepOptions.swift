@@ -40,10 +40,11 @@ struct SweepOptions: ParsableArguments {
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var models: ModelOptions
-    @OptionGroup(title: "Verdicts") var comparison: BaselineOption
-    @OptionGroup(title: "Input files") var prompts: PromptsOption
+    @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
+    @OptionGroup(title: "Input files") var images: PlanArguments<Groups.Images>
+    @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.Rate>
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
-    @OptionGroup(title: "Sampling") var sampling: SamplingOptions
+    @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
     var own: SuiteOptions { common.own }
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
@@ -57,20 +58,17 @@ struct SweepOptions: ParsableArguments {
     }
 
     var source: PlanSource {
-        var overrides = common.overrides
+        var overrides = PlanOverrides()
         overrides.tables = tables.compactMap { Int($0) }
         overrides.data = data
         overrides.annotations = annotations
-        overrides.input.prompts = prompts.prompts
-        overrides.baseline = comparison.baseline
-        overrides.values.merge(models.shared.given) { $1 }
+        overrides.values = common.given.replaced(
+            by: models.shared.given, comparison.given, images.given, rate.given, computing.arithmetic.given)
         overrides.modelOptions = models.customOptions
         overrides.generators = HarnessOptions.list(generator ?? "")
         overrides.vary = models.vary
         overrides.options = sampling.values
         overrides.device = computing.chosenDevice?.name
-        overrides.precision = computing.precision?.rawValue
-        overrides.isExact = computing.exact
         return PlanSource(plan, overrides: overrides, copy: planCopy)
     }
 

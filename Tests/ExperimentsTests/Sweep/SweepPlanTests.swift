@@ -51,8 +51,11 @@ struct SweepPlanTests {
             """)
         #expect(plan.name == "table-6" && plan.suites.map(\.name) == ["demo", "own"])
         let own = plan.suites[1]
-        #expect(own.data == folder.folder + "/clips" && own.reference == [folder.folder + "/real"])
-        #expect(plan.configurations()[1].limit == 3 && own.categories == ["cats", "dogs"])
+        #expect(
+            own.data == folder.folder + "/clips"
+                && plan.configurations()[1].reference == [folder.folder + "/real"])
+        #expect(
+            plan.configurations()[1].limit == 3 && plan.configurations()[1].categories == ["cats", "dogs"])
         #expect(own.systems == [folder.folder + "/SEINE.json"] && plan.suites[0].systems.isEmpty)
         let run = plan.run
         #expect(run.seeds == [0, 1, 7])

@@ -132,18 +132,24 @@ struct PlanFields {
 }
 
 extension PlanFields {
-    /// The numbers and flags among some `PlanOption`s, by their names.
-    func values(in scopes: Set<PlanOption.Scope>) -> [String: OptionValue] {
-        var values: [String: OptionValue] = [:]
-        for option in PlanOption.all where scopes.contains(option.scope) {
-            switch option.kind {
-            case .integer(let range):
-                values[option.name] = integer(option.key, in: range).map { .integer($0) }
-            case .number(let range): values[option.name] = number(option.key, in: range).map { .number($0) }
-            case .flag: values[option.name] = flag(option.key) == true ? .flag(true) : nil
-            case .text: break
-            }
-        }
+    /// The values of some `PlanOption`s, as far as they have the right types.
+    func values(of isIncluded: (PlanOption) -> Bool) -> PlanValues {
+        var values = PlanValues()
+        for option in PlanOption.all where isIncluded(option) { values[option.name] = value(of: option) }
         return values
+    }
+
+    private func value(of option: PlanOption) -> PlanValue? {
+        let key = option.key
+        let single: OptionValue?
+        switch option.kind {
+        case .integer(let range): single = integer(key, in: range).map(OptionValue.integer)
+        case .number(let range): single = number(key, in: range).map(OptionValue.number)
+        case .flag: single = flag(key) == true ? .flag(true) : nil
+        case .choice(let words): single = word(key, of: words).map(OptionValue.text)
+        case .text: return text(key).map { PlanValue(.text($0.value), line: $0.line) }
+        case .list: return PlanValue((texts(key) ?? []).map { .init(.text($0.value), line: $0.line) })
+        }
+        return single.map { PlanValue($0, line: line(of: key)) }
     }
 }

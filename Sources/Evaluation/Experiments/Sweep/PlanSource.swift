@@ -34,10 +34,7 @@ package struct PlanSource: Sendable {
     /// - Parameter allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
     package func read(suites: SuiteRegistry, allowsMissingDatasets: Bool = false) throws -> SweepPlan {
-        var plan = try SweepPlanReader(
-            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets
-        )
-        .read(root(suites))
+        var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
         plan.run.planText = try originalText()
         return plan
     }
@@ -58,7 +55,7 @@ package struct PlanSource: Sendable {
 
     /// The plan's suites, also those whose data is missing.
     func entries(suites: SuiteRegistry) throws -> [SweepPlan.SuiteEntry] {
-        try SweepPlanReader(file: name, suites: suites, allowsMissingDatasets: true).draft(root(suites))?
+        try reader(suites, allowsMissingDatasets: true).draft(root(suites))?
             .suites ?? []
     }
 
@@ -68,10 +65,18 @@ package struct PlanSource: Sendable {
         guard !overrides.words.isEmpty else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }
-        return try comment.joined() + Yams.serialize(node: root(suites), width: -1, allowUnicode: true)
+        let plan = try overrides.written(into: root(suites), suites: suites)
+        return try comment.joined() + Yams.serialize(node: plan, width: -1, allowUnicode: true)
+    }
+
+    private func reader(_ suites: SuiteRegistry, allowsMissingDatasets: Bool) throws -> SweepPlanReader {
+        SweepPlanReader(
+            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets, overrides: overrides,
+            givenSettings: try overrides.settings())
     }
 
     private func root(_ suites: SuiteRegistry) throws -> Node {
-        try overrides.applied(to: YAMLReader.compose(ManifestText.read(file), file: name), suites: suites)
+        try overrides.choosingEntries(
+            of: YAMLReader.compose(ManifestText.read(file), file: name), suites: suites)
     }
 }

@@ -12,12 +12,8 @@ public struct SweepPlan: Sendable {
         public var id: String
         /// The data set, sample list or files.
         package var data: String?
-        /// Its own `PlanOption`s, such as `limit`.
-        var values: [String: OptionValue]
-        /// Restricts samples to these categories; empty for all.
-        package var categories: [String]
-        /// The reference set for set metrics; empty for the suite's own real clips.
-        package var reference: [String]
+        /// Of the options that each test set may have, such as `limit`.
+        var values = PlanValues()
         /// Files of imported systems for this suite.
         package var systems: [String] = []
         var line: Int
@@ -30,7 +26,6 @@ public struct SweepPlan: Sendable {
         var study: Study?
         /// Over the plan's.
         var settings: [GivenSetting] = []
-        var input = InputOptions()
         /// Whether it has no test set, so that its samples are those of the plan's folders.
         var scoresFolders = false
     }
@@ -59,7 +54,7 @@ public struct SweepPlan: Sendable {
 
     /// The protocol for videos in their original format.
     package static let nativeProtocol = "native"
-    /// Stands for the name of each suite in the path of a folder.
+    /// Stands for the name of each suite in paths.
     static let suiteField = "{suite}"
 }
 
@@ -77,18 +72,16 @@ extension SweepPlan {
     package func configurations(_ part: PlanFilter = PlanFilter()) -> [RunConfiguration] {
         suites.map { suite in
             var run = run
-            run.task = .generate(suite: suite.id, files: suite.data)
-            run.apply(numbersAndFlags: suite.values)
-            run.categories = suite.categories
-            run.reference = suite.reference.map { $0.replacing(Self.suiteField, with: suite.name) }
+            func ofSuite(_ path: String) -> String { path.replacing(Self.suiteField, with: suite.name) }
+            run.folders = Self.named(run.folders).map(ofSuite)
+            run.task =
+                suite.scoresFolders
+                ? .score(videos: run.folders, prompts: nil, images: nil)
+                : .generate(suite: suite.id, files: suite.data)
+            let paths = suite.values.of { $0.paths != nil }.mapValues { $0.mapTexts(ofSuite) }
+            run.apply(checked: suite.values.replaced(by: paths))
             run.systems = suite.systems
             run.annotations = suite.annotations
-            run.input = suite.input
-            run.folders = Self.named(run.folders).map { $0.replacing(Self.suiteField, with: suite.name) }
-            if suite.scoresFolders {
-                run.task = .score(videos: run.folders, prompts: suite.input.prompts, images: nil)
-                run.input.prompts = nil
-            }
             run.metrics = part.metrics ?? suite.metrics ?? run.metrics
             run.onlySystems = part.systems
             run.study = suite.study ?? run.study

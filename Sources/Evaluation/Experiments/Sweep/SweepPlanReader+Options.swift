@@ -5,61 +5,102 @@ import Yams
 
 // Reads the settings of generators. Which of them a model gets is decided by `SettingResolver`.
 extension SweepPlanReader {
+    /// The settings for all models: the plan's, unless the command line replaces them, and then those of the command line.
+    func commonSettings(_ fields: PlanFields, for models: [ChosenGenerator]) -> [GivenSetting] {
+        let values = overrides.fullValues
+        let named = PlanOption.settingNames.compactMap { name in
+            values[name].map { GivenSetting(name, .init(.text($0.text)), origin: .commandLine) }
+        }
+        let own = settings(
+            in: fields, weightsField: "generator_weights", origin: .plan, for: models,
+            except: Set((givenSettings + named).map(\.name)))
+
+        guard !models.isEmpty || givenSettings.isEmpty else {
+            problems.add(Self.noModelTakesOptions, at: PlanProblem.commandLine)
+            return own
+        }
+        let declared = givenSettings.compactMap { setting -> GivenSetting? in
+            if let option = Self.option(like: setting.name, of: models) {
+                return checked(setting, as: option)
+            }
+            // A single value that no model takes is reported when the variants are planned.
+            if models.hasCustomModel || !setting.isFactor { return setting }
+            problems.addUnknown("field", setting.name, models.settingNames, at: PlanProblem.commandLine)
+            return nil
+        }
+        return own + declared
+            + named.compactMap { checked($0, as: GeneratorOption($0.name, .text, help: "")) }
+    }
+
+    private static let noModelTakesOptions = "options: no model under “systems” takes them"
+
+    /// A setting of the command line under its declared name; nil if a value does not fit.
+    private func checked(_ given: GivenSetting, as option: GeneratorOption) -> GivenSetting? {
+        var setting = given
+        setting.name = option.name
+        setting.values = given.values.compactMap { written in
+            let text = Placed(value: written.text, line: PlanProblem.commandLine)
+            return written.isDefault ? written : value(text, of: given.name, option: option)
+        }
+        return setting.values.count == given.values.count ? setting : nil
+    }
+
     /// The `options`, weights and `negative_prompt` of a plan or of one of its systems.
     func settings(
         in fields: PlanFields, weightsField: String, origin: VariantSetting.Origin,
-        for models: [ChosenGenerator]
+        for models: [ChosenGenerator], except replaced: Set<String> = []
     ) -> [GivenSetting] {
         let named = [weightsField: VariantSetting.weights, "negative_prompt": VariantSetting.negativePrompt]
         let own = [weightsField, "negative_prompt"].compactMap { field -> GivenSetting? in
-            guard let node = fields.node(field), let name = named[field] else { return nil }
+            guard let node = fields.node(field), let name = named[field], !replaced.contains(name) else {
+                return nil
+            }
             return setting(
                 name, writtenAs: field, node, option: GeneratorOption(name, .text, help: ""), origin)
         }
-        let all = (fields.node("options").map { options($0, origin: origin, for: models) } ?? []) + own
-        return all.filter { $0.origin != .commandLine } + all.filter { $0.origin == .commandLine }
+        let listed = fields.node("options").map { options($0, origin: origin, for: models, except: replaced) }
+        return (listed ?? []) + own
     }
 
     /// The settings under `options`. Each has to be one of some of the models; those of custom models are checked later.
-    func options(_ field: Placed<Node>, origin: VariantSetting.Origin, for models: [ChosenGenerator])
+    func options(
+        _ field: Placed<Node>, origin: VariantSetting.Origin, for models: [ChosenGenerator],
+        except replaced: Set<String> = []
+    )
         -> [GivenSetting]
     {
         guard !models.isEmpty else {
-            problems.add("options: no model under “systems” takes them", at: field.line)
+            problems.add(Self.noModelTakesOptions, at: field.line)
             return []
         }
-        let types = models.compactMap(\.bundled)
-        let hasCustom = types.count < models.count
         guard let mapping = field.value.mapping else {
             problems.add(
                 "options: expected fields such as “steps: 25”, found \(field.value.kind)", at: field.line)
             return []
         }
         let written = mapping.keys.compactMap(\.scalar?.string)
-        let known = (types.flatMap { $0.settings.map(\.name) }).uniqued()
-        let accepted = written.filter { name in
-            let isOfCommandLine = mapping[name]?.mark == nil && mapping[name]?.scalar != nil
-            return hasCustom || isOfCommandLine || types.contains { $0.settingName(like: name) != nil }
-        }
+        let accepted = written.filter { models.hasCustomModel || Self.option(like: $0, of: models) != nil }
         guard
             let fields = PlanFields(
-                field.value, "options", known: (known + accepted).uniqued(), problems: problems,
+                field.value, "options", known: (models.settingNames + accepted).uniqued(), problems: problems,
                 keepsNull: true)
         else { return [] }
-        return accepted.compactMap { name in
-            // For a custom model, `weights` is an option like any other.
-            let own =
-                hasCustom && name == "weights"
-                ? nil : types.lazy.compactMap { $0.settingName(like: name) }.first
-            let option = own.flatMap { Self.option($0, of: types) }
+        return accepted.filter { !replaced.contains($0) }.compactMap { name in
+            let option = Self.option(like: name, of: models)
             return fields.node(name).flatMap {
-                setting(own ?? name, writtenAs: name, $0, option: option, origin)
+                setting(option?.name ?? name, writtenAs: name, $0, option: option, origin)
             }
         }
     }
 
-    /// One generator alone has its own choices.
-    private static func option(_ name: String, of types: [any BundledGenerator.Type]) -> GeneratorOption? {
+    /// The setting of the bundled models that a name means; nil if only a custom model can have it.
+    private static func option(like written: String, of models: [ChosenGenerator]) -> GeneratorOption? {
+        // For a custom model, `weights` is an option like any other.
+        if models.hasCustomModel, written == "weights" { return nil }
+        let types = models.compactMap(\.bundled)
+        guard let name = types.compactMap({ $0.settingName(like: written) }).first else { return nil }
+
+        // One generator alone has its own choices.
         let declared = types.compactMap { $0.settings.first { $0.name == name } }
         return declared.count > 1
             ? GeneratorRegistry.options.first { $0.option.name == name }?.option ?? declared[0]
@@ -77,12 +118,11 @@ extension SweepPlanReader {
             value(Placed(value: $0, line: $0.mark?.line ?? node.line), of: field, option: option)
         }
         guard !values.isEmpty, values.count == nodes.count else { return nil }
-        let origin = node.line == PlanProblem.commandLine ? .commandLine : origin
         var setting =
             node.value.sequence == nil
             ? GivenSetting(name, values[0], origin: origin)
             : GivenSetting(name, levels: values, origin: origin)
-        if origin != .commandLine { setting.place = .init(file: file, line: node.line) }
+        setting.place = .init(file: file, line: node.line)
         return setting
     }
 
@@ -100,22 +140,28 @@ extension SweepPlanReader {
                 at: node.line)
             return nil
         }
-        // Custom models may have an option of this name too, and they get the word itself.
-        if let word = node.value.scalar?.string, option.isLeftUnset(by: word) { return .init(.text(word)) }
-        let mayBeEmpty = option.name == VariantSetting.negativePrompt && node.value.scalar?.string == ""
-        guard case .scalar(let scalar) = node.value, !scalar.isNull || mayBeEmpty,
-            let value = option.value(of: scalar.string)
+        guard let scalar = node.value.scalar, !scalar.isNull || option.name == VariantSetting.negativePrompt
         else {
-            let expected = option.kind == .flag ? "true or false" : "\(option.kind)"
-            problems.add("\(field): expected \(expected), found \(node.value.kind)", at: node.line)
+            problems.add("\(field): expected \(option.expected), found \(node.value.kind)", at: node.line)
             return nil
         }
-        if option.name == VariantSetting.weights {
-            return weights(Placed(value: scalar.string, line: node.line), field).map { .init(.text($0)) }
+        return value(Placed(value: scalar.string, line: node.line), of: field, option: option)
+    }
+
+    private func value(_ text: Placed<String>, of field: String, option: GeneratorOption) -> GivenSetting
+        .Value?
+    {
+        // Custom models may have an option of this name too, and they get the word itself.
+        if option.isLeftUnset(by: text.value) { return .init(.text(text.value)) }
+        guard let value = option.value(of: text.value) else {
+            problems.add(
+                "\(field): expected \(option.expected), found \(Node(text.value).kind)", at: text.line)
+            return nil
         }
-        if option.kind == .path { return .init(.text(path(scalar.string))) }
+        if option.name == VariantSetting.weights { return weights(text, field).map { .init(.text($0)) } }
+        if option.kind == .path { return .init(.text(path(text.value))) }
         // A custom model may take the same setting, with its own idea of the type.
-        return option.kind == .number ? .init(parsing: scalar.string) : .init(value)
+        return option.kind == .number ? .init(parsing: text.value) : .init(value)
     }
 
     /// Reports the settings of bundled generators that contradict each other.
@@ -133,5 +179,18 @@ extension SweepPlanReader {
                 }
             }
         }
+    }
+}
+
+extension GeneratorOption {
+    fileprivate var expected: String { kind == .flag ? "true or false" : "\(kind)" }
+}
+
+extension [ChosenGenerator] {
+    fileprivate var hasCustomModel: Bool { contains { $0.bundled == nil } }
+
+    /// Those of the bundled models.
+    fileprivate var settingNames: [String] {
+        compactMap(\.bundled).flatMap { $0.settings.map(\.name) }.uniqued()
     }
 }

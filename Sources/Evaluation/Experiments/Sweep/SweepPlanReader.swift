@@ -10,16 +10,18 @@ import Yams
 struct SweepPlanReader {
     private static let fields =
         [
-            "name", "suites", "systems", "ablations", "metrics", "options", "protocol", "device", "precision",
-            "exact",
-            "with_published", "match", "match_size", "match_length", "margin", "until_decided", "prompts",
-            "baseline", "paper",
-        ] + PlanOption.all.filter { $0.scope != .suite }.map(\.key)
+            "name", "suites", "systems", "ablations", "metrics", "options", "protocol", "with_published",
+            "paper",
+        ]
+        + PlanOption.all.map(\.key)
 
     let file: String
     let suites: SuiteRegistry
     /// Whether a public dataset may be absent, as in a dry run.
     let allowsMissingDatasets: Bool
+    let overrides: PlanOverrides
+    /// Those of `overrides`.
+    let givenSettings: [GivenSetting]
     let problems = PlanProblems()
 
     /// - Throws: `RunnerError.plan` with every problem.
@@ -33,7 +35,7 @@ struct SweepPlanReader {
 
     /// As much of the plan as can be read in spite of its problems.
     func draft(_ root: Node) -> SweepPlan? {
-        PlanFields(root, "the plan", known: Self.fields + Self.frameKeys, problems: problems).map(plan)
+        PlanFields(root, "the plan", known: Self.fields, problems: problems).map(plan)
     }
 
     private func plan(_ fields: PlanFields) -> SweepPlan {
@@ -41,10 +43,9 @@ struct SweepPlanReader {
         let generators = systems.generators
         let comparison = fields.word(
             "protocol", of: [SweepPlan.nativeProtocol] + ComparisonProtocol.all.map(\.id))
-        let devices = devices(fields)
-        var run = settings(fields, generators, device: devices.first)
-        run.folders = systems.folders
-        run.baseline = fields.text("baseline")?.value
+        let values = commonValues(fields)
+        let run = configuration(fields, values, generators, folders: systems.folders)
+        let devices = values[PlanOption.device.name].flatMap { try? DeviceList($0.text) } ?? .cpu
         var entries = suiteEntries(fields, systems, common: run)
         nameTablesThatCanRun(entries)
         assign(systems.imported, to: &entries, comparison: comparison)
@@ -61,10 +62,9 @@ struct SweepPlanReader {
                         + "under “systems”", at: entry.line)
             }
         }
-        let precision = fields.word("precision", of: Precision.allCases.map(\.rawValue))
         return SweepPlan(
             file: file, name: name(fields), suites: entries, run: run,
-            precision: precision.flatMap(Precision.init(rawValue:)),
+            precision: values["precision"] == nil ? nil : run.compute.precision,
             withPublished: fields.flag("with_published") ?? false,
             comparison: comparison,
             comparisonLine: fields.line(of: comparison == nil ? "systems" : "protocol"),
@@ -73,17 +73,6 @@ struct SweepPlanReader {
 
     /// Paths of a plan are relative to its file.
     func path(_ text: String) -> String { PlanPath.full(text, in: file.parentFolder) }
-
-    /// The file that the field `prompts` names, or a word such as `filenames`.
-    func prompts(_ fields: PlanFields) -> String? {
-        guard let text = fields.text("prompts") else { return nil }
-        if PathKind(at: path(text.value)) != nil { return path(text.value) }
-        if text.value != InputOptions.promptsInFileNames {
-            problems.add(
-                "prompts: \(path(text.value)) does not exist (paths are relative to the plan)", at: text.line)
-        }
-        return text.value
-    }
 
     private func name(_ fields: PlanFields) -> String {
         folderName(fields) ?? URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
@@ -116,11 +105,8 @@ struct SweepPlanReader {
 
 extension SweepPlanReader {
     private static let suiteFields =
-        [
-            "suite", "data", "name", "categories", "reference", "annotations", "metrics", "ablations",
-            "options", "table",
-            "include", "exclude", "key_column", "prompt_column", "prompts",
-        ] + PlanOption.all.filter { $0.scope == .suite }.map(\.key)
+        ["suite", "data", "name", "annotations", "metrics", "ablations", "options", "table"]
+        + PlanOption.all.filter(\.isOfSuite).map(\.key)
 
     private func suiteEntries(
         _ fields: PlanFields, _ systems: Systems, common: RunConfiguration
@@ -133,7 +119,7 @@ extension SweepPlanReader {
             problems.add("suites: expected at least one test set, found none", at: fields.line)
             return []
         }
-        let commonPrompts = prompts(fields)
+        let defaults = fields.values(of: \.isOfSuite)
         var entries: [SweepPlan.SuiteEntry] = []
         for node in nodes {
             let lacksTestSet = needsNoTestSet && node.value.mapping != nil && node.value["suite"] == nil
@@ -142,7 +128,13 @@ extension SweepPlanReader {
             }
             var entry = read
             if let own { addSettings(own, to: &entry, generators, common: common) }
-            entry.input.prompts = own.flatMap(prompts) ?? commonPrompts
+            let given = overrides.values(for: node.value, among: nodes.map(\.value), suites: suites)
+            entry.values = checked(defaults.replaced(by: own?.values(of: \.isOfSuite) ?? [:], given))
+            if let images = entry.values["images"], !entry.scoresFolders {
+                problems.add(
+                    "images: the test set “\(entry.name)” has its own input images; remove it",
+                    at: images.line)
+            }
             if let other = entries.first(where: { $0.name == entry.name }) {
                 problems.add(
                     "suites: “\(entry.name)” is also on line \(other.line); give one of them another “name”",
@@ -176,9 +168,7 @@ extension SweepPlanReader {
     {
         SweepPlan.SuiteEntry(
             name: fields.flatMap(folderName) ?? name, id: id,
-            values: fields?.values(in: [.suite]) ?? [:],
-            categories: fields?.texts("categories")?.map(\.value) ?? [],
-            reference: fields?.texts("reference")?.map { path($0.value) } ?? [], line: line)
+            line: line)
     }
 
     private func suiteEntry(_ given: Placed<String>, _ fields: PlanFields?) -> SweepPlan.SuiteEntry? {

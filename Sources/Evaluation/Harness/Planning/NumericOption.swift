@@ -35,7 +35,7 @@ package enum NumericOption {
             guard let value = Double(text), !range.contains(value) else { return nil }
             let ends = [range.lowerBound, range.upperBound].map { VariantSetting.text(ofNumber: "\($0)") }
             expected = "from \(ends[0]) to \(ends[1])"
-        case .flag, .text, nil: return nil
+        case .flag, .text, .choice, .list, nil: return nil
         }
         return "\(option) must be \(expected), found \(text)."
     }

@@ -30,6 +30,11 @@ package struct GivenSetting: Sendable, Hashable {
         }
 
         package init(parsing text: String) { self.init(OptionValue(parsing: text), written: text) }
+
+        /// From the command line, where `null` asks for the default as it does in a plan.
+        package init(argument text: String) {
+            self = ["null", "Null", "NULL", "~"].contains(text) ? .standard : Value(parsing: text)
+        }
     }
 
     package var name: String
@@ -81,6 +86,13 @@ package struct GivenSetting: Sendable, Hashable {
 }
 
 extension GivenSetting {
+    /// - Parameter text: `name=value`, as `--generator-option` takes it.
+    package init(customOption text: String) {
+        let name = text.prefix { $0 != "=" }
+        self.init(String(name), .init(argument: String(text.dropFirst(name.count + 1))), origin: .commandLine)
+        isForCustomModels = true
+    }
+
     /// Reads `text-guidance=1,4,7.5`. A comma is part of a value between brackets, as in `[7,8,9]`, and after a backslash.
     ///
     /// - Throws: `RunnerError.option`.
@@ -94,7 +106,7 @@ extension GivenSetting {
                 "--vary", expected: "a setting and its values", found: text,
                 advice: "For example: --vary text-guidance=1,4,7.5")
         }
-        self.init(String(name), levels: levels.map(Value.init(parsing:)), origin: .commandLine)
+        self.init(String(name), levels: levels.map(Value.init(argument:)), origin: .commandLine)
     }
 
     /// - Parameter argument: the whole argument of `--vary`, for the error.

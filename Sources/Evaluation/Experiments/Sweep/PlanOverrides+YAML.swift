@@ -1,0 +1,135 @@
+import Benchmarks
+import Files
+import Generators
+import Harness
+import Yams
+
+// What is malformed in the plan stays as it is, for the reader to report.
+extension PlanOverrides {
+    /// The plan with the chosen models and test sets, and with the places of their data.
+    ///
+    /// - Throws: `RunnerError.option` for a value that no suite of the plan has a use for.
+    func choosingEntries(of plan: Node, suites: SuiteRegistry) throws -> Node {
+        guard var fields = plan.mapping else { return plan }
+        if !generators.isEmpty {
+            let models = generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 }
+            fields.set("systems", Node(models.map { Node($0) }))
+        }
+        let changesSuites = hasCustomGenerator || !tables.isEmpty || !data.isEmpty || !annotations.isEmpty
+        guard changesSuites else { return .mapping(fields) }
+
+        var entries = try entriesOfTables(among: fields.suiteEntries)
+        let locations = try DatasetLocations(
+            data: data, annotations: annotations, for: entries.compactMap(suites.definition(of:)),
+            suites: suites)
+        for index in entries.indices {
+            guard let suite = suites.definition(of: entries[index]) else { continue }
+            if let path = locations.data(of: suite) {
+                entries[index].mapping?.set("data", Node(Self.fullPath(path)))
+            }
+            if let path = locations.annotations(of: suite) {
+                entries[index].mapping?.set("annotations", Node(Self.fullPath(path)))
+            }
+        }
+        fields["suites"] = Node(entries)
+        return .mapping(fields)
+    }
+
+    private func entriesOfTables(among entries: [Node]) throws -> [Node] {
+        let known = entries.compactMap { $0["table"]?.int }.uniqued()
+        if let odd = tables.first(where: { !known.contains($0) }) {
+            throw RunnerError.option(
+                "--table",
+                expected: known.isEmpty
+                    ? "a plan whose test sets have a “table”"
+                    : "one of \(known.map(String.init).joined(separator: ", "))",
+                found: "\(odd)", advice: "`i2vbench sweep paper --table 3` runs the paper's ablation.")
+        }
+        let chosen = entries.filter { tables.isEmpty || tables.contains($0["table"]?.int ?? 0) }
+        guard hasCustomGenerator else { return chosen }
+
+        let textToVideoTable = 5
+        guard !tables.contains(textToVideoTable) else {
+            throw RunnerError.option(
+                "--table", expected: "image-to-video tables for a custom model", found: "\(textToVideoTable)",
+                advice: "Only bundled models generate their first frames.")
+        }
+        return chosen.filter { $0["table"]?.int != textToVideoTable }
+    }
+
+    private var hasCustomGenerator: Bool {
+        generators.contains { GeneratorRegistry.ids.spelt(like: $0) == nil }
+    }
+
+    /// The values for one test set of a plan. Those about the user's own files skip the bundled test sets; if there are only
+    /// such, each gets them and rejects them.
+    func values(for entry: Node, among entries: [Node], suites: SuiteRegistry) -> PlanValues {
+        func isOwn(_ entry: Node) -> Bool {
+            ![.dataset, .procedural].contains(suites.definition(of: entry)?.source)
+        }
+        let takesAll = isOwn(entry) || !entries.contains(where: isOwn)
+        return fullValues.of { option in
+            option.isOfSuite && (takesAll || ![.files, .prompts, .images].contains(option.group))
+        }
+    }
+
+    /// A plan that means the same without these overrides. It is only printed; the reader takes the values themselves.
+    func written(into plan: Node, suites: SuiteRegistry) throws -> Node {
+        guard var fields = plan.mapping else { return plan }
+        for option in PlanOption.all where !option.isOfSuite && replacedNames.contains(option.name) {
+            fields[option.key] = nil
+        }
+        fields.set(fullValues.of { !$0.isOfSuite })
+
+        if frames.selection().rate != nil { fields["options"]?.mapping?["fps"] = nil }
+        var common = fields["options"]?.mapping ?? [:]
+        for setting in try settings() {
+            let nodes = setting.values.map { Node($0.isDefault ? "null" : $0.text) }
+            common.set(setting.name, setting.isFactor ? Node(nodes) : nodes[0])
+        }
+        if !common.isEmpty { fields["options"] = .mapping(common) }
+
+        guard !values.of(\.isOfSuite).isEmpty else { return .mapping(fields) }
+        let entries = fields.suiteEntries
+        let completed = entries.map { listed -> Node in
+            var entry = listed
+            entry.mapping?.set(values(for: listed, among: entries, suites: suites))
+            return entry
+        }
+        fields["suites"] = Node(completed)
+        return .mapping(fields)
+    }
+}
+
+extension SuiteRegistry {
+    /// nil for an entry of `suites` that names a folder or a manifest, or nothing.
+    fileprivate func definition(of entry: Node) -> SuiteDefinition? {
+        let name = entry.scalar?.string ?? entry["suite"]?.string
+        return name.flatMap(ids.spelt).flatMap { try? definition($0) }
+    }
+}
+
+extension Node.Mapping {
+    /// With a name written out as `suite: NAME`. A plan of folders needs none, and has one without fields.
+    fileprivate var suiteEntries: [Node] {
+        let listed = self["suites"] ?? .mapping([:])
+        let entries = listed.sequence.map(Array.init) ?? [listed]
+        return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("suite"), $0)])) }
+    }
+
+    /// The key is new, so that errors do not name the line of the old value.
+    fileprivate mutating func set(_ name: String, _ value: Node) {
+        self[name] = nil
+        self[name] = value
+    }
+
+    fileprivate mutating func set(_ values: PlanValues) {
+        for option in PlanOption.all {
+            guard let value = values[option.name] else { continue }
+            let nodes = value.texts.map { text in
+                Node(text, .implicit, Node.Scalar(text).isNull ? .singleQuoted : .any)
+            }
+            set(option.key, nodes.count == 1 ? nodes[0] : Node(nodes))
+        }
+    }
+}

@@ -1,0 +1,100 @@
+import Benchmarks
+import Checkpoints
+import Files
+import Foundation
+import Generators
+import Harness
+
+// Reads the `PlanOption`s. A value with a problem is noted and counts as absent.
+extension SweepPlanReader {
+    /// What holds for all test sets. The settings of models are read with their `options`.
+    func commonValues(_ fields: PlanFields) -> PlanValues {
+        func isCommon(_ option: PlanOption) -> Bool {
+            !option.isOfSuite && !PlanOption.settingNames.contains(option.name)
+        }
+        let replaced = overrides.replacedNames
+        let own = fields.values { isCommon($0) && !replaced.contains($0.name) }
+        let values = checked(own.replaced(by: overrides.fullValues.of(isCommon)))
+
+        if let quality = values["crf"], values["lossless"] != nil {
+            problems.add("crf cannot be combined with “lossless: true”; remove one", at: quality.line)
+        }
+        if let seeds = values["seeds"] { checkRepeats(in: seeds) }
+        return values
+    }
+
+    /// The values without a problem, with full paths.
+    func checked(_ values: PlanValues) -> PlanValues {
+        var valid = PlanValues()
+        for option in PlanOption.all {
+            guard let value = values[option.name] else { continue }
+            // Each entry is checked alone first, so that a problem has its line.
+            let entries = value.entries.filter { isValid(PlanValue($0.value, line: $0.line), for: option) }
+            guard let whole = PlanValue(entries.compactMap { withFullPath($0, of: option) }) else { continue }
+            if whole.entries.count == 1 || isValid(whole, for: option) { valid[option.name] = whole }
+        }
+        return valid
+    }
+
+    private func isValid(_ value: PlanValue, for option: PlanOption) -> Bool {
+        let outOfRange = NumericOption.problem(with: value.text, of: option.flag, in: "sweep")
+        guard let problem = outOfRange ?? option.problem(with: value).map({ "\(option.key): \($0)" }) else {
+            return true
+        }
+        problems.add(problem, at: value.line)
+        return false
+    }
+
+    private func withFullPath(_ entry: PlanValue.Entry, of option: PlanOption) -> PlanValue.Entry? {
+        let text = entry.value.text
+        guard let paths = option.paths else { return entry }
+        let full = path(text)
+        switch paths {
+        case .weights:
+            return weights(Placed(value: text, line: entry.line), option.key).map {
+                .init(.text($0), line: entry.line)
+            }
+        case .besides(let words) where PathKind(at: full) == nil && !full.contains(where: "{*?[".contains):
+            if words.contains(text) { return entry }
+            let rule = entry.line == PlanProblem.commandLine ? "" : " (paths are relative to the plan)"
+            problems.add("\(option.key): \(full) does not exist\(rule)", at: entry.line)
+            return nil
+        case .all, .besides: return PlanValue.Entry(.text(full), line: entry.line)
+        }
+    }
+
+    private func checkRepeats(in seeds: PlanValue) {
+        var lines: [UInt64: Int] = [:]
+        for entry in seeds.entries {
+            for range in entry.value.text.split(separator: ",") {
+                let found = ["seeds": PlanValue(.text(String(range)))].configuration.seeds
+                if let twice = found.first(where: { lines[$0] != nil }), let first = lines[twice] {
+                    problems.addRepeated("seeds: \(twice)", at: entry.line, first: first)
+                }
+                for seed in found where lines[seed] == nil { lines[seed] = entry.line }
+            }
+        }
+    }
+
+    /// A word such as `demo`, or a path.
+    func weights(_ text: Placed<String>, _ name: String) -> String? {
+        let choice = WeightChoice(text.value, resolvingPaths: path)
+        let missing = choice.sources.compactMap { source -> String? in
+            guard case .path(let path) = source, PathKind(at: path) == nil else { return nil }
+            return path
+        }
+        guard let path = missing.first else { return choice.description }
+        if text.value.contains("/"), text.line != PlanProblem.commandLine {
+            problems.add("\(name): \(path) does not exist (paths are relative to the plan)", at: text.line)
+        } else if text.line == PlanProblem.commandLine {
+            problems.add(
+                "\(name): expected official, demo, synthetic or a path, but \(path) does not exist",
+                at: text.line)
+        } else {
+            problems.addUnknown(
+                "weights", (path as NSString).lastPathComponent, ["official", "demo", "synthetic"],
+                at: text.line)
+        }
+        return nil
+    }
+}

@@ -1,0 +1,86 @@
+import Generators
+
+/// The value of a `PlanOption`, from a plan or from the command line.
+package struct PlanValue: Sendable, Equatable {
+    package struct Entry: Sendable, Equatable {
+        package var value: OptionValue
+        /// In the plan, or `PlanProblem.commandLine`.
+        package var line: Int
+
+        package init(_ value: OptionValue, line: Int = PlanProblem.commandLine) {
+            self.value = value
+            self.line = line
+        }
+    }
+
+    /// At least one. Only a list has several.
+    package private(set) var entries: [Entry]
+
+    /// nil without entries: the option is then not given.
+    package init?(_ entries: [Entry]) {
+        guard !entries.isEmpty else { return nil }
+        self.entries = entries
+    }
+
+    package init?(texts: [String]) { self.init(texts.map { Entry(.text($0)) }) }
+
+    package init(_ value: OptionValue, line: Int = PlanProblem.commandLine) {
+        entries = [Entry(value, line: line)]
+    }
+
+    package var texts: [String] { entries.map(\.value.text) }
+    package var text: String { texts.joined(separator: ",") }
+    package var integer: Int? { Int(text) }
+    package var number: Double? { Double(text) }
+    package var line: Int { entries[0].line }
+    package var origin: VariantSetting.Origin { line == PlanProblem.commandLine ? .commandLine : .plan }
+
+    package func mapTexts(_ transform: (String) -> String) -> PlanValue {
+        var changed = self
+        changed.entries = entries.map { Entry(.text(transform($0.value.text)), line: $0.line) }
+        return changed
+    }
+}
+
+/// By the names of the `PlanOption`s. A flag is absent unless it is set.
+package typealias PlanValues = [String: PlanValue]
+
+extension PlanValues {
+    /// The same on the command line.
+    package var words: [String] {
+        PlanOption.all.flatMap { option in self[option.name].map(option.words(for:)) ?? [] }
+    }
+
+    package func of(_ isIncluded: (PlanOption) -> Bool) -> PlanValues {
+        let names = PlanOption.all.filter(isIncluded).map(\.name)
+        return filter { names.contains($0.key) }
+    }
+
+    package func replaced(by stronger: PlanValues...) -> PlanValues {
+        stronger.reduce(self) { merged, values in merged.merging(values) { _, new in new } }
+    }
+
+    /// The settings of models that these values fix, so that `--vary` cannot have them too.
+    package var fixedSettings: [String] { (PlanOption.settingNames + ["fps"]).filter { self[$0] != nil } }
+
+    /// The defaults with these values, which have to be checked already.
+    package var configuration: RunConfiguration {
+        var configuration = RunConfiguration(.generate(suite: "", files: nil))
+        configuration.apply(checked: self)
+        return configuration
+    }
+}
+
+extension RunConfiguration {
+    /// - Parameter values: in which `PlanOption.problem` finds nothing.
+    package mutating func apply(checked values: PlanValues) {
+        for option in PlanOption.all {
+            guard let value = values[option.name] else { continue }
+            do {
+                try option.apply(value, &self)
+            } catch {
+                preconditionFailure("\(option.flag) was not checked: \(error)")
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import ArgumentParser
+import Benchmarks
+import Generators
+import I2VBenchKit
+import Reports
+
+/// The `PlanOption`s of one group, as a command takes them.
+typealias PlanArguments<Group: PlanGroup> = DeclaredOptions<Group>
+
+protocol PlanGroup: OptionSelection {
+    static var group: PlanOption.Group { get }
+}
+
+extension PlanGroup {
+    static var options: [OptionDeclaration] {
+        PlanOption.all.filter { $0.group == group }.map(OptionDeclaration.init)
+    }
+}
+
+/// The parser creates its arguments from their types alone, so each group needs one.
+enum Groups {
+    enum Common: PlanGroup { static let group = PlanOption.Group.common }
+    enum Generating: PlanGroup { static let group = PlanOption.Group.generating }
+    enum References: PlanGroup { static let group = PlanOption.Group.references }
+    enum Frames: PlanGroup { static let group = PlanOption.Group.frames }
+    enum Rate: PlanGroup { static let group = PlanOption.Group.rate }
+    enum Margin: PlanGroup { static let group = PlanOption.Group.margin }
+    enum Stopping: PlanGroup { static let group = PlanOption.Group.stopping }
+    enum Baseline: PlanGroup { static let group = PlanOption.Group.baseline }
+    enum Files: PlanGroup { static let group = PlanOption.Group.files }
+    enum Prompts: PlanGroup { static let group = PlanOption.Group.prompts }
+    enum Images: PlanGroup { static let group = PlanOption.Group.images }
+    enum Arithmetic: PlanGroup { static let group = PlanOption.Group.arithmetic }
+}
+
+extension DeclaredOptions<Groups.Margin> {
+    /// nil if the option was not given.
+    var margins: Margins? { given.configuration.reportSettings.margins }
+}
+
+/// The options of `run` that decide the samples of the user's own test set, for commands that need the same samples.
+struct TestSetArguments: ParsableArguments {
+    @OptionGroup var prompts: PlanArguments<Groups.Prompts>
+    @OptionGroup var files: PlanArguments<Groups.Files>
+
+    static let title = "Your own test set, as in `run`"
+
+    var options: InputOptions { files.given.replaced(by: prompts.given).configuration.input }
+}

@@ -1,0 +1,106 @@
+import Benchmarks
+import Foundation
+import Generators
+import I2VBenchKit
+import Testing
+
+@Suite("An option means the same as a flag and as a key")
+struct PlanOptionTests {
+    private let folder: PlanFolder
+
+    /// For the options whose kind does not tell a valid value. `/m` stands for a folder beside the plan.
+    private static let examples = [
+        "reference": ["/m"], "prompts": ["/m/{category}.txt"], "images": ["/m"], "seeds": ["1..2"],
+        "weights": ["demo"], "generator-weights": ["demo"], "fps": ["16", "m=24"], "crop": ["left"],
+        "align": ["index"], "reference-fit": ["crop"], "reference-crop": ["top"], "reference-offset": ["-1"],
+        "margin": ["2%", "psnr=0.5"], "categories": ["a", "b"], "device": ["cuda:1"],
+    ]
+
+    init() throws {
+        folder = try PlanFolder()
+        try FileManager.default.createDirectory(
+            atPath: folder.folder + "/m", withIntermediateDirectories: true)
+    }
+
+    private func example(of option: PlanOption) throws -> PlanValue {
+        switch option.kind {
+        case .integer: return PlanValue(.integer(2))
+        case .number: return PlanValue(.number(2.5))
+        case .flag: return PlanValue(.flag(true))
+        case .choice(let words): return PlanValue(.text(words[words.count - 1]))
+        case .text, .list:
+            let texts = Self.examples[option.name] ?? ["2"]
+            return try #require(PlanValue(texts: texts.map { $0.hasPrefix("/") ? folder.folder + $0 : $0 }))
+        }
+    }
+
+    private func source(_ plan: String, _ overrides: PlanOverrides = PlanOverrides()) throws -> PlanSource {
+        try plan.write(toFile: folder.file, atomically: true, encoding: .utf8)
+        return PlanSource(folder.file, overrides: overrides)
+    }
+
+    private func run(_ plan: String, _ overrides: PlanOverrides = PlanOverrides()) throws -> RunConfiguration
+    {
+        try source(plan, overrides).read(suites: SuiteRegistry()).configurations()[0]
+    }
+
+    /// Every field but those that say where a value came from.
+    private func meaning(of run: RunConfiguration) -> [String] {
+        let origins = ["planText", "weightsOrigin", "settings", "generatorWeights", "negativePrompt"]
+        let fields = Mirror(reflecting: run).children.filter { !origins.contains($0.label ?? "") }
+        let settings = run.generators.flatMap(SettingResolver(run).winners)
+        return fields.map { "\($0.label ?? ""): \($0.value)" } + settings.map { "\($0.name): \($0.values)" }
+    }
+
+    @Test(arguments: PlanOption.all.map(\.name)) func everyEntry(name: String) throws {
+        let option = try #require(PlanOption.all.first { $0.name == name })
+        let value = try example(of: option)
+        let plan = option.group == .generating ? "systems: consisti2v\nsuites: demo\n" : "systems: m\n"
+        let plain = try run(plan)
+        var command = plain
+        command.apply(checked: [name: value])
+        let expected = meaning(of: command)
+        #expect(expected != meaning(of: plain))
+
+        var overrides = PlanOverrides()
+        overrides.values[name] = value
+        #expect(meaning(of: try run(plan, overrides)) == expected)
+        #expect(meaning(of: try run(source(plan, overrides).text(suites: SuiteRegistry()))) == expected)
+
+        let texts = value.texts.map { "'\($0.trimmingPrefix(folder.folder + "/"))'" }
+        let key = "\(option.key): " + (texts.count == 1 ? texts[0] : "[\(texts.joined(separator: ", "))]")
+        #expect(meaning(of: try run(plan + key)) == expected)
+        if option.isOfSuite { #expect(meaning(of: try run(plan + "suites: [{\(key)}]")) == expected) }
+    }
+
+    @Test func theCommandLineReplacesATestSetsValueAndThatThePlans() throws {
+        let plan =
+            "{systems: m, limit: 1, skip: 1, categories: a, suites: [{limit: 2, skip: 2}], weights: gone/x}"
+        var overrides = PlanOverrides()
+        overrides.limit = 3
+        overrides.weights = "demo"
+        let run = try run(plan, overrides)
+        #expect(run.limit == 3 && run.skip == 2 && run.categories == ["a"] && run.weights == "demo")
+    }
+
+    @Test func nullIsTheDefaultOnEveryRoute() throws {
+        let plan = "systems: consisti2v\nsuites: demo\n"
+        var overrides = PlanOverrides()
+        overrides.vary = ["steps=null,3"]
+        let levels = try GivenSetting(varying: overrides.vary[0]).values
+        #expect(levels.map(\.isDefault) == [true, false])
+        #expect(try run(plan, overrides).settings[0].values == levels)
+        #expect(try run(plan + "options: {steps: [null, 3]}").settings[0].values == levels)
+    }
+
+    @Test func valuesOfTheLibraryAreCheckedToo() throws {
+        var overrides = PlanOverrides()
+        overrides.limit = 0
+        overrides.margin = "wide"
+        overrides.seeds = "x"
+        let error = #expect(throws: RunnerError.self) { try run("systems: m", overrides) }
+        guard case .plan(_, let problems) = try #require(error) else { throw CancellationError() }
+        #expect(problems.map(\.line) == [0, 0, 0])
+        #expect(try folder.problems("systems: consisti2v\nsuites: demo\nimages: m").map(\.first) == ["3"])
+    }
+}
