@@ -119,7 +119,7 @@ public struct Report: Sendable {
 
     package var grid: ResultGrid {
         var grid = analysis.grid.value
-        grid.selected = ResultGrid.Scope(variants: selection.variants, metrics: selection.metrics)
+        grid.selected = ResultScope(variants: selection.variants, metrics: selection.metrics)
         return grid
     }
 

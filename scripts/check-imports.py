@@ -2,8 +2,8 @@
 """Fails if a Swift file imports a module of this package that its target does not depend on.
 
 Package.swift checks that dependencies follow the layers. The compiler, however, finds any module that happens to be built
-already, so an import alone could still point upwards. The stages of Reports are folders of one module, so they are checked by
-the names of their types.
+already, so an import alone could still point upwards. The stages of Harness and Reports are folders of one module, so they
+are checked by the names of their types.
 """
 
 import json
@@ -21,8 +21,13 @@ IMPORT = re.compile(
 )
 TYPE = re.compile(r"^(?:(?:public|package|final|indirect) )*(?:struct|class|enum|protocol|typealias) (\w+)", re.MULTILINE)
 # Followed by what follows a type, but not a word in a sentence.
-TYPE_USE = re.compile(r"(?<![.\w\"])([A-Z]\w+)(?=[.(\]?>,)]|$| \{| =)", re.MULTILINE)
+TYPE_USE = re.compile(r"(?<![.\w\"])([A-Z]\w+)(?=[.(\]?>,):]|$| \{| =)", re.MULTILINE)
 COMMENT = re.compile(r"//.*")
+# By module. A stage may use those before it, so only the last one calls all. Files beside the stages are the module's interface.
+STAGES = {
+    "Sources/Evaluation/Harness": ["Support", "Planning", "Running", "Weights", "Results", "Running/Driver"],
+    "Reports": ["Support", "Content", "Analysis", "Formats/Renderers", "Pages", "Formats/Files"],
+}
 
 
 @dataclass(frozen=True)
@@ -53,17 +58,18 @@ def targets() -> Iterator[Target]:
         )
 
 
-def uses_of_pages() -> Iterator[str]:
-    """The places where input values or the analysis name a type that builds pages."""
-    reports = ROOT / "Reports"
-    pages = {name for file in (reports / "Pages").rglob("*.swift") for name in TYPE.findall(file.read_text(encoding="utf-8"))}
-    for stage in ("Content", "Analysis"):
-        for file in sorted((reports / stage).rglob("*.swift")):
-            code = COMMENT.sub("", file.read_text(encoding="utf-8"))
-            # A nested type of the file's own hides one of the same name.
-            own = set(re.findall(r"(?:struct|class|enum|typealias) (\w+)", code))
-            for name in sorted(pages.intersection(TYPE_USE.findall(code)) - own):
-                yield f"{file.relative_to(ROOT)}: uses {name} from Reports/Pages, which comes after {stage}"
+def backward_uses(module: Path, stages: list[str]) -> Iterator[str]:
+    """The places where a stage names a type of a later one."""
+    # A stage within another's folder comes later, and takes its files from it.
+    positions = {file: index for index, stage in enumerate(stages) for file in sorted((module / stage).rglob("*.swift"))}
+    sources = {file: COMMENT.sub("", file.read_text(encoding="utf-8")) for file in positions}
+    homes = {name: positions[file] for file, code in sources.items() for name in TYPE.findall(code)}
+    for file, code in sources.items():
+        # A nested type of the file's own hides one of the same name.
+        own = set(re.findall(r"(?:struct|class|enum|typealias) (\w+)", code))
+        for name in sorted(set(TYPE_USE.findall(code)) - own):
+            if homes.get(name, 0) > positions[file]:
+                yield f"{file.relative_to(ROOT)}: uses {name} from the later stage {stages[homes[name]]}"
 
 
 def main() -> None:
@@ -75,7 +81,8 @@ def main() -> None:
         for name in IMPORT.findall(file.read_text(encoding="utf-8"))
         if name in modules and name not in target.dependencies
     ]
-    problems += uses_of_pages()
+    for module, stages in STAGES.items():
+        problems += backward_uses(ROOT / module, stages)
     if problems:
         sys.exit("\n".join(problems))
     print(f"the imports of {len(modules)} targets follow their dependencies")

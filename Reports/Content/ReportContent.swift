@@ -80,18 +80,6 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// False for runs of earlier versions, for joined runs, and for content that a program has put together.
     package var hasRecordedFactors = false
 
-    /// The same with the factors of its systems, and with these in the order of the tables.
-    var withFactors: ReportContent {
-        var content = self
-        if !hasRecordedFactors {
-            let guess = FactorGuess(systems)
-            content.systems = guess.systems
-            content.notes += guess.notes
-        }
-        content.systems = content.systems.inOrderOfTables
-        return content
-    }
-
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
         var content = self

@@ -133,7 +133,7 @@ struct SuiteSentences {
 
 extension ReportContext {
     func caveatSentences(
-        _ scope: ResultGrid.Scope = .init(), except isStated: (Caveat) -> Bool = { _ in false }
+        _ scope: ResultScope = .init(), except isStated: (Caveat) -> Bool = { _ in false }
     ) -> [String] {
         CaveatText(self).sentences(grid.caveats(in: scope).filter { !isStated($0) })
     }

@@ -27,7 +27,8 @@ import Testing
         let table = try #require(PublishedResults.bundled.table(PublishedResults.TableID.vbenchI2V))
         for row in table.rows {
             for column in table.columns {
-                guard let part = column.total else { continue }
+                guard let name = column.total else { continue }
+                let part = try #require(VBenchTotals.Part(rawValue: name))
                 let value = VBenchTotals.combined(part) { (row.values[$0] ?? .nan) / 100 }
                 #expect(
                     abs(value * 100 - (row.values[column.id] ?? .nan)) < 0.0101, "\(row.name): \(column.id)")

@@ -33,29 +33,6 @@ extension ScoreColumn {
     }
 }
 
-/// How the samples of a column were taken in a run that stops early. It stays with the column when runs are joined, and when
-/// a later run carries the column over.
-package struct SampleSequence: Sendable, Equatable {
-    /// All samples of the test set, in the order in which they were taken.
-    package var order: [String]
-    /// The number of comparisons that share the significance level.
-    var comparisons: Int
-    var clearsMargin: Bool
-    /// The position of the model in its run, and those of the models that the run compared it with.
-    var position: Int
-    var baselines: Set<Int>
-
-    /// - Parameter ids: those of the run's systems.
-    package init(_ rule: StoppingRule, position: Int, among ids: [String]) {
-        order = rule.order
-        comparisons = max(1, rule.pairs.count)
-        clearsMargin = rule.clearsMargin == true
-        self.position = position
-        baselines = Set(
-            rule.pairs.filter { $0.variant == ids[position] }.compactMap { ids.firstIndex(of: $0.baseline) })
-    }
-}
-
 extension ReportContent {
     /// Names a column.
     package struct Column: Sendable, Hashable {

@@ -16,3 +16,10 @@ package struct Allowances: Sendable {
 
     func contains(_ kind: some RawRepresentable<String>) -> Bool { names.contains(kind.rawValue) }
 }
+
+extension BasisDifference {
+    /// Values against different references have no blocks in common, so they cannot be tested even on request.
+    func preventsTest(despite allowed: Allowances) -> Bool {
+        changesQuantity && (kind.isOfReferences || !allowed.contains(kind))
+    }
+}

@@ -295,3 +295,17 @@ extension System {
         return !settings.isEmpty && settings.allSatisfy { $0.origin?.isDescriptive == true }
     }
 }
+
+extension ReportContent {
+    /// The same with the factors of its systems, and with these in the order of the tables.
+    var withFactors: ReportContent {
+        var content = self
+        if !hasRecordedFactors {
+            let guess = FactorGuess(systems)
+            content.systems = guess.systems
+            content.notes += guess.notes
+        }
+        content.systems = content.systems.inOrderOfTables
+        return content
+    }
+}

@@ -13,24 +13,13 @@ package struct ResultCell {
 
 /// The results of one test set by variant, metric and category, with all that a reader has to know about them.
 package struct ResultGrid: Sendable {
-    /// The part that a table or a figure shows.
-    package struct Scope: Sendable, Equatable {
-        /// Ids; nil for all.
-        var variants: [String]?
-        var metrics: [String]?
-
-        package init(variants: [String]? = nil, metrics: [String]? = nil) {
-            self.variants = variants
-            self.metrics = metrics
-        }
-    }
 
     /// By system: the N of captions.
     private(set) var videoCounts: [String: Int] = [:]
     /// By system: the seconds to generate one video.
     private(set) var seconds: [String: Double] = [:]
     /// What “all” stands for under a selection.
-    var selected = Scope()
+    var selected = ResultScope()
     @Boxed private var aggregates: Aggregates
     private var allCaveats: [Caveat] = []
     private let competing: Set<String>
@@ -123,7 +112,7 @@ package struct ResultGrid: Sendable {
     }
 
     /// The caveats that touch a scope, with only its variants. A difference needs both of its sides there.
-    package func caveats(in scope: Scope = Scope()) -> [Caveat] {
+    package func caveats(in scope: ResultScope = ResultScope()) -> [Caveat] {
         let variants = Set(scope.variants ?? selected.variants ?? Array(videoCounts.keys))
         let metrics = scope.metrics ?? selected.metrics
         let comparesVariants = variants.count(where: competing.contains) > 1

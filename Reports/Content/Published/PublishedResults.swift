@@ -105,7 +105,7 @@ public struct PublishedTable: Sendable, Codable, Equatable {
         /// Id of the suite behind the column, if columns differ in it.
         package var suite: String?
         package var cost: Cost?
-        package var total: VBenchTotals.Part?
+        package var total: String?
         /// Omitted for normal rounding.
         package var rounding: Rounding?
     }

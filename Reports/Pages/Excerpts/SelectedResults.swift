@@ -145,7 +145,7 @@ extension SelectedResults {
         let metrics = part.context.content.metrics
         var own = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
         if name.hasPrefix("grid-") { own += metrics.filter(\.measuresMotion) }
-        let scope = ResultGrid.Scope(metrics: own.isEmpty ? nil : own.map(\.id))
+        let scope = ResultScope(metrics: own.isEmpty ? nil : own.map(\.id))
         return ["Data: \(part.name), \(part.context.sizePhrase)."] + part.context.unequalCounts
             + part.context.caveatSentences(scope)
             + (missing.isEmpty ? [] : [omission.withSingleFullStops])

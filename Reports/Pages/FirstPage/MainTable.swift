@@ -494,7 +494,7 @@ extension [PageSuite] {
         let found = map { suite -> SuiteSentences in
             let metrics =
                 suite.metrics + suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
-            let scope = ResultGrid.Scope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
+            let scope = ResultScope(variants: suite.systems.map(\.id), metrics: metrics.map(\.id))
             return SuiteSentences(
                 name: suite.name, sentences: suite.context.caveatSentences(scope, except: isStated))
         }

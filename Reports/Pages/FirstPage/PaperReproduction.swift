@@ -174,7 +174,7 @@ extension ReproducedTable {
             }
         }
         for values in measured.grouped(by: \.source.name) {
-            let scope = ResultGrid.Scope(variants: values.map(\.system.id), metrics: values.map(\.metric.id))
+            let scope = ResultScope(variants: values.map(\.system.id), metrics: values.map(\.metric.id))
             sentences += values[0].source.context.caveatSentences(scope, except: FirstPage.isStatedElsewhere)
         }
         let noisy = measured.filter { $0.source.context.report.isNoise($0.metric) }.map(\.metric).uniqued(

@@ -62,7 +62,7 @@ struct PaperTable {
     var layout: Table {
         var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .places ? rule : nil)
         layout.isPlain = style.isPlain
-        layout.scope = ResultGrid.Scope(variants: rows.flatMap(\.members).map(\.system.id), metrics: metrics)
+        layout.scope = ResultScope(variants: rows.flatMap(\.members).map(\.system.id), metrics: metrics)
         return layout
     }
 
@@ -75,7 +75,7 @@ struct PaperTable {
             let suite = run.content.suite.id
             let columns = table.columns.filter { isGuest || ($0.suite ?? suite) == suite }
             let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
-            let scope = ResultGrid.Scope(variants: members.map(\.system.id), metrics: shown)
+            let scope = ResultScope(variants: members.map(\.system.id), metrics: shown)
             return SuiteSentences(
                 name: hasDistinctSuites ? run.content.suite.title : run.name,
                 sentences: ReportContext(run).caveatSentences(scope))
@@ -240,7 +240,7 @@ extension PaperTable {
             case .seconds: member.cost?.secondsPerVideo
             case .memory: member.cost?.peakMemory.map { Double($0) / 1_048_576 }
             case .tflop: member.cost?.profiledFlopsPerForward.map { $0 / 1e12 }
-            case nil: column.total.flatMap { totals?[$0]?.value }
+            case nil: column.total.flatMap(VBenchTotals.Part.init(rawValue:)).flatMap { totals?[$0]?.value }
             }
         return Table.Cell(
             NumberFormat.fixed(value, decimals: column.decimals ?? 2, scale: column.scale ?? 1),
@@ -368,7 +368,7 @@ struct PaperRow {
         }
 
         func hasFailed(in metrics: [String]) -> Bool {
-            run.grid.caveats(in: ResultGrid.Scope(variants: [system.id], metrics: metrics)).contains {
+            run.grid.caveats(in: ResultScope(variants: [system.id], metrics: metrics)).contains {
                 $0.kind == .failed
             }
         }

@@ -11,16 +11,6 @@ package struct ReportSettings: Sendable, Hashable, Codable {
     package init() {}
 }
 
-extension StoredRun {
-    /// Takes other margins than the run's own.
-    package mutating func judge(with margins: Margins) throws {
-        try margins.check(against: plan.metrics)
-        var settings = plan.reportSettings ?? ReportSettings()
-        settings.margins = margins
-        plan.reportSettings = settings
-    }
-}
-
 extension Margins {
     /// Reads margins whose metrics are named as `--metrics` names them, such as `FVD=5%,flicker=0.2`.
     package static func reading(_ text: String) -> Margins? {

@@ -27,12 +27,6 @@ struct StoredFindings {
 
     func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
 
-    /// Stores what a pass has noticed in a video's own frames.
-    func keep(_ pass: FeatureReader.Pass, for key: InspectionKey) throws {
-        if pass.wasDecoded { try keep(pass.findings, of: pass.content) }
-        if let timeline = pass.timeline { try store.keep(timeline, for: key) }
-    }
-
     /// Replaces what an earlier version of the detection has found.
     func keep(_ findings: PictureFindings, of content: String) throws {
         if try findings != picture(content) ?? PictureFindings() {

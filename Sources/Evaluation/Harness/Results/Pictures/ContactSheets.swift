@@ -13,9 +13,6 @@ struct ContactSheets {
 
     private var report: StoredRun { source.runs[0].report }
 
-    /// Rows of one sheet at most, and of one category in it.
-    fileprivate static let rowLimit = 16
-    fileprivate static let categoryLimit = 3
     /// Part of the file names' hash. Raise it when the drawing changes, so that existing sheets are replaced.
     private static let style = 3
 
@@ -74,14 +71,14 @@ struct ContactSheets {
     private func bySample() -> [RunUnit] {
         let units = finished.filter { $0.system == 0 }
         let groups = Dictionary(grouping: units) { report.key($0).category }
-        let each = max(1, min(Self.categoryLimit, Self.rowLimit / max(1, groups.count)))
+        let each = max(1, min(ShownFrames.categoryLimit, ShownFrames.rowLimit / max(1, groups.count)))
         var taken: [String: Int] = [:]
         return Array(
             units.filter { unit in
                 let category = report.key(unit).category
                 taken[category, default: 0] += 1
                 return taken[category, default: 0] <= each
-            }.prefix(Self.rowLimit))
+            }.prefix(ShownFrames.rowLimit))
     }
 
     /// A few samples, each as every system made it.
@@ -91,7 +88,7 @@ struct ContactSheets {
         // Models that stop early share only the first samples of their order.
         let shared = report.plan.stopping.map { $0.order.prefix($0.sampleCounts[0]) }
         let names = report.samples.filter { shared?.contains($0.id) ?? true }.uniqued(by: \.category)
-            .prefix(max(1, Self.rowLimit / count)).map(\.id)
+            .prefix(max(1, ShownFrames.rowLimit / count)).map(\.id)
         return names.flatMap { name in finished.filter { $0.sample == name } }
     }
 
@@ -197,48 +194,4 @@ extension ContactSheets {
 
     /// Stands for an image that is not there.
     private static let blank = RGBImage(width: 1, height: 1, pixels: [255, 255, 255])
-}
-
-/// Keeps the frames that a report shows, so that the first videos are not decoded twice.
-package final class ShownFrames: Sendable {
-    private struct State {
-        /// By SHA-256 of the video, then by place.
-        var frames: [String: [Int: RGBImage]] = [:]
-        var bytes = 0
-    }
-
-    private let state = Mutex(State())
-    private static let byteLimit = 1 << 28
-
-    /// Those that sheets show unless videos fail: the first of the first categories.
-    private let samples: Set<String>
-
-    init(_ members: [SampleRecord]) {
-        let groups = Dictionary(grouping: members, by: \.category)
-        samples = Set(
-            members.map(\.category).uniqued().prefix(ContactSheets.rowLimit).flatMap { category in
-                groups[category, default: []].prefix(ContactSheets.categoryLimit).map(\.id)
-            })
-    }
-
-    /// Keeps the frames of a sample that is shown, while there is room.
-    func keep(_ frames: [Int: RGBImage], of video: String, sample: String) {
-        guard samples.contains(sample) else { return }
-        let bytes = frames.values.map(\.pixels.count).reduce(0, +)
-        state.withLock { state in
-            guard !frames.isEmpty, state.bytes + bytes <= Self.byteLimit else { return }
-            state.bytes += bytes
-            state.frames[video] = frames
-        }
-    }
-
-    /// The frames at these places; nil where one of them was not kept.
-    func frames(_ places: [Int], of video: String) -> [RGBImage]? {
-        let kept = state.withLock { $0.frames[video] }
-        let found = places.compactMap { kept?[$0] }
-        return found.count == places.count ? found : nil
-    }
-
-    /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
-    static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
 }

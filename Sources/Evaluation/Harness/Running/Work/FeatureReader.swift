@@ -245,3 +245,11 @@ private final class FramesAhead: @unchecked Sendable {
     /// Waits for what is being read.
     func stop() { queue.sync {} }
 }
+
+extension StoredFindings {
+    /// Stores what a pass has noticed in a video's own frames.
+    func keep(_ pass: FeatureReader.Pass, for key: InspectionKey) throws {
+        if pass.wasDecoded { try keep(pass.findings, of: pass.content) }
+        if let timeline = pass.timeline { try store.keep(timeline, for: key) }
+    }
+}

@@ -168,3 +168,15 @@ package final class SignalWatch {
         for number in numbers { signal(number, SIG_DFL) }
     }
 }
+
+/// An observer that takes notices as values. Others get their text.
+package protocol NoticeObserver: RunObserver {
+    func receive(_ notice: Notice)
+}
+
+extension RunObserver {
+    package func report(_ notice: Notice) {
+        guard let observer = self as? any NoticeObserver else { return note(notice.text) }
+        observer.receive(notice)
+    }
+}

@@ -185,24 +185,6 @@ final class SharedWork {
     private struct Lane: @unchecked Sendable { let body: () throws -> Void }
 }
 
-/// How many videos are read at once.
-enum Lanes {
-    /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
-    static func count(jobs: Int? = nil, hasNetworks: Bool) -> Int {
-        let most = 32
-        if let jobs { return min(jobs, most) }
-        if hasNetworks, Compute.current.device != .cpu {
-            // While the device computes for one video, the others are decoded, resized and stored.
-            return max(
-                1,
-                min(DeviceGraph.videosInFlight, Compute.current.threads, ProcessMemory.available / (2 << 30)))
-        }
-        // Without networks the time goes into decoding, which gains most from one thread a file.
-        let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
-        return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
-    }
-}
-
 /// Other processes that have all the videos that are left.
 private struct Waiting {
     var since: Double

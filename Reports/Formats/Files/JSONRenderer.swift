@@ -113,35 +113,3 @@ package struct WrittenReport: Decodable {
             .flatMap { try? decoder.decode(Record.self, from: $0).content }
     }
 }
-
-/// Long arrays of a JSON text, encoded some elements at a time: an encoder's own tree of ten thousand scores takes many
-/// times the memory of their text.
-enum JSONPieces {
-    private static let together = 128
-
-    /// Puts elements into the empty array of a key. The text is then as if they had been encoded with the rest.
-    ///
-    /// - Parameters:
-    ///   - text: was made by the same encoder, with keys in order and the array empty. The key stands there once.
-    ///   - depth: how deep the key is nested, from 1; nil for text in one line.
-    static func filling(
-        _ key: String, with elements: [some Encodable], in text: String, depth: Int?, by encoder: JSONEncoder
-    ) throws -> String {
-        guard !elements.isEmpty else { return text }
-        let indent = String(repeating: "  ", count: depth ?? 0)
-        let (start, end) = depth == nil ? ("\"\(key)\":[", "]") : ("\"\(key)\" : [", "\n\(indent)]")
-        guard let range = text.range(of: start + (depth == nil ? "" : "\n") + end) else {
-            preconditionFailure("the text holds an empty array “\(key)”")
-        }
-        let parts = try stride(from: 0, to: elements.count, by: together).map { place in
-            let part = Array(elements[place..<min(place + together, elements.count)])
-            let encoded = String(decoding: try encoder.encode(part), as: UTF8.self)
-            // Without the brackets of the part, which have lines of their own in text of several.
-            return depth == nil
-                ? String(encoded.dropFirst().dropLast())
-                : String(encoded.dropFirst().dropLast(2)).replacingASCII("\n", with: "\n" + indent)
-        }
-        return String(text[..<range.lowerBound]) + start + parts.joined(separator: ",") + end
-            + text[range.upperBound...]
-    }
-}

@@ -79,29 +79,6 @@ package struct Margins: Sendable, Hashable {
         return .absolute(width / metric.scale)
     }
 
-    /// Says for which metrics the default margin is less than half of the automatic one, or more than twice; nil for none.
-    ///
-    /// - Parameter assessment: any test of a metric that was made with the default margin.
-    static func advice(_ metrics: [MetricInfo], assessment: (MetricInfo) -> Assessment?) -> String? {
-        func misfits(where isFar: (Double) -> Bool) -> [MetricInfo] {
-            metrics.filter { metric in
-                guard let test = assessment(metric), test.isTested, metric.direction != .neither else {
-                    return false
-                }
-                return isFar(
-                    test.margin * metric.scale
-                        / metric.automaticMargin.width(baseline: test.baselineMean * metric.scale))
-            }
-        }
-        let clauses = zip(["wide", "narrow"], [misfits { $0 > 2 }, misfits { $0 < 0.5 }]).filter {
-            !$1.isEmpty
-        }
-        .map { "far too \($0) for \(Phrase.names($1))" }
-        guard !clauses.isEmpty else { return nil }
-        return
-            "The default margin is \(clauses.joined(separator: ", and ")); --margin auto has one for each metric."
-    }
-
     /// `±1 %` if the metrics share a margin, otherwise `±1 % (PSNR: ±0.5)`.
     package func words(for metrics: [MetricInfo]) -> String {
         func words(_ margin: EquivalenceMargin) -> String { "±" + margin.text.replacing("%", with: " %") }

@@ -169,7 +169,7 @@ public struct Table: Sendable, Equatable {
     /// The note outside its document, with the caveats that earlier tables have stated there; nil if it is the same.
     var standaloneNote: [Span]?
     /// The results that it shows, which decide its caveats.
-    var scope = ResultGrid.Scope()
+    var scope = ResultScope()
 
     package init(
         _ names: Names, title: [Span], explanation: [Span] = [], columns: [Column], rows: [[Cell]],

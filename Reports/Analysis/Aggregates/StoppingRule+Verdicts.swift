@@ -1,26 +1,6 @@
 import Statistics
 
-/// How a run decides that it has enough samples. The run and its report both ask this value, so they cannot disagree.
-package struct StoppingRule: Sendable, Hashable, Codable {
-    /// Ids of two models.
-    package struct Pair: Sendable, Hashable, Codable {
-        package var variant: String
-        package var baseline: String
-    }
-
-    /// Ids of the metrics that have to be decided.
-    package var metrics: [String]
-    /// The comparisons that have to be decided: those with a stated baseline, or else the planned ones and all pairs that these do
-    /// not cover.
-    package var pairs: [Pair]
-    /// The seed of the order.
-    package var seed: UInt64
-    /// All samples of the test set, in the order in which they are taken.
-    package var order: [String]
-    /// Whether a difference is decided only once its interval lies beyond the margin. Rules of earlier versions have nil: they
-    /// stopped as soon as it excluded zero.
-    package var clearsMargin: Bool?
-
+extension StoppingRule {
     package init(metrics: [String], systems: [System], seed: UInt64, order: [String]) {
         let design = Design(systems)
         let rows = RowPairs(systems)
@@ -39,12 +19,6 @@ package struct StoppingRule: Sendable, Hashable, Codable {
             Pair(variant: $0.system, baseline: $0.baseline)
         }
     }
-
-    /// The numbers of samples after which the comparisons are tested.
-    package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
-
-    /// Those of them at which kernel distances are tested.
-    package var kernelSampleCounts: [Int] { SequentialKernelTest.sampleCounts(upTo: order.count) }
 
     /// The verdict of a comparison in a kernel distance at one test; not enough data unless that test decides.
     package func verdict(

@@ -2,7 +2,6 @@ import Checkpoints
 import Foundation
 import Media
 import Reports
-import SourceCommit
 import Store
 
 /// What a run needs from its environment.
@@ -27,12 +26,6 @@ public struct RunEnvironment: Sendable {
         self.uptime = uptime
         self.codeVersion = codeVersion
     }
-}
-
-/// The version of this package.
-public enum I2VBenchVersion {
-    /// Version and commit, such as `0.4.0 (6d212d4f3a)`.
-    public static let text = "0.4.0 (\(SourceCommit.text))"
 }
 
 /// The machine that numbers were computed on. Timings depend on it.

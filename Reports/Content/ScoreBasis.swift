@@ -107,11 +107,6 @@ package struct BasisDifference: Sendable, Hashable, Codable {
         [.version, .weights, .cut].contains(kind) || kind == .reference && videos == nil
     }
 
-    /// Values against different references have no blocks in common, so they cannot be tested even on request.
-    func preventsTest(despite allowed: Allowances) -> Bool {
-        changesQuantity && (kind.isOfReferences || !allowed.contains(kind))
-    }
-
     var reversed: BasisDifference {
         BasisDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
     }

@@ -27,15 +27,3 @@ package struct Notice: Sendable, Hashable {
 
     package func prefixed(_ prefix: String) -> Notice { Notice(prefix + text, about: topic) }
 }
-
-/// An observer that takes notices as values. Others get their text.
-package protocol NoticeObserver: RunObserver {
-    func receive(_ notice: Notice)
-}
-
-extension RunObserver {
-    package func report(_ notice: Notice) {
-        guard let observer = self as? any NoticeObserver else { return note(notice.text) }
-        observer.receive(notice)
-    }
-}

@@ -22,26 +22,7 @@ struct SampleGrouping {
     /// The group of each sample that is not alone.
     private(set) var groups: [String: String] = [:]
     /// What was decided, without full stops.
-    private(set) var notes: [String] = []
-
-    /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
-    /// further samples of the same groups.
-    init(_ run: StoredRun) {
-        let samples = run.samples.map { sample in
-            var own = sample
-            own.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
-            return own
-        }
-        self.init(samples, declared: { run.plan.declaredGroups?[run.ownNames[$0] ?? $0] })
-        guard !groups.isEmpty else { return }
-
-        if run.plan.metrics.contains(where: { $0.describesSets == true }) {
-            notes[notes.count - 1] +=
-                "; the intervals of distribution metrics ignore the groups, and distances such as FVD are tested only if "
-                + "each sample has its own reference video"
-        }
-        if !run.sequences.isEmpty { notes[notes.count - 1] += "; \(Self.stoppingNote)" }
-    }
+    var notes: [String] = []
 
     static let stoppingNote = "early stopping ignores the groups, so its verdicts hold for this test set only"
 

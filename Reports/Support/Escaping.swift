@@ -1,0 +1,82 @@
+import Files
+import Foundation
+
+enum CSVText {
+    static func lines(_ rows: [[String]]) -> String {
+        rows.map { $0.map(field).joined(separator: ",") + "\r\n" }.joined()
+    }
+
+    /// Quoted where needed. Names that a spreadsheet would compute, such as `=SUM(A1:A9)`, get an apostrophe before them,
+    /// by which they stay text.
+    private static func field(_ text: String) -> String {
+        let text = isFormula(text) ? "'" + text : text
+        let needsQuotes = text.containsASCII(anyOf: "\",\r\n")
+        return needsQuotes || text.hasPrefix(" ") || text.hasSuffix(" ")
+            ? "\"" + text.replacing("\"", with: "\"\"") + "\"" : text
+    }
+
+    /// `=1+1`, `@SUM(A1)`, `-cat`, `-2+3`, but not `-0.5` or `+0.5 n.s.`
+    private static func isFormula(_ text: String) -> Bool {
+        guard text.hasPrefix("+") || text.hasPrefix("-") else {
+            return text.hasPrefix("=") || text.hasPrefix("@")
+        }
+        // Most cells are plain numbers, and a regular expression is slow.
+        if Double(text)?.isFinite == true { return false }
+        let number = text.prefixMatch(of: #/[+-][0-9.]+([eE][+-]?[0-9]+)?[% ]*/#)
+        let rest = text[(number?.range.upperBound ?? text.index(after: text.startIndex))...]
+        guard let next = rest.first, rest.contains(where: { $0.isLetter || $0.isNumber }) else {
+            return false
+        }
+        return number == nil || "+-*/^&=<>".contains(next)
+    }
+}
+
+package enum FileSlug {
+    /// Small letters, digits and single hyphens, at most 60 of them; `fallback` where nothing is left.
+    package static func text(_ title: String, fallback: String = "row") -> String {
+        let words = title.lowercased().unicodeScalars
+            .split { !("a"..."z").contains($0) && !("0"..."9").contains($0) }
+        return words.isEmpty ? fallback : String(words.map(String.init).joined(separator: "-").prefix(60))
+    }
+}
+
+package enum ShellText {
+    /// One word so that a shell reads it back.
+    package static func quoted(_ word: String) -> String {
+        let isPlain =
+            !word.isEmpty
+            && word.unicodeScalars.allSatisfy { scalar in
+                scalar.properties.isAlphabetic || ("0"..."9").contains(scalar)
+                    || "-_./=,:@%+".unicodeScalars.contains(scalar)
+            }
+        return isPlain ? word : "'" + word.replacing("'", with: "'\\''") + "'"
+    }
+}
+
+/// Makes any text harmless in HTML and XML.
+package enum HTMLText {
+    package static func escaped(_ text: String) -> String {
+        var result = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "<": result += "&lt;"
+            case ">": result += "&gt;"
+            case "&": result += "&amp;"
+            case "\"": result += "&quot;"
+            case "'": result += "&#39;"
+            case "\n", "\t": result.unicodeScalars.append(scalar)
+            // XML cannot hold these.
+            case "\u{FFFE}", "\u{FFFF}": result += " "
+            default:
+                result.unicodeScalars.append(scalar.properties.generalCategory == .control ? " " : scalar)
+            }
+        }
+        return result
+    }
+
+    /// A path as a page refers to it: relative ones as they are, absolute ones as `file://` addresses.
+    static func address(_ path: String) -> String {
+        let encoded = MarkdownText.destination(path)
+        return path.hasPrefix("/") ? "file://" + encoded : encoded
+    }
+}

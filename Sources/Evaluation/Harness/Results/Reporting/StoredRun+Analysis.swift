@@ -1,0 +1,32 @@
+import Reports
+
+extension StoredRun {
+    /// Takes other margins than the run's own.
+    package mutating func judge(with margins: Margins) throws {
+        try margins.check(against: plan.metrics)
+        var settings = plan.reportSettings ?? ReportSettings()
+        settings.margins = margins
+        plan.reportSettings = settings
+    }
+}
+
+extension SampleGrouping {
+    /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
+    /// further samples of the same groups.
+    init(_ run: StoredRun) {
+        let samples = run.samples.map { sample in
+            var own = sample
+            own.imageHash = run.samplesByID[sample.id]?.imageHash ?? sample.imageHash
+            return own
+        }
+        self.init(samples, declared: { run.plan.declaredGroups?[run.ownNames[$0] ?? $0] })
+        guard !groups.isEmpty else { return }
+
+        if run.plan.metrics.contains(where: { $0.describesSets == true }) {
+            notes[notes.count - 1] +=
+                "; the intervals of distribution metrics ignore the groups, and distances such as FVD are tested only if "
+                + "each sample has its own reference video"
+        }
+        if !run.sequences.isEmpty { notes[notes.count - 1] += "; \(Self.stoppingNote)" }
+    }
+}

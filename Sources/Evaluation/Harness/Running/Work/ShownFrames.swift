@@ -1,0 +1,50 @@
+import Media
+import Store
+import Synchronization
+
+/// Keeps the frames that a report shows, so that the first videos are not decoded twice.
+package final class ShownFrames: Sendable {
+    private struct State {
+        /// By SHA-256 of the video, then by place.
+        var frames: [String: [Int: RGBImage]] = [:]
+        var bytes = 0
+    }
+
+    private let state = Mutex(State())
+    private static let byteLimit = 1 << 28
+    /// Rows of one contact sheet at most, and of one category in it.
+    static let rowLimit = 16
+    static let categoryLimit = 3
+
+    /// Those that sheets show unless videos fail: the first of the first categories.
+    private let samples: Set<String>
+
+    init(_ members: [SampleRecord]) {
+        let groups = Dictionary(grouping: members, by: \.category)
+        samples = Set(
+            members.map(\.category).uniqued().prefix(Self.rowLimit).flatMap { category in
+                groups[category, default: []].prefix(Self.categoryLimit).map(\.id)
+            })
+    }
+
+    /// Keeps the frames of a sample that is shown, while there is room.
+    func keep(_ frames: [Int: RGBImage], of video: String, sample: String) {
+        guard samples.contains(sample) else { return }
+        let bytes = frames.values.map(\.pixels.count).reduce(0, +)
+        state.withLock { state in
+            guard !frames.isEmpty, state.bytes + bytes <= Self.byteLimit else { return }
+            state.bytes += bytes
+            state.frames[video] = frames
+        }
+    }
+
+    /// The frames at these places; nil where one of them was not kept.
+    func frames(_ places: [Int], of video: String) -> [RGBImage]? {
+        let kept = state.withLock { $0.frames[video] }
+        let found = places.compactMap { kept?[$0] }
+        return found.count == places.count ? found : nil
+    }
+
+    /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
+    static func places(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
+}
