@@ -9,8 +9,11 @@ struct I2VBench: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "i2vbench", abstract: "Evaluate image-to-video models.",
         discussion: """
-            Generate and score videos with `sweep` or `ablate`, or bring your own to `score`. Each of them writes a \
-            report. For a first try without downloads: i2vbench ablate demo-56
+            Sweep a test set:    i2vbench sweep plan.yaml
+            Run an ablation:     i2vbench ablate my-clips --factorial
+            Read the report:     i2vbench report runs/plan --table main
+
+            `score` does the same for finished videos. For a first try without downloads: i2vbench ablate demo-56
 
             Shell completions: i2vbench --generate-completion-script bash (or zsh, fish).
             """,
