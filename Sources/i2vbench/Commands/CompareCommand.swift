@@ -165,7 +165,9 @@ struct CompareCommand: ExampleCommand {
                     allowed: allowances ?? Allowances())
                 let gate =
                     failIfWorse && isChecked
-                    ? RegressionGate(comparison, metrics: checked, obstacle: runs.caution) : nil
+                    ? RegressionGate(
+                        comparison, metrics: checked,
+                        obstacle: try runs.caution ?? replacedVideos(in: runs.run)) : nil
                 var part = SuiteComparisons.Part(suite: runs.suite, comparison: comparison, gate: gate)
                 part.caution = runs.caution
                 if second != nil { part.changes = try runs.run.changes(since: runs.baseline) }
@@ -177,6 +179,13 @@ struct CompareCommand: ExampleCommand {
         }
         if let firstError, parts.allSatisfy({ failIfWorse && $0.gate == nil }) { throw firstError }
         return SuiteComparisons(parts, gaps: gaps)
+    }
+
+    /// The baseline's files may be replaced: a new model often writes its videos to the same folder.
+    private func replacedVideos(in run: ExperimentResults.Run) throws -> String? {
+        var results = try run.report()
+        if let system { results.keepVideos(of: [system]) }
+        return results.replacedVideos
     }
 
     /// - Throws: `RunnerError.unknown` for a name that is no metric of either run.

@@ -1,10 +1,25 @@
 import Files
 import Foundation
+import Hashing
 import Reports
 import Store
 import Studies
 
 extension StoredRun {
+    /// Names the video files that hold something else than what was scored; nil if none does. Deleted files do not count.
+    package var replacedVideos: String? {
+        let digests = FileDigests(known: Store.digests(at: store.path))
+        let replaced = FileDigests.$current.withValue(digests) {
+            units.compactMap(\.file).filter {
+                WatchedFile(path: $0.path, sha256: $0.sha256).hasChanged(asSeenFrom: store)
+            }
+        }
+        let paths = replaced.map(\.path).uniqued()
+        guard !paths.isEmpty else { return nil }
+        return "\(CountText.text(paths.count, "video file was", "video files were")) replaced after scoring "
+            + "(\(PlanWarnings.listed(paths.map(\.fileName))))"
+    }
+
     /// What VBench's scripts read, with the videos under their names.
     ///
     /// - Parameter location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
