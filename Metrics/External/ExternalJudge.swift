@@ -70,7 +70,7 @@ package final class ExternalJudge: Metric {
             features: [],
             source: "an external program: \(program.name)", scale: 1, decimals: 2)
         let files = worker.optionFiles
-        code = history.code(of: worker, with: Self.settings(of: worker))
+        code = try history.code(of: worker) { [worker] in Self.settings(of: worker, options: $0) }
         worker.code = code
         let options = code.settings.filter { $0.key.hasPrefix(Self.optionPrefix) }.map {
             (String($0.key.dropFirst(Self.optionPrefix.count)), $0.value)
@@ -80,7 +80,7 @@ package final class ExternalJudge: Metric {
         descriptor.info.files = Self.watchedFiles(of: worker, named: name)
         if !files.paths.isEmpty {
             let former = Self.component(
-                of: worker, revision: code.revision, options: files.settings.merging(files.paths) { $1 })
+                of: worker, revision: code.revision, options: worker.options.mapValues(\.text))
             descriptor.info.formerComponent = MetricInfo.FormerComponent(
                 former, filesChanged: files.lastChange)
         }
@@ -90,21 +90,21 @@ package final class ExternalJudge: Metric {
     /// Keeps options apart from the fields of the description.
     private static let optionPrefix = "option "
 
-    private static func settings(of worker: Worker) -> ProgramHistory.Settings {
+    private static func settings(of worker: Worker, options: [String: String]) -> ProgramHistory.Settings {
         let about = worker.description
         let files = worker.optionFiles
         var settings = ProgramHistory.Settings(["name": about.name])
         settings.values["metric"] = id(about.name)
         settings.values["version"] = about.version?.text
         settings.values["weights"] = about.weights
-        for (name, value) in files.settings {
+        for (name, value) in options {
             settings.values[optionPrefix + name] = value
             if worker.options[name] == about.defaultValue(of: name) {
                 settings.defaults.insert(optionPrefix + name)
             }
         }
         // Earlier versions recorded only the hash of all this.
-        settings.former = [files.settings, files.settings.merging(files.paths) { $1 }].map { options in
+        settings.former = [options, options.merging(files.paths) { $1 }].map { options in
             [
                 "metric": component(of: worker, revision: worker.program.sha256, options: options).weights
                     .sha256
@@ -128,7 +128,7 @@ package final class ExternalJudge: Metric {
                 sha256: SHA256.hex(of: essence.joined(separator: "\n").utf8)))
     }
 
-    /// Its program, its file of settings and the files that its options name. `code` has what it imports.
+    /// Its program, its file of settings and the files that its options name. `code` has what it reads.
     private static func watchedFiles(of worker: Worker, named name: String) -> [WatchedFile] {
         var hashes = worker.optionFiles.hashes
         for path in [worker.program.path, name] where PathKind(at: path) == .file {

@@ -1,5 +1,6 @@
 """What a script may return to `serve`. diffusers_tests.py runs these tests."""
 
+import contextlib
 import io
 import json
 import runpy
@@ -35,7 +36,14 @@ class ResultTests(unittest.TestCase):
     def setUpClass(cls) -> None:
         cls.answers = io.StringIO()
         # The module would take over this process's standard output, and watch its imports.
-        with mock.patch("os.dup2"), mock.patch("os.fdopen", return_value=cls.answers), mock.patch("sys.addaudithook"):
+        reads = mock.MagicMock(unwatched=contextlib.nullcontext)
+        reads.Reads().report.return_value = {}
+        reads.Reads().is_own_code.return_value = False
+        with (
+            mock.patch("os.dup2"),
+            mock.patch("os.fdopen", return_value=cls.answers),
+            mock.patch.dict("sys.modules", i2vbench_reads=reads),
+        ):
             cls.worker = runpy.run_path(str(WORKER))
 
     def setUp(self) -> None:

@@ -148,6 +148,7 @@ private final class SweepHistory {
     enum Edit: CaseIterable {
         case addSeed, addSample, changePrompt, replaceCheckpoint, replaceReference, conditioningFrames
         case addLevel, editModule, editLoadedModule, editDuringSweep, crashingSamples, trial, removeMetric
+        case editReadFile, addOptionalFile
     }
 
     /// What a generated video depends on.
@@ -169,6 +170,8 @@ private final class SweepHistory {
     private var levels = ["old"]
     /// The values in the module that the script imports, and in the one that it imports for its first video.
     private var modules = ["net": 0, "decoder": 0]
+    /// What the script reads without any option naming it. It looks for `local.json` too.
+    private var readFiles = ["config.json": "1"]
     /// The videos in the results folder. Shards do not look there.
     private var merged: Set<Video> = []
 
@@ -188,18 +191,23 @@ private final class SweepHistory {
 
     /// A text for each variant of the plan, which changes whenever its videos do.
     private var variants: [String] {
-        ([checkpoint] + levels).map { "\($0) \(modules.sorted { $0.key < $1.key })" }
+        ([checkpoint] + levels).map {
+            "\($0) \(modules.sorted { $0.key < $1.key }) \(readFiles.values.sorted())"
+        }
     }
 
-    /// It runs the code in `fault.txt` before each video, if there is any.
+    /// It runs the code in `fault.txt` before each video, if there is any. Like a package, that is no part of it.
     private static let model = Project.generator.replacing("import random", with: "import os, random, net")
-        .replacing("{request['seed']}", with: "{request['seed']} {net.VALUE} {decoder.VALUE}")
+        .replacing("{request['seed']}", with: "{request['seed']} {net.VALUE} {decoder.VALUE} {read}")
         .replacing(
             "def make(request):",
             with: """
                 def make(request):
                     import decoder
-                    if os.path.exists("fault.txt"): exec(open("fault.txt").read())
+                    read = [open(name).read() for name in ("config.json", "local.json") if os.path.exists(name)]
+                    print(os.getpid(), file=open("log.json", "a"))
+                    open("log.json").read()
+                    if os.path.exists("site-packages/fault.txt"): exec(open("site-packages/fault.txt").read())
                 """)
 
     private var videos: Set<Video> {
@@ -249,6 +257,8 @@ private final class SweepHistory {
         case .addLevel:
             levels.append("older")
             try project.write("older", to: "older.ckpt")
+        case .editReadFile: readFiles["config.json"] = "2"
+        case .addOptionalFile: readFiles["local.json"] = "3"
         case .editModule: modules["net"] = 1
         case .editLoadedModule: modules["decoder"] = 1
         case .editDuringSweep:
@@ -267,9 +277,9 @@ private final class SweepHistory {
     /// A sweep that cannot finish. Whatever it stores has to be right, which the next check shows.
     private func sweep(withFault fault: String) throws {
         try writeInputs()
-        try project.write(fault, to: "fault.txt")
+        try project.write(fault, to: "site-packages/fault.txt")
         try project.run(["sweep", "plan.yaml", "--out", "out", "--threads", "1"], status: 2)
-        try FileManager.default.removeItem(atPath: project.path("fault.txt"))
+        try FileManager.default.removeItem(atPath: project.path("site-packages/fault.txt"))
         _ = project.takeCalls()
         let stored = try Store(path: project.path("out/store.sqlite"), access: .readOnly)
         let run = try #require(try stored.lastExperiment()?.suites[0].run)
@@ -285,6 +295,11 @@ private final class SweepHistory {
         try project.write("id,image,prompt,reference\n" + rows.joined(), to: "samples.csv")
         try project.write(checkpoint, to: "new.ckpt")
         for (name, value) in modules { try project.write("VALUE = \(value)", to: "\(name).py") }
+        for (name, text) in readFiles { try project.write(text, to: name) }
+        // Files that are unread or written change before every command, and must never cost a video.
+        for name in ["optimizer.bin", "train.yaml", "log.json"] {
+            try project.write(UUID().uuidString, to: name)
+        }
         try project.write(plan, to: "plan.yaml")
     }
 

@@ -32,7 +32,8 @@ import Testing
         try script.writeModel("if False: import training")
         try script.sweep()
         let files: [String] = try script.column("SELECT path FROM source_files ORDER BY 1")
-        #expect(files == ["../library/plugin.py", "decoder.py", "helpers.py", "model.py", "net.py"])
+        #expect(
+            files == ["../library/plugin.py", "a.ckpt", "decoder.py", "helpers.py", "model.py", "net.py"])
 
         try project.write("VALUE = 2\n", to: "training.py")
         try project.relocate()
@@ -45,11 +46,12 @@ import Testing
     @Test func anotherCheckoutOfAModuleIsNoticed() throws {
         try FileManager.default.removeItem(atPath: project.path("decoder.py"))
         try project.write(
-            "import sys\nsys.path.append(open('checkout.txt').read())\nVALUE = 1\n", to: "net.py")
+            "import sys\nsys.path.append(open('site-packages/checkout.txt').read())\nVALUE = 1\n",
+            to: "net.py")
         var calls: [Int] = []
         for (checkout, value) in [("one", 1), ("same", 1), ("other", 2)] {
             try project.write("VALUE = \(value)\n", to: "../\(checkout)/decoder.py")
-            try project.write("../\(checkout)", to: "checkout.txt")
+            try project.write("../\(checkout)", to: "site-packages/checkout.txt")
             calls.append(try script.sweep().calls)
         }
         #expect(calls == [3, 0, 3])
@@ -57,15 +59,15 @@ import Testing
 
     /// The second folder is added to the search path only while the model works, so nothing shows before it is loaded again.
     @Test(arguments: [false, true]) func twoCheckoutsAreNeverMixed(isAddedLate: Bool) throws {
-        let addition = "sys.path.insert(0, open('checkout.txt').read())"
+        let addition = "sys.path.insert(0, open('site-packages/checkout.txt').read())"
         try script.writeModel(isAddedLate ? addition : "pass")
         if !isAddedLate { try script.append("import sys; \(addition)", to: "net.py") }
         try project.write("VALUE = 2\n", to: "../other/plugin.py")
-        try project.write("../library", to: "checkout.txt")
+        try project.write("../library", to: "site-packages/checkout.txt")
         try script.sweep("--limit 2")
         try script.sweep("--shard 1/2", out: "one/shard")
 
-        try project.write("../other", to: "checkout.txt")
+        try project.write("../other", to: "site-packages/checkout.txt")
         if isAddedLate { try script.sweep(status: 2) }
         #expect(try script.sweep().calls == 3)
         #expect(try script.videos() == script.freshVideos())

@@ -57,7 +57,8 @@ import Testing
             def make(request):
                 level = request["options"]["level"]
                 \(body.replacing("\n", with: "\n    "))
-            serve(make, name="Model", fps=8, options={"level": {"default": "a"}, "ckpt": {"default": "x"}}, \(fields))
+            serve(make, name="Model", fps=8, ignored_files=["out"],
+                  options={"level": {"default": "a"}, "ckpt": {"default": "x"}}, \(fields))
             """, to: "model.py")
     }
 
@@ -70,7 +71,7 @@ import Testing
                 note("judge")
                 \(body)
                 return 1
-            serve(judge, load=lambda options: note("judge load"), name="Judge")
+            serve(judge, load=lambda options: note("judge load"), name="Judge", ignored_files=["pid"])
             """, to: "judge.py")
     }
 

@@ -79,6 +79,63 @@ extension Store {
         }
     }
 
+    /// The finished videos of a custom model's variant, for every negative prompt. The generator in their keys is the same for
+    /// all records, so that the videos of two can be paired.
+    package func videos(of record: ProgramRecord) throws -> [GenerationKey: VideoFile] {
+        let generators = try fetch(
+            """
+            SELECT hash, json_extract(identity, '$.generator.settings') AS settings FROM generator
+            WHERE json_extract(identity, '$.generator.settings.program') = ?
+            """, arguments: [record.revision]
+        ) { $0.copy() }
+        var found: [GenerationKey: VideoFile] = [:]
+        for generator in generators {
+            var settings = try CanonicalJSON.value([String: String].self, generator["settings"])
+            let negativePrompt = settings[GeneratorIdentity.negativePromptKey] ?? ""
+            for key in ["program", GeneratorIdentity.negativePromptKey] {
+                settings[key] = record.settings[key]
+            }
+            guard settings == record.settings else { continue }
+            for (var key, files) in try videos(generatedBy: generator["hash"]) {
+                key.generator = negativePrompt
+                found[key] = files.first?.file
+            }
+        }
+        return found
+    }
+
+    /// Stores a run and its videos under other keys of the same custom models. Only for the copy of a shard that is merged.
+    ///
+    /// - Parameters:
+    ///   - systems: the run's variants with their new identities.
+    ///   - programs: the new records, by the former keys.
+    package func rekey(
+        run: Int64, plan: String, planHash: String, systems: [System], arithmetic: String,
+        programs: [String: ProgramRecord]
+    ) throws {
+        try write { database in
+            try database.run("UPDATE run SET plan = ?, plan_hash = ? WHERE id = ?", [plan, planHash, run])
+            try database.run("UPDATE recorded_suite SET run_plan = ? WHERE run = ?", [plan, run])
+            for system in systems {
+                let hash = try system.generatorHash(arithmetic: arithmetic)
+                let generator = try database.number(
+                    "SELECT generator FROM variant WHERE run = ? AND label = ?", [run, system.id])
+                // A trial in the shard's folder may have the new key already.
+                try database.run(
+                    "UPDATE generator SET hash = hash || ' trial' WHERE hash = ? AND id <> ?",
+                    [hash, generator])
+                try database.run(
+                    "UPDATE generator SET hash = ?, identity = ? WHERE id = ?",
+                    [hash, try system.identity(arithmetic: arithmetic), generator])
+            }
+            for (key, record) in programs {
+                try database.run(
+                    "UPDATE OR IGNORE program SET key = ?, settings = ?, revision = ? WHERE key = ?",
+                    [record.key, try CanonicalJSON.text(record.settings), record.revision, key])
+            }
+        }
+    }
+
     /// Records that a run with this program has come to its end.
     package func endRun(ofProgram key: String) throws {
         try write { try $0.run("UPDATE program SET has_ended = 1 WHERE key = ? AND NOT has_ended", [key]) }

@@ -57,10 +57,9 @@ package final class ExternalGenerator: VideoGenerator {
         first.environment.merge(reference?.environment ?? [:]) { $1 }
         description = first.description
         try Self.checkCut(of: first)
-        var settings = Self.settings(of: first)
-        settings.floatRange = try ModelFloats.declaredRange(of: first)
-        code = history.code(of: first, with: settings)
-        floats = ModelFloats(of: description.name, declared: settings.floatRange, code: code)
+        let range = try ModelFloats.declaredRange(of: first)
+        code = try history.code(of: first) { Self.settings(of: first, options: $0, range: range) }
+        floats = ModelFloats(of: description.name, declared: range, code: code)
         first.code = code
         identity = GeneratorIdentity(
             id: Self.id, version: description.protocol,
@@ -108,11 +107,13 @@ package final class ExternalGenerator: VideoGenerator {
 
     package var declaredFit: String? { description.imageFit }
 
-    private static func settings(of worker: Worker) -> ProgramHistory.Settings {
+    private static func settings(of worker: Worker, options: [String: String], range: FloatRange?)
+        -> ProgramHistory.Settings
+    {
         let description = worker.description
         let files = worker.optionFiles
         let defaults = worker.options.filter { name, value in value == description.defaultValue(of: name) }
-        var values = files.settings
+        var values = options
         // An option such as `weights` has the name of a key below, and must not be lost under it.
         for name in GeneratorIdentity.internalCustomKeys {
             let isDefault = worker.options[name] == description.options?[name]?.default
@@ -125,6 +126,7 @@ package final class ExternalGenerator: VideoGenerator {
         values["weights"] = description.weights
 
         var settings = ProgramHistory.Settings(values)
+        settings.floatRange = range
         settings.defaults = Set(defaults.keys).subtracting(GeneratorIdentity.internalCustomKeys)
         // Keys of earlier versions have the negative prompt under this name, whether or not it was an option.
         settings.former = [values, values.merging(files.paths) { $1 }].map {

@@ -145,6 +145,9 @@ extension CellExplanation {
             ("settings", settings.isEmpty ? nil : settings.joined(separator: " ")),
         ]
         facts += generator.weights.map { ("weights", $0.text) }
+        facts += (generator.files ?? []).map {
+            ("file", "\($0.path.withoutControlCharacters), SHA-256 \($0.sha256)")
+        }
         facts += [
             ("test set", "\(suite.suite) version \(suite.suiteVersion), SHA-256 \(suite.suiteHash)"),
             ("protocol", suite.settings.joined(separator: ", ")),

@@ -173,6 +173,7 @@ struct MergeCommand: ShortHelpCommand {
             "shards", "Folders of the shards (default: those in the results folder that match the plan)."))
     var shards: [String] = []
 
+    @OptionGroup var edits: KeepOption
     @OptionGroup var published: PublishedOption
     @OptionGroup var reports: ReportOption
     @OptionGroup(title: "Messages") var values: PerVideoOption
@@ -186,6 +187,7 @@ struct MergeCommand: ShortHelpCommand {
         let console = ConsoleObserver(messages)
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
+        sweep.context.keepsVideos = edits.keepVideos
         let results = try sweep.merge(shards, observer: console, interruption: interruption)
         if !results.outcomes.contains(where: \.isInterrupted) {
             try messages.show(results, perVideo: values.perVideo)

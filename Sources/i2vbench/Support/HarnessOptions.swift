@@ -16,7 +16,7 @@ struct CrashOption: ParsableArguments {
 struct KeepOption: ParsableArguments {
     @Flag(
         help:
-            "Keep the videos and scores of custom models and metrics although their code was edited. Use it only if the edit cannot change them; the report says so."
+            "Keep the videos and scores of custom models and metrics although their files were edited. Use it only if the edit cannot change them; the report says so."
     )
     var keepVideos = false
 }

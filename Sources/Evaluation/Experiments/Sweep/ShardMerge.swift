@@ -14,9 +14,12 @@ public struct ShardMerge {
     private let planFile: String
     private let folders: [SweepFolder]
     private let codeVersion: String?
+    /// Without it, custom models must have the same keys in all shards.
+    var programs: ShardPrograms?
 
     private struct Part {
         var folder: SweepFolder
+        var database: String
         var shard: ShardRecord
         /// The run of each suite of the plan.
         var runs: [Run]
@@ -68,11 +71,11 @@ public struct ShardMerge {
             observer.note("warning: \(differences)")
         }
         let store = try target.open(.joined)
-        for folder in folders {
+        for part in parts {
             // The rows come first: a shard that contradicts the store is rejected before any file has moved.
-            try store.join(folder.store)
+            try store.join(part.database)
             // A link where the disk is the same, else a copy.
-            try store.record(folder.placeVideos(in: target, linking: true))
+            try store.record(part.folder.placeVideos(in: target, linking: true))
         }
         try recordMachines(of: parts, in: store)
         try target.supersedeShards(in: store)
@@ -115,7 +118,7 @@ public struct ShardMerge {
             // Tasks reuse the work of earlier submissions, whatever version did it, as a single process would.
             return try check { _ in false }
         } catch let error as RunnerError {
-            guard case .unlike = error, let submitted = SlurmCluster.submissionDate(in: target) else {
+            guard let submitted = SlurmCluster.submissionDate(in: target) else {
                 throw error
             }
             try reject { $0.lastSaved ?? submitted < submitted }
@@ -164,7 +167,8 @@ public struct ShardMerge {
     }
 
     private func part(_ folder: SweepFolder, earlierVersion counts: (String) -> Bool) throws -> Part {
-        let store = try Store(path: folder.store, access: .readOnly)
+        let database = try programs?.database(at: folder.store, ofShard: folder.path) ?? folder.store
+        let store = try Store(path: database, access: .readOnly)
         defer { try? store.close() }
         guard let shard = try store.shard() else {
             throw RunnerError.shards(
@@ -194,7 +198,7 @@ public struct ShardMerge {
                 isInterrupted: record.state == .interrupted, libraries: record.libraries,
                 deviceChecks: record.deviceChecks)
         }
-        return Part(folder: folder, shard: shard, runs: runs)
+        return Part(folder: folder, database: database, shard: shard, runs: runs)
     }
 
     /// Every part of one number of parts, once and finished.

@@ -174,7 +174,7 @@ public struct SweepEvaluation: Sendable {
         driver.part = .joined
         driver.context.otherStores += shards.map { SweepFolder($0).store }
         driver.storage = MergedStorage(
-            planFile: plan.file, shards: shards, target: folder)
+            planFile: plan.file, shards: shards, target: folder, context: driver.context)
         return try report(driver.run(observer: observer, interruption: interruption), of: driver, observer)
     }
 
@@ -258,12 +258,15 @@ private struct MergedStorage: ResultStorage {
     /// Empty for those in the results folder that match the plan.
     let shards: [String]
     let target: SweepFolder
+    let context: EvaluationContext
 
     func open(for plans: [RunPlan], observer: any RunObserver) throws -> Store {
         let chosen = try shards.isEmpty ? ShardChoice(in: target, for: plans) : nil
         if let note = chosen?.note { observer.note(note) }
-        return try ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards).join(
-            into: target, observer: observer)
+        var merge = ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards)
+        merge.programs = ShardPrograms(plans, context)
+        defer { withExtendedLifetime(merge) {} }
+        return try merge.join(into: target, observer: observer)
     }
 
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {}

@@ -39,17 +39,20 @@ public final class ExternalPrograms: Sendable {
         fileprivate func read() throws -> ProgramHistory {
             var records: [ProgramRecord] = []
             var edits: [HarmlessEdit] = []
+            var readable: [String] = []
             for (index, path) in stores.uniqued().enumerated() where PathKind(at: path) == .file {
                 do {
                     let store = try Store(path: path, access: .readOnly)
                     defer { try? store.close() }
                     records += try store.programs()
                     edits += try store.harmlessEdits()
+                    readable.append(path)
                 } catch is StoreError where index > 0 {
                     continue
                 }
             }
-            return ProgramHistory(records, edits: edits, declaresEdits: declaresEdits)
+            return ProgramHistory(
+                records, edits: edits, keepingVideos: declaresEdits ? StoredEvidence(stores: readable) : nil)
         }
     }
 
@@ -81,6 +84,12 @@ public final class ExternalPrograms: Sendable {
         }
         generators.withLock { $0[key] = generator }
         return generator
+    }
+
+    /// - Parameter key: `ProgramRecord.key`
+    func codes(withKey key: String) -> [ProgramCode] {
+        let codes = generators.withLock { $0.values.map(\.code) } + judges.withLock { $0.values.map(\.code) }
+        return codes.filter { $0.key == key }
     }
 
     /// The judge that a name means on the command line: a program, an adapter's name, or a YAML file with `program` and its

@@ -25,23 +25,18 @@ extension ResolvedPlan {
         var name: String { code.settings["name"] ?? user }
 
         fileprivate var notes: [String] {
-            guard !code.keptEdits.isEmpty else { return warnings }
-            let kept =
-                "the \(results) of \(name) were kept after an edit of \(PlanWarnings.listed(code.keptEdits)), "
-                + "which was declared harmless with --keep-videos"
-            return warnings + [kept]
-        }
-
-        fileprivate var editWarning: String? {
-            guard !code.editedFiles.isEmpty else { return nil }
-            let edit =
-                "\(PlanWarnings.listed(code.editedFiles.map(\.path))) \(code.editedFiles.count == 1 ? "has" : "have") changed"
-            if code.hasResults {
-                return "\(edit) back to an earlier version, so \(name) goes on with its \(results) from then"
+            var notes = warnings
+            if case let files = code.keptEdits, !files.isEmpty {
+                notes.append(
+                    "the \(results) of \(name) were kept after an edit of \(PlanWarnings.listed(files)), "
+                        + "which was declared harmless with --keep-videos")
             }
-            return
-                "\(edit), so \(name) gets new \(results); to keep the old ones after a harmless edit, stop and add "
-                + "--keep-videos"
+            if case let files = code.missingFiles, !files.isEmpty {
+                notes.append(
+                    "\(PlanWarnings.listed(files)) no longer \(files.count == 1 ? "exists" : "exist"); "
+                        + "\(name) keeps the \(results) that it made before")
+            }
+            return notes
         }
     }
 
@@ -64,16 +59,16 @@ extension ResolvedPlan {
 
     /// What to say before the first video.
     var programWarnings: [String] {
-        programs.flatMap { [$0.editWarning].compactMap(\.self) + $0.notes }.uniqued()
+        programs.flatMap(\.notes).uniqued()
     }
 
-    /// Names the source files that were edited while processes went on with the old code.
+    /// Names the files that were edited while processes went on with the old ones.
     var editsSincePlanning: [String] {
         let edits = programs.compactMap { program -> String? in
             let files = program.code.changedFiles
             guard !files.isEmpty else { return nil }
             return "\(PlanWarnings.listed(files)) changed while this command ran; the \(program.results) of "
-                + "\(program.name) are those of the code before that"
+                + "\(program.name) are those of the version before that"
         }
         return edits.uniqued()
     }

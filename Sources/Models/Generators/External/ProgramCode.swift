@@ -2,17 +2,27 @@ import Records
 import Synchronization
 
 /// The code that one variant of a custom model, or one custom metric, runs with in this command. It collects what the processes
-/// load, and compares that with what the keys were made from. For any thread.
+/// read, and compares that with what the keys were made from. For any thread.
 package final class ProgramCode: Sendable {
     /// What goes into the keys.
     package let settings: [String: String]
     package let revision: String
     /// `ProgramRecord.key`
     package let key: String
-    /// The files that were edited since the last results, without that being declared harmless.
-    package let editedFiles: [SourceFile]
-    /// The files whose edits were declared harmless.
-    package let keptEdits: [String]
+    package let decision: Decision
+    /// The paths of deleted files that its stored results were made with.
+    package var missingFiles: [String] { missing.map(\.path) }
+
+    /// Why it goes on with stored results, or does not.
+    package struct Decision: Sendable {
+        var hasResults = false
+        /// The files that were edited since the last results, without that being declared harmless.
+        package var editedFiles: [SourceFile] = []
+        /// What its description has changed in, such as the version.
+        package var otherChanges: [String] = []
+        /// Why `--keep-videos` cannot be right.
+        package var objection: String?
+    }
 
     /// What has to be in the database before any result is.
     package struct Facts: Sendable, Equatable {
@@ -28,45 +38,68 @@ package final class ProgramCode: Sendable {
         var expected: [String: String] = [:]
         /// The reported files that are in the record, or do not belong there.
         var handled: Set<String> = []
+        var handledWrites: Set<String> = []
+        /// The full paths of the files that the program is known to write.
+        var written: Set<String> = []
+        var hasAnswered = false
     }
 
-    private let tree: SourceTree
+    private let variant: ProgramVariant
+    private var tree: SourceTree { variant.tree }
+    private let missing: [SourceFile]
     private let history: ProgramHistory
     private let state: Mutex<State>
     /// Held while the database is written, which must not keep the workers waiting.
     private let saved = Mutex<Facts?>(nil)
 
     init(
-        _ record: ProgramRecord, hasResults: Bool, editedFiles: [SourceFile], _ tree: SourceTree,
+        _ record: ProgramRecord, _ decision: Decision, _ variant: ProgramVariant,
+        _ comparison: ProgramComparison,
         history: ProgramHistory
     ) {
         settings = record.settings
         revision = record.revision
         key = record.key
-        self.editedFiles = editedFiles
-        self.tree = tree
+        self.decision = decision
+        self.variant = variant
         self.history = history
 
-        let versions = record.files.grouped(by: \.name)
-        keptEdits = versions.filter { Set($0.map(\.sha256)).count > 1 }.map { tree.present($0[0]).path }
-            .sorted()
-        var state = State(facts: Facts(record: record), hasResults: hasResults)
-        for file in versions.map({ tree.present($0[0]) }) + tree.later
-        where file.name != SourceFile.scriptName {
-            state.expected[file.fullPath] = file.sha256
+        let entries = comparison.entries(of: record)
+        missing = entries.filter(\.isMissing).map(\.present)
+        var state = State(facts: Facts(record: record), hasResults: decision.hasResults)
+        for file in variant.tree.later { state.expected[file.fullPath] = file.sha256 }
+        for entry in entries where entry.present.name != SourceFile.scriptName {
+            state.expected[entry.present.fullPath] =
+                entry.isMissing ? entry.versions.min() : entry.present.sha256
         }
         self.state = Mutex(state)
     }
+
+    package var record: ProgramRecord { state.withLock(\.facts.record) }
+
+    /// The files whose edits were declared harmless.
+    package var keptEdits: [String] {
+        let edited = record.inputs.grouped(by: \.name).filter { Set($0.map(\.sha256)).count > 1 }
+        return edited.map { $0[0].path }.sorted()
+    }
+
+    /// Whether its processes report what they read.
+    package var seesReads: Bool { tree.seesReads }
+
+    /// Whether one has done so for the stored results. Earlier versions recorded only code.
+    package var knowsReads: Bool { record.has(.readsSeen) }
 
     /// Whether some database had results with these keys when the command began.
     package var hasResults: Bool { state.withLock(\.hasResults) }
 
     package var harmlessEdits: Set<HarmlessEdit> { history.harmlessEdits }
 
-    /// The script and the files that it is known to load, as they were when they were first seen in this command.
+    /// The script and the files that it is known to read, as they were when they were first seen in this command.
     package var files: [SourceFile] {
         let state = state.withLock { $0 }
-        let seen = state.facts.record.files.filter { state.expected[$0.fullPath] == $0.sha256 }
+        let seen = state.facts.record.inputs.filter {
+            !$0.isAbsent && state.expected[$0.fullPath] == $0.sha256
+        }
         return [tree.script] + seen.uniqued(by: \.name).sorted { $0.path < $1.path }
     }
 
@@ -75,27 +108,99 @@ package final class ProgramCode: Sendable {
         set { state.withLock { $0.facts.record.floatRange = newValue } }
     }
 
-    /// Takes note of what a process has loaded.
+    /// Takes note of what a process has read.
     ///
+    /// - Parameter hasResult: false while it loads, and after an error.
     /// - Returns: a file that is not the one in the keys, if there is any. The process's results must not be stored then.
-    package func add(_ usage: WorkerUsage) -> String? {
+    package func add(_ usage: WorkerUsage, hasResult: Bool = true) -> String? {
         state.withLock { state in
-            var new: [SourceFile] = []
-            for (path, hash) in usage.files.sorted(by: { $0.key < $1.key }) {
-                let file = state.handled.contains(path) ? nil : tree.file(at: path, in: usage)
-                guard let expected = state.expected[path] ?? file?.sha256 else { continue }
-                guard hash == expected else { return tree.file(at: path)?.path ?? path }
-                guard let file else { continue }
-                if !Self.relocate(file, in: &state.facts.record) { return file.path }
-                new.append(file)
-            }
-            for file in new { state.expected[file.fullPath] = file.sha256 }
-            state.handled.formUnion(usage.files.keys)
-            state.facts.record.files.formUnion(new)
+            addWrites(of: usage, to: &state)
+            if let changed = addReads(of: usage, to: &state) { return changed }
             state.facts.packages.merge(usage.packages) { $1 }
+            guard hasResult else { return nil }
+            if let file = missingFile(thatIsOptionalIn: usage, state) {
+                let names = [file.name, file.option.map(FileRole.option.name)].compactMap(\.self)
+                state.facts.record.files.formUnion(names.map(Remark.optional.about))
+                return file.path
+            }
+            if seesReads, !state.hasAnswered { addUnseenFolders(of: usage, to: &state) }
+            state.hasAnswered = true
             return nil
         }
     }
+
+    private func addWrites(of usage: WorkerUsage, to state: inout State) {
+        for path in usage.reads?.written ?? [] where state.handledWrites.insert(path).inserted {
+            let name = tree.name(of: path)
+            guard !tree.declared.contains(name), tree.options.hashes[path] == nil, name != tree.script.path
+            else { continue }
+            state.facts.record.files.insert(Remark.written.about(name))
+            state.written.insert(path)
+        }
+    }
+
+    private func addReads(of usage: WorkerUsage, to state: inout State) -> String? {
+        let known = (usage.reads?.fresh ?? [:]).filter { state.expected[$0.key] != nil }
+        var new: [SourceFile] = []
+        for (path, reported) in usage.files.merging(known, uniquingKeysWith: { $1 }).sorted(by: {
+            $0.key < $1.key
+        }) {
+            let isNew = !state.handled.contains(path)
+            if isNew, state.facts.record.has(.written, about: tree.name(of: path)) {
+                state.written.insert(path)
+            }
+            // The worker itself watches the files that options name.
+            guard !state.written.contains(path), tree.options.hashes[path] == nil else { continue }
+            if reported == SourceFile.absent, missing.contains(where: { $0.fullPath == path }) { continue }
+
+            let file = isNew ? tree.file(at: path, in: usage) : nil
+            guard let expected = state.expected[path] ?? file?.sha256 else { continue }
+            guard WorkerUsage.hash(reported, of: path) == expected else { return tree.path(of: path) }
+            guard let file = file?.with(sha256: expected) else { continue }
+            if !Self.relocate(file, in: &state.facts.record) { return file.path }
+            new.append(file)
+        }
+        for file in new {
+            state.expected[file.fullPath] = file.sha256
+            if usage.reads?.optional.contains(file.fullPath) == true {
+                state.facts.record.files.insert(Remark.optional.about(file.name))
+            }
+        }
+        state.handled.formUnion(usage.files.keys)
+        state.facts.record.files.formUnion(new)
+        return nil
+    }
+
+    /// A program that gives a result without a deleted file is another model than it was with it.
+    private func missingFile(thatIsOptionalIn usage: WorkerUsage, _ state: State) -> SourceFile? {
+        missing.first { file in
+            let isOfDeletedValue = file.option.map { tree.options.paths[$0] == nil } ?? false
+            let isWanted = isOfDeletedValue || usage.files[file.fullPath] == SourceFile.absent
+            return isWanted && !OptionFiles.isRegular(file.fullPath)
+        }
+    }
+
+    /// A folder that an option names counts as a whole if it was given to another program. So does one that seems unused, which
+    /// an unknown library may have read, unless it has as many files as a dataset.
+    private func addUnseenFolders(of usage: WorkerUsage, to state: inout State) {
+        guard let reads = usage.reads, !state.facts.record.has(.readsSeen) else { return }
+        state.facts.record.files.insert(Remark.readsSeen.about())
+        let touched = reads.written + usage.files.keys + reads.fresh.keys
+        for folder in tree.options.folders.values {
+            let places = [folder, SourceTree.resolved(folder)]
+            let isPassed = places.contains(where: reads.passed.contains)
+            let isUsed = touched.contains { path in places.contains { SourceTree.is(path, within: $0) } }
+            guard isPassed || !isUsed else { continue }
+            let paths = OptionFiles.files(in: folder).filter { !tree.isOutput($0) }
+            guard isPassed || paths.count <= Self.mostFilesOfModel else { continue }
+            for file in paths.compactMap({ tree.file(at: $0) }) where state.expected[file.fullPath] == nil {
+                state.facts.record.files.insert(file)
+                state.expected[file.fullPath] = file.sha256
+            }
+        }
+    }
+
+    private static let mostFilesOfModel = 200
 
     /// Records the place that a module has come from, so that the next command looks there before it starts.
     ///
@@ -114,22 +219,49 @@ package final class ProgramCode: Sendable {
     /// Whether the results of another database with the same keys were made by this code. If so, their files count here too.
     package func adopt(_ records: [ProgramRecord]) -> Bool {
         guard let other = records.first(where: { $0.key == key }) else { return true }
-        guard history.changes(since: other, tree).isEmpty else { return false }
-        state.withLock { state in
-            state.facts.record.files.formUnion(other.files.map(tree.present))
-            state.hasResults = true
-        }
+        guard comparison.changes(since: other).isEmpty else { return false }
+        addFiles(of: other)
         return true
     }
 
+    private var comparison: ProgramComparison { ProgramComparison(tree: tree, edits: harmlessEdits) }
+
+    /// Whether a record is of this variant, whatever its files were.
+    package func isSameVariant(as other: ProgramRecord) -> Bool {
+        variant.isCandidate(other, comparison) && variant.hasRange(of: other)
+    }
+
+    /// The files in which a shard differs from the present ones, or from the shards whose files were added.
+    package func changes(inShard other: ProgramRecord) throws -> [String] {
+        try history.changes(inShard: other, joining: record, tree).map(\.path)
+    }
+
+    /// Makes the files behind results from another database count here too.
+    package func addFiles(of other: ProgramRecord) {
+        let entries = comparison.entries(of: other)
+        state.withLock { state in
+            state.facts.record.files.formUnion(other.files.filter(\.isRemark))
+            for entry in entries {
+                state.facts.record.files.formUnion(entry.versions.map(entry.present.with))
+                if !entry.isMissing { state.facts.record.files.insert(entry.present) }
+            }
+            state.hasResults = true
+        }
+    }
+
     /// One of the files in the description that is no longer what it was.
-    func changedListedFile() -> String? { tree.listed.first(where: hasChanged)?.path }
+    ///
+    /// - Parameter isStarting: Python reads its code once, but the folders of options may be read for every request.
+    func changedListedFile(isStarting: Bool) -> SourceFile? {
+        tree.listed.first { (isStarting || $0.option != nil) && hasChanged($0) }
+    }
 
     /// The files that were edited since this command began.
     package var changedFiles: [String] {
         var files = files
         files[0].sha256 = tree.scriptContents
-        return files.filter(hasChanged).map(\.path)
+        return files.filter { !$0.isValueOfOption && !missingFiles.contains($0.path) && hasChanged($0) }.map(
+            \.path)
     }
 
     private func hasChanged(_ file: SourceFile) -> Bool { SourceTree.hash(of: file.fullPath) != file.sha256 }

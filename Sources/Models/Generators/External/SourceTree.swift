@@ -3,15 +3,22 @@ import Foundation
 import Hashing
 import Records
 
-/// A program's source files as they are on the disk now, as far as its description shows them.
+/// A program's files as they are on the disk now. It gives them the names under which they are found again.
 struct SourceTree: Sendable {
     let script: SourceFile
     /// The hash of the script's file, which that of a bundled adapter in `script` is not.
     let scriptContents: String
-    /// The files that it had loaded when it described itself, and those that it lists.
+    /// The files that it had loaded when it described itself, and those that it lists. If its reads cannot be seen, also
+    /// all files in the folders that its options name.
     private(set) var listed: [SourceFile] = []
     /// The modules that it may import later.
     private(set) var later: [SourceFile] = []
+    let options: OptionFiles
+    /// The files and folders that they name.
+    private(set) var optionValues: [SourceFile] = []
+    /// The names of the files that it lists, which count even if it writes them.
+    private(set) var declared: Set<String> = []
+    let seesReads: Bool
     /// Python resolves links to the script before it looks for modules beside it.
     private let folder: String
     private let realScript: String
@@ -20,7 +27,9 @@ struct SourceTree: Sendable {
     private var byName: [String: SourceFile] = [:]
     private var byPath: [String: SourceFile] = [:]
 
-    init(_ program: WorkerProgram, _ description: WorkerDescription) {
+    init(_ program: WorkerProgram, _ description: WorkerDescription, _ options: OptionFiles) {
+        self.options = options
+        seesReads = description.seesReads == true
         script = SourceFile(
             name: SourceFile.scriptName, path: program.path.fileName, fullPath: program.path,
             sha256: program.sha256)
@@ -31,11 +40,26 @@ struct SourceTree: Sendable {
         byName[script.name] = script
 
         listed = add(modules: description.modules)
-        for path in description.files ?? [] {
-            listed += [add(URL(fileURLWithPath: path).standardizedFileURL.path, named: nil)].compactMap(
-                \.self)
+        for given in (description.files ?? []).map(OptionFiles.full) {
+            for path in PathKind(at: given) == .folder ? OptionFiles.files(in: given) : [given] {
+                guard let file = add(path, named: nil) else { continue }
+                listed.append(file)
+                declared.insert(file.name)
+            }
         }
         later = add(modules: description.laterModules)
+
+        for (option, text) in options.paths.sorted(by: { $0.key < $1.key }) {
+            var value = entry(at: OptionFiles.full(text))
+            value.name = FileRole.option.name(option)
+            optionValues.append(value)
+            byName[value.name] = value
+        }
+        guard !seesReads else { return }
+        let contents = options.folders.values.sorted().flatMap { OptionFiles.files(in: $0) }
+        for path in contents where !isOutput(path) {
+            if let file = add(path, named: nil) { listed.append(file) }
+        }
     }
 
     private mutating func add(modules: [String: String]?) -> [SourceFile] {
@@ -50,34 +74,87 @@ struct SourceTree: Sendable {
         return file
     }
 
+    private func entry(at fullPath: String) -> SourceFile {
+        SourceFile(
+            name: name(of: fullPath), path: path(of: fullPath), fullPath: fullPath,
+            sha256: Self.hash(of: fullPath))
+    }
+
+    func path(of fullPath: String) -> String { RelativePath.text(to: fullPath, from: folder) }
+
+    func name(of fullPath: String) -> String {
+        if let known = byPath[fullPath] { return known.name }
+        for value in optionValues.sorted(by: { $0.fullPath.count > $1.fullPath.count }) {
+            for place in [value.fullPath, Self.resolved(value.fullPath)]
+            where Self.is(fullPath, within: place) {
+                return value.name + fullPath.dropFirst(place.count)
+            }
+        }
+        return path(of: fullPath)
+    }
+
+    static func `is`(_ path: String, within place: String) -> Bool { (path + "/").hasPrefix(place + "/") }
+
+    /// An output folder that holds the whole project, such as `.`, says nothing about a file.
+    func isOutput(_ fullPath: String) -> Bool {
+        let folders = options.outputs.filter { !Self.is(folder, within: $0) }
+        return folders.contains { Self.is(fullPath, within: $0) }
+    }
+
     /// As it was when the program described itself, if that has named it. nil for the script, and for a file that does not
     /// exist here, such as one inside a container.
     func file(at fullPath: String) -> SourceFile? {
         if let known = byPath[fullPath] { return known }
-        let hash = Self.hash(of: fullPath)
-        guard hash != SourceFile.absent, Self.resolved(fullPath) != realScript else { return nil }
-        let path = RelativePath.text(to: fullPath, from: folder)
-        return SourceFile(name: path, path: path, fullPath: fullPath, sha256: hash)
+        guard OptionFiles.isRegular(fullPath), Self.resolved(fullPath) != realScript else { return nil }
+        return entry(at: fullPath)
     }
 
-    /// The same for a file that a process has loaded. A module is named so that another copy of it can be recognised.
+    /// The same for a file that a process has read or looked for.
     func file(at fullPath: String, in usage: WorkerUsage) -> SourceFile? {
+        if usage.files[fullPath] == SourceFile.absent { return entry(at: fullPath) }
         guard var file = file(at: fullPath) else { return nil }
-        guard byPath[fullPath] == nil, let module = usage.modules[fullPath] else { return file }
-        let isOnSearchPath = Self.path(of: module, like: fullPath, in: usage.locations) == fullPath
-        file.name = (isOnSearchPath ? Self.onSearchPath : Self.offSearchPath) + module
+        guard byPath[fullPath] == nil, !file.isValueOfOption else { return file }
+        if let module = usage.modules[fullPath] {
+            let isOnSearchPath = Self.path(of: module, like: fullPath, in: usage.locations) == fullPath
+            if isOnSearchPath {
+                file.name = FileRole.importedModule.name(module)
+            } else if file.option == nil {
+                file.name = FileRole.loadedModule.name(module)
+            }
+        } else if file.option == nil, let snapshot = MovingPaths.Snapshot(fullPath),
+            snapshot.newest == fullPath
+        {
+            file.name = FileRole.hub.name(snapshot.name)
+        } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice) {
+            file.name = FileRole.newest.name(path(of: "\(choice.folder)/\(choice.pattern)\(choice.rest)"))
+        }
         return file
     }
 
-    /// These begin the names of modules that only a working process has shown. The second kind lies in a folder that the script
-    /// adds to the search path while it works, so only a working process can tell where it is.
-    private static let onSearchPath = "import "
-    private static let offSearchPath = "load "
+    /// As with `ckpt: runs/step_200` or `step: 200`.
+    private func isChosenByOption(_ choice: MovingPaths.Numbered) -> Bool {
+        let numbers = choice.entry.split { !$0.isNumber }.compactMap { Int($0) }
+        return (Array(options.settings.values) + options.paths.values).contains { text in
+            text.contains(choice.entry.withoutEnding) || Int(text).map(numbers.contains) == true
+        }
+    }
+
+    /// Whether an option still has the path that a record has for it, whatever is there now.
+    func isAtSamePlace(_ value: SourceFile) -> Bool {
+        guard let option = value.option, let text = options.paths[option] ?? options.otherTexts[option] else {
+            return false
+        }
+        let fullPath = OptionFiles.full(text)
+        if fullPath == value.fullPath || path(of: fullPath) == value.path { return true }
+        // A plan's relative path is completed only if it exists.
+        let tail = text.split(separator: "/").drop { $0 == "." || $0 == ".." }.joined(separator: "/")
+        return options.paths[option] == nil && text.contains("/") && value.fullPath.hasSuffix("/" + tail)
+            && PathKind(at: value.fullPath) == nil
+    }
 
     /// The top-level module to ask a program about, in order to find a recorded file.
     static func topLevelModule(of file: SourceFile) -> String? {
-        guard file.name.hasPrefix(onSearchPath) else { return nil }
-        return String(file.name.dropFirst(onSearchPath.count).prefix { $0 != "." })
+        FileRole.importedModule.subject(of: file).map { String($0.prefix { $0 != "." }) }
     }
 
     /// Where a module such as `net.blocks.conv` is, given where `net` is.
@@ -98,19 +175,32 @@ struct SourceTree: Sendable {
     /// What has become of a recorded file. A module is what its name leads to today, which may be another checkout.
     func present(_ recorded: SourceFile) -> SourceFile {
         if let known = byName[recorded.name] { return known }
-        var file = recorded
-        let module = String(recorded.name.dropFirst(Self.onSearchPath.count))
-        if recorded.name.hasPrefix(Self.onSearchPath),
+        let fullPath = place(of: recorded)
+        return SourceFile(
+            name: recorded.name, path: path(of: fullPath), fullPath: fullPath, sha256: Self.hash(of: fullPath)
+        )
+    }
+
+    private func place(of recorded: SourceFile) -> String {
+        if let option = recorded.option, let value = byName[FileRole.option.name(option)] {
+            return value.fullPath + recorded.name.dropFirst(value.name.count)
+        }
+        if let module = FileRole.importedModule.subject(of: recorded),
             let found = Self.path(of: module, like: recorded.fullPath, in: locations)
         {
-            file.fullPath = found
-            file.path = RelativePath.text(to: found, from: folder)
-        } else if !recorded.path.hasPrefix("/") {
-            let moved = URL(fileURLWithPath: "\(folder)/\(recorded.path)").standardizedFileURL.path
-            if !recorded.path.hasPrefix("../") || PathKind(at: moved) != nil { file.fullPath = moved }
+            return found
         }
-        file.sha256 = Self.hash(of: file.fullPath)
-        return file
+        var place = recorded.fullPath
+        if !recorded.path.hasPrefix("/") {
+            let moved = OptionFiles.full("\(folder)/\(recorded.path)")
+            if !recorded.path.hasPrefix("../") || PathKind(at: moved) != nil { place = moved }
+        }
+        if let pattern = FileRole.newest.subject(of: recorded) {
+            let depth = pattern.reversed().prefix { $0 != "#" }.count { $0 == "/" }
+            return MovingPaths.Numbered(place, depth: depth).newest ?? place
+        }
+        guard FileRole.hub.subject(of: recorded) != nil else { return place }
+        return MovingPaths.Snapshot(place)?.newest ?? place
     }
 
     /// The name for this code if no results have one yet. It does not depend on where the files are.
@@ -125,10 +215,12 @@ struct SourceTree: Sendable {
     }
 
     static func hash(of path: String) -> String {
-        PathKind(at: path) == .file ? (try? SHA256.hex(ofFile: path)) ?? SourceFile.absent : SourceFile.absent
+        if PathKind(at: path) == nil { FileDigests.current.see(path) }
+        guard OptionFiles.isRegular(path) else { return SourceFile.absent }
+        return (try? SHA256.hex(ofFile: path)) ?? SourceFile.absent
     }
 
-    private static func resolved(_ path: String) -> String {
+    static func resolved(_ path: String) -> String {
         URL(fileURLWithPath: path).resolvingSymlinksInPath().path
     }
 }

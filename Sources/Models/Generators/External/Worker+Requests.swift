@@ -1,10 +1,26 @@
 import Foundation
+import Hashing
 import Synchronization
 import Tensor
 
 /// What a process has used so far. Only `serve` reports it.
 package struct WorkerUsage: Sendable, Hashable, Codable {
-    /// SHA-256 of the user's source files as they were run, by their full paths.
+    /// Full paths.
+    struct Reads: Sendable, Hashable, Codable {
+        /// Like `files`, but changed during the request, most likely by native code of the program.
+        var fresh: [String: String]
+        var written: [String]
+        /// The files that the user's code has read after asking whether they exist.
+        var optional: [String]
+        /// The folders that it has listed.
+        var listed: [String]
+        /// The folders that it has given to programs whose reads cannot be seen.
+        var passed: [String]
+    }
+
+    /// nil from the `serve` of earlier versions.
+    var reads: Reads?
+    /// The files as they were read, by their full paths: a SHA-256, the stamp of a large one, or nothing for an absent one.
     var files: [String: String] = [:]
     /// The names of those that are modules, by the same paths.
     var modules: [String: String] = [:]
@@ -19,6 +35,19 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
     static let allOptions = "*"
 
     init() {}
+
+    /// The SHA-256 for a value of `files`; nil if the file was changed before it could be hashed.
+    static func hash(_ reported: String, of path: String) -> String? {
+        struct Changed: Error {}
+        let prefix = "stamp "
+        guard reported.hasPrefix(prefix) else { return reported }
+        let stamp = FileStamp(path: path, text: String(reported.dropFirst(prefix.count)))
+        return try? FileDigests.current.digest(stamp) {
+            let hash = try SHA256.hex(ofFile: path)
+            guard FileStamp.current(path).text == stamp.text else { throw Changed() }
+            return hash
+        }
+    }
 }
 
 extension Worker {
@@ -105,7 +134,7 @@ extension Worker {
         while case let open = exchange.unanswered, !open.isEmpty {
             let sent = sendsSingly ? [open[0]] : open
             do {
-                try exchange.send(sent, check)
+                try FileDigests.$current.withValue(digests) { try exchange.send(sent, check) }
             } catch let error as WorkerError where !error.endsWorker {
                 end(patience: 0)
                 let suspects = sent.filter(exchange.unanswered.contains)
@@ -206,6 +235,8 @@ private struct Exchange {
             guard worker.model(with: session.options) == worker.model else { return false }
         }
         if message.announcesLoaded {
+            // Training may overwrite the checkpoint before the first video is finished.
+            if let file = worker.code?.add(session.usage, hasResult: false) { throw worker.changed(file) }
             reply.loading += lap()
             reply.includesLoading = false
             session.hasLoaded = true
@@ -222,7 +253,9 @@ private struct Exchange {
             hasDistrustedFiles = true
             return false
         }
-        if let file = worker.code?.add(session.usage) { throw worker.changed(file) }
+        if let file = worker.code?.add(session.usage, hasResult: message.error == nil) {
+            throw worker.changed(file)
+        }
         if let reason = message.error { return takeError(reason, of: position, from: session) }
 
         reply.working += lap()

@@ -49,6 +49,8 @@ package final class Worker: @unchecked Sendable {
     /// The options that its processes were seen to read only once. Variants with one description share them.
     final class StartOptions: Sendable { let names = Mutex<Set<String>>([]) }
 
+    /// The threads that talk to workers do not inherit them, and would hash a checkpoint again.
+    let digests = FileDigests.current
     var session: Session?
     let startOptions: StartOptions
 
@@ -61,7 +63,7 @@ package final class Worker: @unchecked Sendable {
     /// - Parameter history: has the modules to ask it about.
     /// - Throws: `WorkerError`.
     package init(_ program: WorkerProgram, timeLimit: Double, history: ProgramHistory) throws {
-        let question = ["I2VBENCH_PACKAGES": history.topLevelModules.joined(separator: " ")]
+        let question = history.questions
         let first = try Self.describe(program, within: timeLimit, environment: question)
         let typed = program.withSpellings(for: first)
         self.program = typed
@@ -197,10 +199,11 @@ package final class Worker: @unchecked Sendable {
                 throw changed(program.path.fileName)
             }
         }
-        if isStarting, let file = code?.changedListedFile() { throw changed(file) }
-        guard let name = optionFiles.changedOption() else { return }
+        let listed = code?.changedListedFile(isStarting: isStarting)
+        if let listed, listed.option == nil { throw changed(listed.path) }
+        guard let name = listed?.option ?? optionFiles.changedOption() else { return }
         throw WorkerError.changed(
-            worker: description.name, what: "\(optionFiles.paths[name] ?? "") (\(name))",
+            worker: description.name, what: "\(listed?.path ?? optionFiles.paths[name] ?? "") (\(name))",
             advice:
                 "Use a copy that nothing writes to. If the script itself writes there, declare the option "
                 + "with \"output\": true.")

@@ -45,7 +45,11 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     /// What tells its weights from others: a hash, a commit, a release.
     package var weights: String?
     package var options: [String: Option]?
-    /// Paths of its further source files.
+    /// The files in which stored values of `weights` differ from this one; none if only the name differs.
+    var weightsChanges: [String: [String]]?
+    /// Whether it reports the files that it reads.
+    var seesReads: Bool?
+    /// Paths of further files and folders that it consists of.
     package var files: [String]?
     /// Paths of the user's Python modules that it has imported, by their names.
     var modules: [String: String]?
@@ -111,6 +115,7 @@ extension WorkerDescription {
     func agrees(with other: WorkerDescription) -> Bool {
         var other = other
         other.files = files
+        other.weightsChanges = weightsChanges
         other.modules = modules
         other.locations = locations
         other.laterModules = laterModules

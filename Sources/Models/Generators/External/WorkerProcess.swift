@@ -10,6 +10,8 @@ final class WorkerProcess {
     private let (requests, answers): (Int32, Int32)
     /// While this is open, the guard leaves the program alive.
     private let life: Int32
+    /// A file without a name, in which its Python processes note what they read.
+    private let journal = Journal()
     private var unread: [UInt8] = []
     private var hasEnded = false
 
@@ -77,7 +79,8 @@ final class WorkerProcess {
         posix_spawnattr_setpgroup(&attributes, 0)
         posix_spawnattr_setflags(
             &attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK))
-        let variables = ProcessInfo.processInfo.environment.merging(environment) { $1 }
+        var variables = ProcessInfo.processInfo.environment.merging(environment) { $1 }
+        variables["I2VBENCH_READS"] = journal.path
         var argv: [UnsafeMutablePointer<CChar>?] =
             (["/bin/sh", "-c", Self.guarded, "worker", UUID().uuidString] + command).map { strdup($0) } + [
                 nil
@@ -196,4 +199,15 @@ final class WorkerProcess {
         // Somebody may have killed the guard.
         kill(-pid, SIGKILL)
     }
+}
+
+private final class Journal {
+    private let file = tmpfile()
+
+    init() { if let file { _ = fcntl(fileno(file), F_SETFD, FD_CLOEXEC) } }
+
+    deinit { if let file { fclose(file) } }
+
+    /// Without one, the first Python process makes its own.
+    var path: String? { file.map { "/proc/\(getpid())/fd/\(fileno($0))" } }
 }

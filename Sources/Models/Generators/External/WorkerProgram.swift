@@ -91,7 +91,7 @@ package struct WorkerProgram: Sendable, Hashable {
 
     package static var adapterNames: [String] {
         let files = (try? FileManager.default.contentsOfDirectory(atPath: adapters)) ?? []
-        return files.filter { $0.hasSuffix(".py") && $0 != "i2vbench_worker.py" }
+        return files.filter { $0.hasSuffix(".py") && !$0.hasPrefix("i2vbench_") && $0 != "sitecustomize.py" }
             .map { String($0.dropLast(3)) }.sorted()
     }
 }

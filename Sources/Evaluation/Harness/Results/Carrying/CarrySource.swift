@@ -1,6 +1,7 @@
 import Hashing
 import Media
 import Store
+import Workers
 
 /// A run that rows may be carried from.
 final class CarrySource {
@@ -60,12 +61,14 @@ final class CarrySource {
         }
     }
 
-    /// Whether a custom metric's program, a module that it has loaded, or a file that its options name is another one by now.
+    /// Whether a custom metric's program, a file that it has read, or a file that its options name is another one by now.
     func hasBeenEdited(_ metric: MetricInfo) throws -> Bool {
         guard checksFiles else { return false }
         let key = run.plan.programs?.first { $0.user == metric.id }?.key
         let loaded =
-            try key.flatMap(run.store.program)?.files.filter { $0.name != SourceFile.scriptName } ?? []
+            try key.flatMap(run.store.program)?.inputs.filter {
+                $0.name != SourceFile.scriptName && !$0.isValueOfOption
+            } ?? []
         // After a harmless edit, a module has several versions that will do.
         let hasEditedModule = loaded.grouped(by: \.name).contains { versions in
             versions.allSatisfy {

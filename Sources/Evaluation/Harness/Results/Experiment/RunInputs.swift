@@ -25,7 +25,7 @@ package struct RunInputs {
         plan = try store.run(run).decodedPlan()
         samples = try store.samples(run: run)
         for program in plan.programs ?? [] {
-            sources[program.user] = try store.program(program.key).map { Array($0.files) }
+            sources[program.user] = try store.program(program.key).map(\.inputs)
         }
         guard plan.systems.contains(where: { $0.kind == .imported }) else { return }
         for unit in try store.units(run: run) where plan.systems[unit.system].kind == .imported {
@@ -38,7 +38,7 @@ package struct RunInputs {
         plan = resolved.plan
         samples = resolved.members
         for program in resolved.programs {
-            sources[program.user] = program.code.files + program.code.editedFiles
+            sources[program.user] = program.code.files + program.code.decision.editedFiles
         }
         for (system, source) in zip(plan.systems, resolved.sources) {
             guard case .files(let files) = source.producer else { continue }
@@ -102,7 +102,8 @@ package struct RunInputs {
     /// The source files of a custom model or metric that have no version in common; nil if one side has not recorded them.
     private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [PlanChange]? {
         guard let before = old.sources[oldUser], let after = sources[user] else { return nil }
-        let edited = after.grouped(by: \.name).filter { versions in
+        // The file of an option is named with the option.
+        let edited = after.filter { !$0.isValueOfOption }.grouped(by: \.name).filter { versions in
             let earlier = before.filter { $0.name == versions[0].name }.map(\.sha256)
             return !earlier.isEmpty && !versions.contains { earlier.contains($0.sha256) }
         }
@@ -200,6 +201,10 @@ extension RunInputs {
         if oldFile != nil, oldFile != newFile { return change(.weights, name, oldFile, newFile) }
         // Before the format `11-keys`, only the path was recorded.
         guard areFiles[0] || pair.old.settings != nil else { return [] }
+        // Earlier versions had a hash for a folder too. Now its files are named.
+        if !areFiles[1], let path = pair.new.settings?.value(of: name), PathKind(at: path) == .folder {
+            return []
+        }
         return [
             PlanChange(
                 .weights, "\(newFile ?? "the file") (\(name)) \(areFiles[1] ? "has changed" : "is missing")")

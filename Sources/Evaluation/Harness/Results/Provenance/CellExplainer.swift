@@ -5,6 +5,7 @@ import Metrics
 import Reports
 import Statistics
 import Store
+import Workers
 import Media
 
 /// Traces numbers of a run back to their videos, weights and code.
@@ -216,7 +217,17 @@ extension CellExplainer {
             hash: try system.generatorHash(arithmetic: run.plan.arithmetic),
             settings: generator.settings,
             weights: generator.weights.map { Self.weights(generator.id, $0) },
-            code: system.kind == .generated ? try makers(of: videos) : nil)
+            code: system.kind == .generated ? try makers(of: videos) : nil, files: try files(of: label))
+    }
+
+    /// A file is listed with each version that was declared harmless.
+    private func files(of variant: String) throws -> [WatchedFile]? {
+        let key = run.plan.programs?.first { $0.user == variant }?.key
+        guard let record = try key.flatMap(run.store.program) else { return nil }
+        let read = record.inputs.filter { $0.sha256 != SourceFile.absent }
+        return read.map { WatchedFile(path: $0.path, sha256: $0.sha256) }.uniqued().sorted {
+            ($0.path, $0.sha256) < ($1.path, $1.sha256)
+        }
     }
 
     private func makers(of videos: [CellExplanation.Video]) throws -> String {

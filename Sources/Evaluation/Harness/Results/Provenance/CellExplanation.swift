@@ -39,9 +39,11 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         public var weights: [Weights]
         /// Versions of the program that generated the videos; nil for videos of others.
         public var code: String?
+        /// What a custom model consists of.
+        package var files: [WatchedFile]?
 
         private enum CodingKeys: String, CodingKey {
-            case system = "variant", kind, id, version, hash, settings, weights, code
+            case system = "variant", kind, id, version, hash, settings, weights, code, files
         }
     }
 

@@ -138,12 +138,14 @@ extension EvaluationDriver {
                 "official weights are missing and downloads are off, so \(effect); "
                     + "`\(draft.downloads.command)` downloads them")
         }
+        let reuse = try reuseDecision(for: [draft.resolved])
+        warnings = reuse.warnings + warnings
         warnings += try checkNetworks(of: draft.resolved)
         warnings += try PlanWarnings(draft.resolved, awaiting: awaited, decoder: nil).notices.map(\.text)
         if outline == nil { warnings += PlanWarnings.ofReferenceVideos(draft.resolved) }
         let bars = try BarSurvey(draft.resolved, store: store)
         warnings += bars.warnings
-        draft.resolved.plan.notices += bars.notes
+        draft.resolved.plan.notices += bars.notes + reuse.notes
         warnings += [try OverwrittenVideos(of: complete, in: store).regenerationWarning].compactMap(\.self)
         let inputs = try UnderstoodInputs(draft.resolved, request.configuration)
         warnings += inputs.warnings

@@ -14,9 +14,6 @@ extension EvaluationDriver {
     {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
         noteSettings(of: plans, observer)
-        if context.keepsVideos, plans.flatMap(\.programs).allSatisfy(\.code.keptEdits.isEmpty) {
-            observer.note("warning: --keep-videos has no effect: it covers only edits since the last results")
-        }
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
@@ -48,6 +45,22 @@ extension EvaluationDriver {
         let bytes = estimates.reduce(0) { $0 + $1.disk }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
         return estimates
+    }
+
+    func reuseDecision(for plans: [ResolvedPlan]) throws -> ReuseDecision {
+        try ReuseDecision(plans, stores: context.stores, keepsVideos: context.keepsVideos)
+    }
+
+    func noteReuse(in plans: [ResolvedPlan], _ observer: any RunObserver) throws {
+        let decision = try reuseDecision(for: plans)
+        for warning in decision.warnings { observer.note("warning: \(warning)") }
+        for note in decision.notes { observer.note("note: \(note)") }
+    }
+
+    /// Which edits a merge has accepted is known only when its shards have been compared.
+    func noteMergedPrograms(in plans: inout [ResolvedPlan], _ observer: any RunObserver) {
+        for index in plans.indices { plans[index].plan.programs = plans[index].plannedPrograms }
+        for warning in plans.flatMap(\.programWarnings).uniqued() { observer.note("warning: \(warning)") }
     }
 
     /// The stores that can be opened. Each of the others is named, because its results have to be computed again.

@@ -105,8 +105,10 @@ package struct EvaluationDriver: Sendable {
             for plan in plans { try plan.plan.checkStoppingWeights() }
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }
+            if part != .joined { try noteReuse(in: plans, observer) }
             let store = try openStore(for: plans.map(\.plan), observer)
             defer { try? store.close() }
+            if part == .joined { noteMergedPrograms(in: &plans, observer) }
             let results: Results
             do {
                 var wholes = try zip(plans, requests).map(whole)
@@ -140,6 +142,7 @@ package struct EvaluationDriver: Sendable {
             let plans = try requests.map {
                 try $0.resolve($0.configuration, context.resolver(mayWrite: false))
             }
+            _ = try reuseDecision(for: plans)
             let store = try Store(path: path)
             defer { try? store.close() }
             for plan in plans { try store.saveCode(of: plan) }

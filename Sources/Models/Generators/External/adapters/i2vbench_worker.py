@@ -10,7 +10,7 @@
 
     serve(make, load=load, name="My model", fps=8, options={"checkpoint": {}, "steps": {}}, restart=["checkpoint"])
 
-Any Python that i2vbench starts finds this module. It is one file, so that it can be copied into a container.
+Any Python that i2vbench starts finds this module. For a container, copy it with `i2vbench_reads` and `sitecustomize`.
 """
 
 import contextlib
@@ -24,7 +24,6 @@ import re
 import shutil
 import sys
 import tempfile
-import time
 import traceback
 import warnings
 from collections.abc import Callable, Iterator
@@ -33,6 +32,8 @@ from numbers import Real
 from pathlib import Path
 from types import ModuleType
 from typing import Any, Dict, NoReturn  # noqa: UP035
+
+import i2vbench_reads
 
 Fields = Dict[str, Any]  # noqa: UP006 (like the quoted types, for research code on Python 3.6)
 
@@ -58,32 +59,34 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
     `answer` gets the fields of a request. A model returns a video, and a metric a number.
     `load` is called with the options of the first request, before `answer`. Its time does not count as generating.
     With `restart` in the description, variants share a process if they agree in the options that it lists or `load` reads.
+    The files that the process reads identify the model. `files` adds to them, and `ignored_files` excludes files or folders.
     """
-    _describe(description)
+    with i2vbench_reads.unwatched():
+        _describe(description)
     # Old versions of Lightning only warn of a 64-bit seed, and go on with a random one.
     warnings.filterwarnings("error", message=r"\d{11,} is not in bounds, numpy accepts")
     takes_batches = (description.get("batch") or 1) > 1
     for line in _take_input():
         requests = json.loads(line)
         for request in requests if isinstance(requests, list) else [requests]:
-            _usage.ignore(request.get("options") or {})
             try:
-                try:
-                    if load:
+                if load:
+                    with _usage.reporting(request, is_loading=True):
                         load(_StartOptions(request["options"]))
-                        load = None
-                        _usage.report()
-                        tell(loaded=True)
+                    load = None
+                    tell(loaded=True)
+                with _usage.reporting(request, is_loading=False):
                     result = answer(request)
-                finally:
-                    _usage.report()
-                fields = _video_fields(result, request["output"]) if "output" in request else _score_fields(result)
+                    # A generator of frames reads its files only now.
+                    fields = _video_fields(result, request["output"]) if "output" in request else _score_fields(result)
                 if takes_batches and "video" in fields:
-                    fields.update(_private_copy(fields["video"], request["output"]))
+                    with i2vbench_reads.unwatched():
+                        fields.update(_private_copy(fields["video"], request["output"]))
                 tell(**{**fields, "id": request["id"]})
             except Exception as error:  # noqa: BLE001 (this sample fails, the next one may work)
-                traceback.print_exc()
-                tell(id=request["id"], error=_reason(error))
+                with i2vbench_reads.unwatched():
+                    traceback.print_exc()
+                    tell(id=request["id"], error=_reason(error))
 
 
 def _take_input() -> "Iterator[str]":
@@ -95,6 +98,10 @@ def _take_input() -> "Iterator[str]":
 
 
 def _describe(description: Fields) -> None:
+    _reads.ignored = [os.path.abspath(path) for path in description.pop("ignored_files", [])]
+    _reads.begin({"options": _given}, is_loading=True)
+    _reads.update()
+    description["sees_reads"] = hasattr(sys, "addaudithook")
     modules = _own_modules()
     later = _later_modules(modules)
     for path in [*modules.values(), *later.values()]:
@@ -124,7 +131,7 @@ def fingerprint(folder: "str | Path") -> str:
     for path in sorted(path for path in Path(folder).rglob("*") if path.is_file()):
         size = path.stat().st_size
         digest.update(f"{path.relative_to(folder)} {size}\n".encode())
-        with open(path, "rb") as file:
+        with i2vbench_reads.unwatched(), open(path, "rb") as file:
             for part in range(16):
                 file.seek(size * part // 16)
                 digest.update(file.read(65536))
@@ -281,39 +288,7 @@ def _private_copy(video: str, output: str) -> Fields:
 # What the process has used: source files, packages and options.
 
 
-def _process_start() -> float:
-    """In seconds since 1970."""
-    try:
-        ticks = int(Path("/proc/self/stat").read_text().rpartition(")")[2].split()[19])
-        uptime = float(Path("/proc/uptime").read_text().split()[0])
-    except OSError:
-        return time.time()
-    return time.time() - uptime + ticks / os.sysconf("SC_CLK_TCK")
-
-
-_STARTED = _process_start()
-_ADAPTERS = os.path.dirname(os.path.abspath(__file__)) + os.sep
-_SCRIPT_FOLDER = os.path.dirname(os.path.realpath(sys.argv[0])) + os.sep
-_TEMPORARY = tempfile.gettempdir() + os.sep
 _STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
-_INSTALLED = re.compile(r"/(site|dist)-packages/|/lib(64)?/python\d")
-# Code that libraries download or compile.
-_CACHED = re.compile(r"/(\.cache|\.triton|torchinductor_[^/]*|torch_extensions|(transformers|diffusers)_modules)/")
-
-
-def _is_own(path: str) -> bool:
-    """Whether a file is the user's source code. Editable installations are."""
-    if _INSTALLED.search(path) or path.startswith(_STANDARD_LIBRARY) or not os.path.isfile(path):
-        return False
-    # A copy of this module may lie among the user's files.
-    if path == os.path.abspath(__file__) or path.startswith(_ADAPTERS) and _ADAPTERS.endswith(".resources/adapters/"):
-        return False
-    below_script = path[len(_SCRIPT_FOLDER) - 1:] if path.startswith(_SCRIPT_FOLDER) else path
-    if _CACHED.search(below_script):
-        return False
-    # PyTorch and others write temporary modules and import them.
-    is_temporary = path.startswith(_TEMPORARY) and not path.startswith(_SCRIPT_FOLDER)
-    return not (is_temporary and os.path.getmtime(path) >= _STARTED)
 
 
 def _module_files() -> "Iterator[tuple[str, str]]":
@@ -326,7 +301,7 @@ def _module_files() -> "Iterator[tuple[str, str]]":
 
 def _own_modules() -> "dict[str, str]":
     """The paths of the user's modules that are imported now, by their names."""
-    return {name: path for name, path in _module_files() if name != "__mp_main__" and _is_own(path)}
+    return {name: path for name, path in _module_files() if name != "__mp_main__" and _reads.is_own_code(path)}
 
 
 _IMPORT = re.compile(r"(?:^|[;:])[ \t]*(?:from[ \t]+([.\w]+)[ \t]+)?import[ \t]+(\([^)]*\)|[\w \t.,*]+)", re.MULTILINE)
@@ -347,7 +322,7 @@ def _later_modules(modules: "dict[str, str]") -> "dict[str, str]":
                 continue
             tried.add(name)
             path = _find(name)
-            if path and _is_own(path):
+            if path and _reads.is_own_code(path):
                 found[name] = path
                 pending.append(name)
     return {name: path for name, path in found.items() if name not in modules}
@@ -431,70 +406,38 @@ class _Usage:
     def __init__(self) -> None:
         self.options: set[str] = set()
         self.start_path: list[str] = []
-        self._files: dict[str, str] = {}
-        self._seen: set[str] = set()
-        self._ignored: set[str] = set()
         self._module_count = 0
         self._imports: Fields = {}
         self._reported: Fields = {}
-        for _, path in _module_files():
-            self._add(path)
-        # The hook sees a file when it is run, before an edit can change it, and also files that never enter sys.modules.
-        if hasattr(sys, "addaudithook"):
-            sys.addaudithook(self._audit)
-
-    def _audit(self, event: str, arguments: "tuple[Any, ...]") -> None:
-        if event == "exec" and hasattr(arguments[0], "co_filename"):
-            self._add(os.path.abspath(arguments[0].co_filename))
-        elif event == "open" and isinstance(arguments[0], (str, os.PathLike)):
-            path = str(os.fspath(arguments[0]))
-            if path.endswith((".yaml", ".yml")):
-                self._add_configuration(os.path.abspath(path), is_read=arguments[2] & os.O_ACCMODE == os.O_RDONLY)
-
-    def _add(self, path: str) -> None:
-        if path not in self._seen:
-            self._seen.add(path)
-            self._hash(path)
-
-    def _add_configuration(self, path: str, is_read: bool) -> None:
-        """A model's YAML files are as good as code, unless it writes them itself. They may be read again at any time."""
-        if path in self._ignored:
-            return
-        # Hashing opens the file too.
-        self._ignored.add(path)
-        if is_read:
-            self._hash(path)
-            self._ignored.remove(path)
-        else:
-            self._files.pop(path, None)
-
-    def ignore(self, options: Fields) -> None:
-        """The files that options name are in the key already, and belong to one variant only."""
-        self._ignored.update(os.path.abspath(value) for value in options.values() if isinstance(value, str))
-
-    def _hash(self, path: str) -> None:
-        with contextlib.suppress(OSError):  # A temporary module may be gone already.
-            if _is_own(path):
-                self._files[path] = hashlib.sha256(Path(path).read_bytes()).hexdigest()
 
     def _look_at_modules(self) -> None:
         self._module_count = len(sys.modules)
         modules: dict[str, str] = {}
-        for name, path in _module_files():
-            self._add(path)
-            if path in self._files:
-                modules.setdefault(path, name)
+        for name, path in _own_modules().items():
+            modules.setdefault(path, name)
+        # Extension modules, and all modules before Python 3.8, are loaded without an event.
+        for path in modules.keys() - _reads.code:
+            i2vbench_reads.note(i2vbench_reads.RUN, path)
         packages = {name.partition(".")[0] for name in modules.values()}
         locations = {name: _locate(name) for name in packages}
         self._imports = {"modules": modules, "locations": locations, "packages": _packages()}
 
-    def report(self) -> None:
-        if len(sys.modules) != self._module_count:
-            self._look_at_modules()
-        usage = {"files": dict(self._files), "options": sorted(self.options), **self._imports}
-        if usage != self._reported:
-            self._reported = usage
-            tell(used=usage)
+    @contextlib.contextmanager
+    def reporting(self, request: Fields, is_loading: bool) -> "Iterator[None]":
+        _reads.begin(request, is_loading)
+        has_failed = True
+        try:
+            yield
+            has_failed = False
+        finally:
+            _reads.update(has_failed)
+            if len(sys.modules) != self._module_count:
+                self._look_at_modules()
+                _reads.update(has_failed)
+            usage = {**_reads.report(), "options": sorted(self.options), **self._imports}
+            if usage != self._reported:
+                self._reported = usage
+                tell(used=usage)
 
 
 _ALL_OPTIONS = "*"
@@ -547,10 +490,12 @@ class _StartOptions(Fields):
         return dict, (self._all(),)
 
 
+i2vbench_reads.watch()
+with i2vbench_reads.unwatched():
+    _reads = i2vbench_reads.Reads(tempfile.gettempdir())
 _usage = _Usage()
 
 _given = json.loads(os.environ.get("I2VBENCH_OPTIONS", "{}"))
-_usage.ignore(_given)
 
 given: Fields = _StartOptions(_given)
 """Options as the user wrote them, for descriptions that depend on them."""

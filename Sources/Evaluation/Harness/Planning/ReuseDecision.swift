@@ -1,0 +1,106 @@
+import Files
+import Generators
+import Store
+import Workers
+
+/// Says before the first video why the stored results of custom models and metrics are reused, or are not.
+struct ReuseDecision {
+    private struct Variant {
+        var program: ResolvedPlan.Program
+        /// Numbers of videos; 0 for a metric.
+        var stored = 0
+        var missing = 0
+
+        var code: ProgramCode { program.code }
+        var changes: [String] { code.decision.editedFiles.map(\.path) + code.decision.otherChanges }
+    }
+
+    private var variants: [Variant] = []
+    private let keepsVideos: Bool
+
+    /// - Parameter paths: the databases whose videos the command would use. One that cannot be read is named elsewhere.
+    /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
+    init(_ plans: [ResolvedPlan], stores paths: [String], keepsVideos: Bool) throws {
+        self.keepsVideos = keepsVideos
+        let hasModels = plans.flatMap(\.sources).contains { $0.custom?.code.hasResults == true }
+        let stores = hasModels ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
+        defer { for store in stores { try? store.close() } }
+        for plan in plans {
+            variants += try plan.programs.map { try Self.variant($0, of: plan, stores) }
+        }
+        if let objection = variants.filter({ $0.missing > 0 }).compactMap(\.code.decision.objection).first {
+            throw WorkerError.rejected(
+                path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
+        }
+    }
+
+    private static func variant(_ program: ResolvedPlan.Program, of resolved: ResolvedPlan, _ stores: [Store])
+        throws
+        -> Variant
+    {
+        var variant = Variant(program: program)
+        let plan = resolved.plan
+        guard let system = plan.systems.first(where: { $0.id == program.user }) else { return variant }
+        let generator = try system.generatorHash(arithmetic: plan.arithmetic)
+        var stored: Set<GenerationKey> = []
+        for store in stores {
+            for (key, videos) in try store.videos(generatedBy: generator)
+            where videos.contains(where: { PathKind(at: store.absolute($0.file.path)) != nil }) {
+                stored.insert(key)
+            }
+        }
+        let wanted = resolved.members.flatMap { sample in
+            system.seeds.map {
+                GenerationKey(generator: generator, sample: sample, seed: $0.stored, encoding: plan.encoding)
+            }
+        }
+        variant.stored = wanted.count(where: stored.contains)
+        variant.missing = wanted.count - variant.stored
+        return variant
+    }
+
+    var warnings: [String] {
+        let changed = variants.filter { !$0.changes.isEmpty }
+        var warnings = changed.grouped { [$0.program.name, "\($0.code.hasResults)"] + $0.changes }.map(
+            warning)
+        if keepsVideos, variants.allSatisfy(\.code.keptEdits.isEmpty) {
+            let objection = variants.compactMap(\.code.decision.objection).first
+            warnings.append(
+                "--keep-videos has no effect: \(objection ?? "it covers only edits since the last results")")
+        }
+        return warnings
+    }
+
+    private func warning(for alike: [Variant]) -> String {
+        let first = alike[0]
+        let program = first.program
+        let edit =
+            "\(PlanWarnings.listed(first.changes)) \(first.changes.count == 1 ? "has" : "have") changed"
+        if first.code.hasResults {
+            return
+                "\(edit), and \(program.name) goes on with the \(program.results) of an earlier version that matches"
+        }
+        let count = alike.map(\.missing).reduce(0, +)
+        let results = count > 0 ? CountText.text(count, "new video") : "new \(program.results)"
+        let warning = "\(edit), so \(program.name) gets \(results)"
+        guard !keepsVideos, first.code.decision.otherChanges.isEmpty else { return warning }
+        return warning + "; to keep the old ones after a harmless edit, stop and add --keep-videos"
+    }
+
+    /// One for each model with stored videos.
+    var notes: [String] {
+        variants.filter { $0.stored > 0 }.grouped(by: \.program.name).map { alike in
+            let videos = CountText.text(alike.map(\.stored).reduce(0, +), "stored video")
+            let paths = Set(alike.flatMap(\.code.files).map(\.path)).subtracting(
+                alike.flatMap(\.code.missingFiles))
+            let checked =
+                "\(alike[0].program.name) reuses \(videos): checked its options and \(CountText.text(paths.count, "file"))"
+            if alike.allSatisfy(\.code.knowsReads) {
+                return "\(checked) that it read, which `i2vbench explain` lists"
+            }
+            let reason =
+                alike[0].code.seesReads ? "an earlier i2vbench did not record" : "i2vbench cannot see"
+            return "\(checked), which `i2vbench explain` lists; \(reason) what else it reads"
+        }
+    }
+}

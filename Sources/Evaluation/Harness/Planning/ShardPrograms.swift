@@ -1,0 +1,108 @@
+import Files
+import Foundation
+import Store
+import Workers
+
+/// Compares the custom models of shards by the files that they have read.
+///
+/// A key is chosen before anything is read, so shards can have different keys for the same model. Such a shard is merged
+/// from a copy of its database that has the plan's keys. The copies last as long as this object.
+package final class ShardPrograms {
+    private let plans: [RunPlan]
+    private let programs: ExternalPrograms
+    private var copies: [PartialFile] = []
+
+    package init(_ plans: [RunPlan], _ context: EvaluationContext) {
+        self.plans = plans
+        programs = context.programs
+    }
+
+    /// A variant or metric of the plan, with the shard's record of it.
+    private struct Pair {
+        var code: ProgramCode
+        var record: ProgramRecord
+    }
+
+    private struct Run {
+        var id: Int64
+        var plan: RunPlan
+        var systems: [System] = []
+        /// The new records of these, by their former keys.
+        var records: [String: ProgramRecord] = [:]
+        var pairs: [Pair] = []
+    }
+
+    /// The path of the database to merge for a shard. Differences in anything but files are left to the merge.
+    ///
+    /// - Throws: `RunnerError.shards`, which names the files that differ.
+    package func database(at path: String, ofShard folder: String) throws -> String {
+        guard plans.contains(where: { $0.programs != nil }), PathKind(at: path) == .file else { return path }
+        let store = try Store(path: path, access: .readOnly)
+        defer { try? store.close() }
+        let runs = try plans.compactMap { try runToRekey(for: $0, in: store, folder: folder) }
+        guard !runs.isEmpty else { return path }
+
+        let scratch = try PartialFile(
+            for: FileManager.default.temporaryDirectory.path + "/i2vbench-shard", isFolder: true)
+        copies.append(scratch)
+        let copy = try Store(path: scratch.path + "/store.sqlite")
+        try copy.replaceContents(with: path)
+        for run in runs {
+            try copy.rekey(
+                run: run.id, plan: CanonicalJSON.text(run.plan), planHash: run.plan.hash,
+                systems: run.systems,
+                arithmetic: run.plan.arithmetic,
+                programs: run.records)
+        }
+        try copy.close()
+        return copy.path
+    }
+
+    /// nil if the shard has the plan's keys, or no run of this plan.
+    private func runToRekey(for plan: RunPlan, in store: Store, folder: String) throws -> Run? {
+        let hash = try plan.hash
+        var changedFiles: [String]?
+        let newestFirst = try store.runsByRequest().map(store.run)
+        for stored in newestFirst.filter({ $0.planHash == hash }) + newestFirst {
+            let run = try rekeyed(Run(id: stored.id, plan: stored.decodedPlan()), like: plan, in: store)
+            guard try run.plan.hash == hash else { continue }
+            let changes = try run.pairs.flatMap { try $0.code.changes(inShard: $0.record) }
+            if changes.isEmpty {
+                for pair in run.pairs { pair.code.addFiles(of: pair.record) }
+                return stored.planHash == hash ? nil : run
+            }
+            changedFiles = changedFiles ?? changes.uniqued()
+        }
+        guard let changedFiles, let shard = try store.shard() else { return nil }
+        throw RunnerError.shards(
+            "shard \(shard.position)/\(shard.count) in \(folder) was made with another version of "
+                + PlanWarnings.listed(changedFiles),
+            advice:
+                "Restore that version, or run the shard again. --keep-videos accepts an edit that changes no video."
+        )
+    }
+
+    private func rekeyed(_ stored: Run, like plan: RunPlan, in store: Store) throws -> Run {
+        var run = stored
+        for (index, former) in (stored.plan.programs ?? []).enumerated() {
+            guard let planned = plan.programs?.first(where: { $0.user == former.user }),
+                case let codes = programs.codes(withKey: planned.key), let code = codes.first
+            else { continue }
+            // A shard has no record of a variant that it has made no video of.
+            if let record = try store.program(former.key) {
+                guard code.isSameVariant(as: record) else { continue }
+                run.pairs += codes.map { Pair(code: $0, record: record) }
+            }
+            guard let place = run.plan.systems.firstIndex(where: { $0.id == former.user }),
+                var settings = plan.systems.first(where: { $0.id == former.user })?.generator?.settings
+            else { continue }
+            let promptKey = GeneratorIdentity.negativePromptKey
+            settings[promptKey] = run.plan.systems[place].generator?.settings[promptKey]
+            run.plan.systems[place].generator?.settings = settings
+            run.plan.programs?[index] = planned
+            run.records[former.key] = code.record
+            run.systems.append(run.plan.systems[place])
+        }
+        return run
+    }
+}

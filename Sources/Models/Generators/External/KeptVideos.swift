@@ -1,0 +1,93 @@
+import Records
+
+/// What the stored videos say about two versions of a custom model.
+package protocol VideoEvidence: Sendable {
+    func videoCount(of record: ProgramRecord) throws -> Int
+    /// A sample that both have made, with clearly different videos.
+    func differingSample(_ one: ProgramRecord, _ other: ProgramRecord) throws -> String?
+}
+
+/// Decides what `--keep-videos` keeps for one variant.
+struct KeptVideos {
+    /// With the edits that the flag declares.
+    private(set) var comparison: ProgramComparison
+    /// nil if the flag changes nothing.
+    private(set) var record: ProgramRecord?
+    /// Why the edits cannot be harmless.
+    private(set) var objection: String?
+
+    /// - Parameters:
+    ///   - own: the record that the variant would go on with without the flag.
+    ///   - versions: the variant's records, the latest first.
+    ///   - ofScript: those of all variants.
+    init(
+        _ before: ProgramComparison, own: ProgramRecord?, versions: [ProgramRecord],
+        ofScript: [ProgramRecord],
+        _ evidence: any VideoEvidence
+    ) throws {
+        comparison = before
+        var others = versions.filter { $0.key != own?.key }
+        if let own {
+            // Its own results give way only if they are those of a trial, or of a command that was stopped.
+            let count = try evidence.videoCount(of: own)
+            others = try others.filter {
+                try evidence.videoCount(of: $0) > count || count == 0 && !own.hasEnded
+            }
+        }
+        while let origin = before.origin(among: others, by: before.changes) {
+            let after = Self.declaringEdits(since: origin, isTried: own != nil, ofScript: ofScript, before)
+            let inTrial = try own.flatMap { try evidence.differingSample($0, origin) }
+            guard let sample = try inTrial ?? Self.differingSample(among: ofScript, before, after, evidence)
+            else {
+                comparison = after
+                record = after.match(among: [origin])
+                if record != nil { objection = nil }
+                return
+            }
+            let files = before.changes(since: origin).map(\.present.path).joined(separator: ", ")
+            objection =
+                objection ?? "the videos of “\(sample)” before and after the edit of \(files) clearly differ"
+            // Only a trial can show that the edit began at another version.
+            guard own != nil else { return }
+            others.removeAll { $0.key == origin.key }
+        }
+    }
+
+    /// Without a trial, only the last edit of a file is covered, even if this variant has not run since an earlier one.
+    private static func declaringEdits(
+        since origin: ProgramRecord, isTried: Bool, ofScript: [ProgramRecord], _ before: ProgramComparison
+    ) -> ProgramComparison {
+        var after = before
+        let edited = ofScript.filter { !before.sharedChanges(since: $0).isEmpty }
+        for var change in before.changes(since: origin) {
+            let name = change.present.name
+            if !isTried, change.present.option == nil {
+                let isDeclared = before.edits.contains {
+                    $0.name == name && $0.after == change.present.sha256
+                }
+                if isDeclared { continue }
+                let readers = edited.filter { record in record.files.contains { $0.name == name } }
+                if let last = before.origin(among: readers, by: before.sharedChanges) {
+                    change.versions = Set(last.files.filter { $0.name == name }.map(\.sha256))
+                }
+            }
+            after.declareHarmless(change)
+        }
+        return after
+    }
+
+    /// Compares the videos of the records that the new edits would equate.
+    private static func differingSample(
+        among records: [ProgramRecord], _ before: ProgramComparison, _ after: ProgramComparison,
+        _ evidence: any VideoEvidence
+    ) throws -> String? {
+        for group in records.grouped(by: \.settings) {
+            for (index, one) in group.enumerated() {
+                for other in group[..<index] where after.agree(one, other) && !before.agree(one, other) {
+                    if let sample = try evidence.differingSample(one, other) { return sample }
+                }
+            }
+        }
+        return nil
+    }
+}

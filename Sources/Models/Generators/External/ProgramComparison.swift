@@ -1,0 +1,112 @@
+import Files
+import Records
+
+/// Compares the files of records with those on the disk.
+struct ProgramComparison {
+    let tree: SourceTree
+    var edits: Set<HarmlessEdit>
+
+    /// One file of a record.
+    struct Entry {
+        /// The hashes that results were made with.
+        var versions: Set<String>
+        var present: SourceFile
+        /// Whether it is gone, and the program is not known to run without it. Such a file makes no other model.
+        var isMissing: Bool
+
+        var isUnchanged: Bool { versions.contains(present.sha256) }
+    }
+
+    /// Shards may have loaded one module from two places, so a name can have an entry for each.
+    func entries(of record: ProgramRecord) -> [Entry] {
+        let groups = (record.inputs + absentFiles(in: record)).grouped(by: \.name)
+        let entries = groups.flatMap { versions in
+            let hashes = Set(versions.map(\.sha256))
+            return versions.map(tree.present).uniqued().map { present in
+                let isGone = present.isAbsent && !hashes.contains(SourceFile.absent)
+                return Entry(versions: hashes, present: present, isMissing: isGone && needs(present, record))
+            }
+        }
+        return entries.sorted { $0.present.path < $1.present.path }
+    }
+
+    private func needs(_ file: SourceFile, _ record: ProgramRecord) -> Bool {
+        if let option = file.option {
+            guard record.values(ofOption: option).allSatisfy(tree.isAtSamePlace) else { return false }
+            if tree.options.paths[option] == nil {
+                return !record.has(.optional, about: FileRole.option.name(option))
+            }
+            if !tree.seesReads { return false }
+        }
+        return !file.isCode && !record.has(.optional, about: file.name)
+    }
+
+    /// The files that the program is known to read now and the record lacks, as the record would have them.
+    func absentFiles(in record: ProgramRecord) -> [SourceFile] {
+        guard record.script != nil else { return [] }
+        let names = Set(record.files.map(\.name))
+        let new = tree.listed.filter { file in
+            let isOfEarlierVersion = file.option.map { !names.contains(FileRole.option.name($0)) } ?? false
+            return !names.contains(file.name) && !isOfEarlierVersion
+                && !record.has(.written, about: file.name)
+        }
+        return new.map { $0.with(sha256: SourceFile.absent) }
+    }
+
+    /// The files that have had an edit which is not known to be harmless.
+    func changes(since record: ProgramRecord) -> [Entry] {
+        let changed = entries(of: record).filter { entry in
+            let hashes = entry.isMissing ? entry.versions : entry.versions.union([entry.present.sha256])
+            return !areEquivalent(hashes, of: entry.present.name)
+        }
+        return changed.uniqued(by: \.present.name)
+    }
+
+    /// The same without the files of options, which differ between the variants of a script.
+    func sharedChanges(since record: ProgramRecord) -> [Entry] {
+        var shared = record
+        shared.files = record.files.filter { $0.option == nil }
+        return changes(since: shared)
+    }
+
+    /// The record that the present files go on with. One that has seen exactly these files comes first.
+    ///
+    /// - Parameter records: the latest first.
+    func match(among records: [ProgramRecord]) -> ProgramRecord? {
+        let fitting = records.filter { changes(since: $0).isEmpty }
+        return fitting.first { entries(of: $0).allSatisfy(\.isUnchanged) } ?? fitting.first
+    }
+
+    /// The record that the present files were most likely edited from: the latest, unless another differs in only some of
+    /// its changes, as after a return to another branch.
+    func origin(among records: [ProgramRecord], by changes: (ProgramRecord) -> [Entry]) -> ProgramRecord? {
+        let names = records.map { Set(changes($0).map(\.present.name)) }
+        return zip(records, names).first { _, own in !names.contains { $0.isStrictSubset(of: own) } }?.0
+    }
+
+    /// Whether two records have the same files, as far as both have read them.
+    func agree(_ one: ProgramRecord, _ other: ProgramRecord) -> Bool {
+        (one.inputs + other.inputs).grouped(by: \.name).allSatisfy { versions in
+            areEquivalent(Set(versions.map(\.sha256)), of: versions[0].name)
+        }
+    }
+
+    /// Declares that all versions of a file give the same results as the present one.
+    mutating func declareHarmless(_ entry: Entry) {
+        guard let after = entry.isMissing ? entry.versions.min() : entry.present.sha256 else { return }
+        for before in entry.versions where before != after {
+            edits.insert(HarmlessEdit(name: entry.present.name, before: before, after: after))
+        }
+    }
+
+    /// Whether chains of harmless edits, forwards or backwards, connect all these versions of a file.
+    private func areEquivalent(_ hashes: Set<String>, of name: String) -> Bool {
+        guard hashes.count > 1 else { return true }
+        let steps = edits.filter { $0.name == name }
+        var reached = Set(hashes.prefix(1))
+        while let step = steps.first(where: { reached.contains($0.before) != reached.contains($0.after) }) {
+            reached.formUnion([step.before, step.after])
+        }
+        return reached.isSuperset(of: hashes)
+    }
+}

@@ -1,0 +1,101 @@
+import Records
+
+/// Recognises the records of one variant, whatever has become of its files.
+struct ProgramVariant: Sendable {
+    let settings: ProgramHistory.Settings
+    /// With folders as earlier versions identified them.
+    let earlier: ProgramHistory.Settings
+    let description: WorkerDescription
+    let tree: SourceTree
+
+    /// The records that its results may be stored under.
+    func candidates(among records: [ProgramRecord], _ comparison: ProgramComparison) -> [ProgramRecord] {
+        var found = records.filter { isCandidate($0, comparison) }
+        guard !found.contains(where: { $0.revision == tree.script.sha256 }) else { return found }
+        let former = records.first { record in
+            record.script == nil && earlier.former.contains { withWeights(of: record, $0) == record.settings }
+                && record.files.allSatisfy { $0.sha256 == tree.script.sha256 }
+        }
+        if var former {
+            former.settings = withWeights(of: former, earlier.values)
+            former.revision = tree.script.sha256
+            found.append(former)
+        }
+        return found
+    }
+
+    func isCandidate(_ record: ProgramRecord, _ comparison: ProgramComparison) -> Bool {
+        let differing = differingSettings(of: record)
+        guard differing.allSatisfy({ isAdded($0, since: record) }) else { return false }
+        // Only an edit of the code adds an option.
+        return differing.isEmpty
+            || comparison.entries(of: record).contains {
+                $0.present.option == nil && $0.versions != [$0.present.sha256]
+            }
+    }
+
+    func hasRange(of record: ProgramRecord) -> Bool {
+        settings.floatRange == nil || record.floatRange == nil || record.floatRange == settings.floatRange
+    }
+
+    /// Whether its options name the same folders. A record of other folders applies only if they hold the same files.
+    func hasSamePlaces(as record: ProgramRecord) -> Bool {
+        tree.options.folders.keys.allSatisfy { record.values(ofOption: $0).allSatisfy(tree.isAtSamePlace) }
+    }
+
+    /// What the program describes differently than for the record; nil if the user's options differ too.
+    func declaredChanges(since record: ProgramRecord) -> [String]? {
+        guard hasSamePlaces(as: record) else { return nil }
+        var changes: [String] = []
+        for key in differingSettings(of: record).sorted() {
+            if key == "weights", let files = description.weightsChanges?[record.settings[key] ?? ""] {
+                changes += files
+            } else if key == "weights" || key == "version" || isAdded(key, since: record) {
+                changes.append("“\(key)”")
+            } else {
+                return nil
+            }
+        }
+        return changes
+    }
+
+    private func isAdded(_ key: String, since record: ProgramRecord) -> Bool {
+        record.settings[key] == nil && settings.defaults.contains(key)
+    }
+
+    /// The keys that differ, without the options whose files the record has: these are compared one by one.
+    private func differingSettings(of record: ProgramRecord) -> Set<String> {
+        var values = withWeights(of: record, settings.values)
+        for option in Array(tree.options.paths.keys) + tree.options.otherTexts.keys {
+            let key = record.settings["option \(option)"] == nil ? option : "option \(option)"
+            let recorded = record.values(ofOption: option)
+            if recorded.isEmpty {
+                if tree.options.paths[option] != nil, !record.has(.readsSeen) {
+                    values[key] = earlier.values[key]
+                }
+            } else if recorded.contains(where: tree.isAtSamePlace) || mayBeCopy(option, record) {
+                values[key] = record.settings[key]
+            }
+        }
+        return Set(values.keys).union(record.settings.keys).filter { values[$0] != record.settings[$0] }
+    }
+
+    /// Whether the option names a folder, and everything that the record has read in its own can be looked for there.
+    private func mayBeCopy(_ option: String, _ record: ProgramRecord) -> Bool {
+        guard tree.options.folders[option] != nil, let folder = record.values(ofOption: option).first else {
+            return false
+        }
+        let contents = record.inputs.filter {
+            !$0.isAbsent && SourceTree.is($0.fullPath, within: folder.fullPath)
+        }
+        return !contents.isEmpty && contents.allSatisfy { $0.option == option && !$0.isValueOfOption }
+    }
+
+    /// With the record's name for the weights, if the program says that they are its own.
+    private func withWeights(of record: ProgramRecord, _ values: [String: String]) -> [String: String] {
+        guard let stored = record.settings["weights"],
+            description.weightsChanges?[stored] == [] || record.has(.weights, about: values["weights"] ?? "")
+        else { return values }
+        return values.merging(["weights": stored]) { $1 }
+    }
+}

@@ -1,0 +1,184 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// A custom model consists of the files that it read and did not write.
+@Suite("Files that custom models read", .slow) struct ReadFileTests {
+    private let script: ScriptProject
+    private var project: Project { script.project }
+
+    init() throws { script = try ScriptProject() }
+
+    private func remove(_ file: String) throws {
+        try FileManager.default.removeItem(atPath: project.path(file))
+    }
+
+    @Test func everyWayOfReadingIsSeen() throws {
+        let read = ["early.yaml", "last.pt", "child.json", "passed.txt", "mapped.bin"]
+        for file in read + ["unread.json", "compiled/kernel.py"] { try project.write("1", to: file) }
+        try project.write(String(repeating: "1", count: 2 << 20), to: "last.pt")
+        try script.append("open('early.yaml').read()", to: "net.py")
+        try project.write("open('child.json').read(); open('made.json', 'w').write('1')", to: "inference.py")
+        try script.writeModel(
+            """
+            import ctypes, subprocess
+            os.environ['TORCHINDUCTOR_CACHE_DIR'] = 'compiled'
+            subprocess.run([sys.executable, 'inference.py'], env={'PYTHONPATH': '.'}, check=True)
+            os.system('cat passed.txt /proc/uptime > copy.txt')
+            libc = ctypes.CDLL(None)
+            libc.mmap(None, 1, 1, 2, libc.open(b'mapped.bin', 0), None)
+            libc.write(libc.creat(b'native.txt', 0o644), b'%d' % number(request), 1)
+            for file in ['last.pt', 'made.json', 'copy.txt', 'native.txt', 'compiled/kernel.py']: open(file).read()
+            """)
+        try script.sweep()
+        let code = ["model.py", "helpers.py", "inference.py", "a.ckpt"] + ScriptProject.modules
+        #expect(try script.column("SELECT path FROM source_files ORDER BY 1") == (read + code).sorted())
+
+        let again = try script.sweep()
+        #expect(again.loads == 0)
+        #expect(
+            again.messages.contains("reuses 3 stored videos: checked its options and 12 files that it read"))
+        #expect(
+            try project.run(["explain", "out:1:summary:Model/temporal_flickering"]).output.contains(
+                "child.json"))
+
+        try project.write("2", to: "last.pt")
+        let warning = "last.pt has changed, so Model gets 3 new videos"
+        #expect(
+            try project.run(["sweep", "plan.yaml", "--out", "out", "--dry-run"]).output.contains(warning))
+        #expect(try script.sweep().messages.contains(warning))
+    }
+
+    @Test func ofAFolderOnlyWhatIsReadCounts() throws {
+        for folder in ["ddim", "euler"] {
+            try project.write(folder, to: "\(folder)/scheduler.json")
+            try project.write("1", to: "\(folder)/optimizer.bin")
+        }
+        try script.writeModel(
+            """
+            folder = request['options']['folder']
+            net.VALUE = open(folder + '/scheduler.json').read()
+            if not os.path.exists(folder + '/cache.pt'): open(folder + '/cache.pt', 'w').write(str(time.time()))
+            open(folder + '/cache.pt').read()
+            """, options: "'folder': {}")
+        try script.plan("options: {folder: [ddim, euler]}")
+        #expect(try script.sweep("--limit 2").calls == 4)
+        try remove("ddim/optimizer.bin")
+        #expect(try script.sweep().calls == 2)
+        try remove("euler/cache.pt")
+        try project.write("edited", to: "ddim/scheduler.json")
+        #expect(try script.sweep().calls == 3)
+
+        try project.move("euler", to: "renamed")
+        try remove("ddim")
+        try script.plan("options: {folder: [ddim, renamed]}")
+        #expect(try script.sweep().loads == 0)
+    }
+
+    @Test func aShellScriptConsistsOfAllThatItsOptionsName() throws {
+        try project.put("video.npy", 1)
+        try project.write("1", to: "weights/config.json")
+        try project.write(
+            """
+            #!/bin/sh
+            echo '{"protocol": 1, "name": "Shell", "fps": 8, "options": {"folder": {"default": "weights"}}}'
+            while read -r _; do echo video >>calls.txt; echo '{"video": "video.npy"}'; done
+            """, to: "model.sh")
+        chmod(project.path("model.sh"), 0o755)
+        let command = "run A --limit 1 --generator model.sh --metrics flicker"
+        try script.run(command)
+        #expect(try script.run(command).messages.contains("cannot see what else it reads"))
+        try project.write("2", to: "weights/config.json")
+        #expect(try script.run(command).calls == 1)
+    }
+
+    @Test func aFileThatWouldNowBeReadInsteadIsNoticed() throws {
+        try project.write("9", to: "steps/step_9.pt")
+        try project.write("1", to: "local.yaml")
+        try script.writeModel(
+            """
+            open('steps/' + max(os.listdir('steps'), key=len)).read()
+            if os.path.exists('local.yaml'): open('local.yaml').read()
+            """)
+        try script.sweep()
+        try project.write("10", to: "steps/step_10.pt")
+        #expect(try script.sweep().calls == 3)
+        try remove("local.yaml")
+        #expect(try script.sweep().calls == 3)
+    }
+
+    @Test func aDeletedCheckpointKeepsItsResults() throws {
+        try project.write("1", to: "last.pt")
+        try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")
+        try script.plan("options: {ckpt: [./a.ckpt, ./b.ckpt]}")
+        try script.sweep("--limit 2")
+        let before = try script.videos()
+        try remove("a.ckpt")
+        try remove("last.pt")
+        #expect(try script.sweep("--limit 2").messages.contains("a.ckpt, last.pt no longer exist"))
+        #expect(try script.videos() == before)
+
+        // This model turns out to run without the file, and its videos must not be mixed with the others.
+        try script.plan("options: {ckpt: b.ckpt}")
+        try script.sweep(status: 2)
+        #expect(try script.sweep().calls == 3)
+    }
+
+    @Test func aTrialDecidesWhetherVideosCanBeKept() throws {
+        try script.sweep()
+        try script.append("# a comment", to: "net.py")
+        try script.sweep("--limit 1")
+        #expect(try script.sweep("--keep-videos").calls == 0)
+        #expect(try script.sweep().calls == 0)
+
+        try project.write("trained", to: "a.ckpt")
+        try script.sweep("--limit 1")
+        let rejected = try script.sweep("--keep-videos", status: 64)
+        #expect(rejected.messages.contains("edit of a.ckpt clearly differ"))
+        #expect(try script.sweep().calls == 2)
+
+        try project.write("saved again", to: "a.ckpt")
+        #expect(try script.sweep("--keep-videos").calls == 0)
+    }
+
+    @Test func keepingVideosDoesNotJoinBranches() throws {
+        try script.sweep()
+        let main = try script.videos()
+        try project.write("VALUE = 2\n", to: "net.py")
+        try script.sweep()
+        try project.write("VALUE = 1\n", to: "net.py")
+        try script.append("# a comment", to: "model.py")
+        #expect(try script.sweep("--keep-videos").calls == 0)
+        #expect(try script.videos() == main)
+    }
+
+    @Test func shardsAreComparedByWhatTheyRead() throws {
+        try script.writeModel("if False: import trainer\nopen('config.json').read()")
+        for (shard, configuration) in [(1, "{}"), (2, "{ }")] {
+            try project.write("VALUE = \(shard)", to: "trainer.py")
+            try project.write(configuration, to: "config.json")
+            try script.sweep("--shard \(shard)/2", out: "\(shard)/shard")
+        }
+        try project.write("{}", to: "config.json")
+        let merge = "merge plan.yaml 1/shard 2/shard --out out"
+        let rejected = try script.run(merge, status: 65).messages
+        #expect(rejected.contains("2/shard was made with another version of config.json."))
+
+        try script.append("# a comment", to: "net.py")
+        #expect(try script.run("\(merge) --keep-videos").messages.contains("config.json, net.py"))
+        #expect(try script.sweep().calls == 0)
+        #expect(try script.videos() == script.freshVideos())
+    }
+
+    @Test func theGateDoesNotPassOnReplacedVideos() throws {
+        for number in 0..<8 { try project.put("videos/\(number).npy", number) }
+        for out in ["old", "new"] { try script.run("score videos --metrics flicker --out \(out)") }
+        let gate = ["compare", "new", "old", "--fail-if-worse"]
+        try remove("videos/0.npy")
+        try project.run(gate)
+        try project.put("videos/1.npy", 99)
+        #expect(
+            try project.run(gate, status: 4).output.contains(
+                "1 video file was replaced after scoring (1.npy)"))
+    }
+}
