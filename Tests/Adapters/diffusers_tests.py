@@ -3,15 +3,18 @@
 Importing diffusers takes longer than anything else, so only `ProgramTests` starts workers.
 """
 
+import contextlib
 import gc
 import importlib.util
 import inspect
 import io
 import json
+import os
 import re
 import runpy
 import shlex
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -27,6 +30,7 @@ gc.disable()
 import diffusers
 import forked_workers
 import numpy
+import peft
 import sentencepiece
 import torch
 import transformers
@@ -102,13 +106,14 @@ def start(model: str, tell: Callable[..., None] = lambda **_: None, **given: Any
     return generate
 
 
-def edited(model: str, index: dict[str, Any] | None = None, transformer: dict[str, Any] | None = None) -> str:
+def edited(model: str, **configurations: dict[str, Any]) -> str:
     """A copy of a model with other values in its configurations."""
     copy = Path(tempfile.mkdtemp(dir=FOLDER))
     shutil.copytree(FOLDER / model, copy, dirs_exist_ok=True)
-    for file, changes in [("model_index.json", index), ("transformer/config.json", transformer)]:
-        if changes:
-            (copy / file).write_text(json.dumps(json.loads((copy / file).read_text()) | changes))
+    files = {"index": "model_index.json", "transformer": "transformer/config.json", "scheduler": "scheduler/scheduler_config.json"}
+    for name, changes in configurations.items():
+        file = copy / files[name]
+        file.write_text(json.dumps(json.loads(file.read_text()) | changes))
     return copy.name
 
 
@@ -168,11 +173,18 @@ class ProgramTests(VideoTestCase):
     def test_a_sweep_equals_a_plain_script(self) -> None:
         (FOLDER / "recorder.py").write_text(RECORDER)
         (FOLDER / "plan.yaml").write_text(PLAN)
+        saved = [str(path.relative_to(FOLDER)) for path in (FOLDER / "tiny-wan").rglob("*") if path.is_file()]
+        for unread in ("README.md", "transformer/optimizer.pt"):
+            (FOLDER / "tiny-wan" / unread).write_text("unread")
         # Wan's worker shows that the adapter also works in a new process.
         forked = ["tiny-cogvideox", "tiny-ltx", "tiny-svd"]
         table = forked_workers.output_of([PROGRAM, "sweep", "plan.yaml", "--quiet"], FOLDER, forked)
         for name in ("Recorder", "tiny-wan", "tiny-cogvideox", "tiny-ltx", "tiny-svd"):
             self.assertIn(name, table)
+
+        with contextlib.closing(sqlite3.connect(FOLDER / "runs/plan/store.sqlite")) as store:
+            read = {path for (path,) in store.execute("SELECT path FROM source_files WHERE used_by LIKE '%wan%'")}
+        self.assertEqual(read, {"diffusers_i2v.py", *saved})
 
         request = json.loads((FOLDER / "request.json").read_text())
         for model, rate, variants in [
@@ -260,14 +272,17 @@ class DescriptionTests(unittest.TestCase):
         )
         self.assertEqual(describe("tiny-svd")["ignores"], ["prompt", "negative_prompt"])
         self.assertNotIn("vae_tiling", describe("tiny-svd")["options"])
-        self.assertNotIn("eta", describe("tiny-cogvideox", scheduler="EulerDiscreteScheduler")["options"])
+        unshifted = edited("tiny-cogvideox", scheduler={"snr_shift_scale": 1})
+        self.assertNotIn("eta", describe(unshifted, scheduler="EulerDiscreteScheduler")["options"])
 
     def test_released_videos_keep_their_keys(self) -> None:
         for model in ("tiny-wan", "tiny-cogvideox", "tiny-svd"):
             description = describe(model)
             self.assertEqual(
-                (description["name"], description["weights"], description.get("version")), (model, "fingerprint", None)
+                (description["name"], description["weights"], description.get("version")), (model, None, None)
             )
+            with mock.patch.dict(os.environ, I2VBENCH_STORED_WEIGHTS=f"{model}\tfingerprint\n{model}\tother"):
+                self.assertEqual(describe(model)["weights_changes"], {"fingerprint": [], "other": [str(FOLDER / model)]})
             defaults = {name: option["default"] for name, option in description["options"].items() if "default" in option}
             self.assertEqual(defaults, {"dtype": "auto"})
 
@@ -305,6 +320,16 @@ class DescriptionTests(unittest.TestCase):
             ("absent", {}, "is not a folder"),
             ("tiny-i2vgen-xl", {}, "I2VGen-XL does not run with transformers"),
             ("tiny-wan", {"scheduler": "UniPC"}, "no scheduler “UniPC”.*UniPCMultistepScheduler"),
+            ("tiny-wan", {"scheduler": "DDIMScheduler"}, "predicts a flow"),
+            ("tiny-svd", {"scheduler": "FlowMatchEulerDiscreteScheduler"}, "needs prediction_type"),
+            ("tiny-cogvideox", {"scheduler": "DDIMScheduler"}, "snr_shift_scale=3"),
+            (
+                edited("tiny-wan", scheduler={"shift_terminal": 0.1}),
+                {"scheduler": "FlowMatchHeunDiscreteScheduler"},
+                "shift_terminal=0.1.*add the option shift",
+            ),
+            ("tiny-wan", {"revision": "v2"}, "has no revisions"),
+            ("tiny-wan", {"variant": "fp16"}, "no weights of the variant"),
             ("tiny-svd", {"lora": "any"}, "cannot load a LoRA"),
         ]:
             with self.subTest(words), self.assertRaisesRegex(Unusable, words):
@@ -370,17 +395,62 @@ class GenerationTests(VideoTestCase):
         self.assertEqual([message["progress"] for message in messages if "progress" in message], [0.5, 1] * len(found))
 
     def test_scheduler_and_its_settings(self) -> None:
-        flow = {"use_flow_sigmas": True, "prediction_type": "flow_prediction"}
-        variants = [flow | {"flow_shift": 8}, flow]
+        flow = {"use_flow_sigmas": True, "prediction_type": "flow_prediction", "flow_shift": 7}
+        variants = [{"flow_shift": 8}, {}]
         generate = start("tiny-wan", scheduler="UniPCMultistepScheduler")
         pipeline = pipeline_of("tiny-wan")
         configuration, expected = pipeline.scheduler.config, []
         for settings in variants:
-            pipeline.scheduler = diffusers.UniPCMultistepScheduler.from_config(configuration, **settings)
+            pipeline.scheduler = diffusers.UniPCMultistepScheduler.from_config(configuration, **flow | settings)
             expected.append(plain(pipeline))
         self.assert_videos([generate(**settings)["video"] for settings in variants], expected)
         with self.assertRaisesRegex(ValueError, "ignores flow_shift.*use_flow_sigmas=true"):
-            generate(flow_shift=8)
+            start(edited("tiny-wan-ti2v", scheduler={"use_flow_sigmas": False}))(flow_shift=8)
+
+    def test_another_scheduler_keeps_the_shift(self) -> None:
+        pipeline = pipeline_of("tiny-wan-ti2v", "WanImageToVideoPipeline")
+        expected = []
+        for shift in (5, 1):
+            pipeline.scheduler = diffusers.FlowMatchEulerDiscreteScheduler(shift=shift)
+            expected.append(plain(pipeline))
+        generate = start("tiny-wan-ti2v", scheduler="FlowMatchEulerDiscreteScheduler")
+        self.assert_videos([generate()["video"], generate(shift=1)["video"]], expected)
+
+        # Only videos that had a wrong schedule get other keys.
+        for scheduler, carried in {"FlowMatchEulerDiscreteScheduler": {"shift": 5}, "DPMSolverMultistepScheduler": {}}.items():
+            options = describe("tiny-wan-ti2v", scheduler=scheduler)["options"]
+            defaults = {name: option["default"] for name, option in options.items() if "default" in option}
+            self.assertEqual(defaults, {"dtype": "auto"} | carried)
+
+    def test_a_variant_of_the_weights(self) -> None:
+        pipeline = pipeline_of("tiny-wan")
+        pipeline.save_pretrained(FOLDER / "half", variant="fp16")
+        with self.assertRaisesRegex(Unusable, "Set the option variant to fp16"):
+            describe("half")
+        self.assert_videos([start("half", variant="fp16")()["video"]], [plain(pipeline)])
+
+    def test_a_lora_from_peft_keeps_its_strength(self) -> None:
+        pipeline = pipeline_of("tiny-wan")
+        without = plain(pipeline)
+        configuration = peft.LoraConfig(r=2, lora_alpha=16, target_modules=["to_v"], init_lora_weights=False)
+        peft.get_peft_model(pipeline.transformer, configuration).save_pretrained(FOLDER / "trained")
+        generate = start("tiny-wan", lora=str(FOLDER / "trained"))
+        self.assert_videos([generate(lora_scale=0)["video"], generate()["video"]], [without, plain(pipeline)])
+
+    def test_commits_are_compared_by_the_files_that_are_loaded(self) -> None:
+        repository = FOLDER / "commits/models--me--wan"
+        edits = {"a": "README.md", "b": "vae/diffusion_pytorch_model.fp16.safetensors", "c": "vae/config.json"}
+        for letter, file in edits.items():
+            shutil.copytree(FOLDER / "tiny-wan", repository / "snapshots" / (letter * 40))
+            (repository / "snapshots" / (letter * 40) / file).write_text("{}")
+        (repository / "refs").mkdir()
+        (repository / "refs/v1").write_text("a" * 40)
+        with (
+            mock.patch.multiple("huggingface_hub.constants", HF_HUB_CACHE=str(repository.parent), HF_HUB_OFFLINE=True),
+            mock.patch.dict(os.environ, I2VBENCH_STORED_WEIGHTS=f"wan\t{'b' * 40}\nwan\t{'c' * 40}"),
+        ):
+            description = Model({"model": "me/wan", "revision": "v1"}).description(str)
+        self.assertEqual(description["weights_changes"], {"b" * 40: [], "c" * 40: ["me/wan/vae/config.json"]})
 
     def test_loras_for_both_transformers(self) -> None:
         pipeline = pipeline_of("tiny-wan-ti2v", "WanImageToVideoPipeline")
@@ -428,6 +498,7 @@ class GenerationTests(VideoTestCase):
             self.assertEqual(Model({"model": "me/wan"}).description(str)["weights"], "a" * 40)
             model = Model({"model": "me/wan", "lora": "me/style/v1/style.safetensors"})
             self.assertEqual(model.description(str)["weights"], f"{'a' * 40} lora {'b' * 40}")
+            self.assertEqual(Model({"model": "me/wan", "lora": "me/style"}).loras, model.loras)
             (FOLDER / "hub/models--me--wan/refs/main").write_text("c" * 40)  # A newer commit must not be loaded.
             runner = Runner(model, lambda **_: None)
             runner.load({"dtype": "auto"})
@@ -488,6 +559,9 @@ class GenerationTests(VideoTestCase):
         )
         diffusers.SkyReelsV2DiffusionForcingPipeline(**parts, transformer=transformer).save_pretrained(FOLDER / "skyreels")
         variants = [{"ar_step": 1, "causal_block_size": 3}, {"ar_step": 1}]
+        runner = Runner(Model({"model": str(FOLDER / "skyreels")}), lambda **_: None)
+        runner.load({"dtype": "bfloat16"})
+        self.assertEqual((runner.pipeline.vae.dtype, runner.pipeline.text_encoder.dtype), (torch.float32, torch.bfloat16))
         generate = start("skyreels")
         self.assert_videos(
             [generate(**options)["video"] for options in variants],

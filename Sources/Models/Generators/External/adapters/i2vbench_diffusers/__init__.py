@@ -3,8 +3,8 @@
 `model.Model` describes a pipeline without importing PyTorch or diffusers, and `runner.Runner` loads and calls it.
 
 The keys of stored videos do not depend on these files. If an edit changes the pixels or the frame rate for the same
-options, raise `Model.version` for the pipelines that it affects. An option must not get a default, which would
-become part of every key.
+options, raise `Model.version` for the pipelines that it affects. An option's default becomes part of the key, so
+it replaces stored videos too.
 """
 
 

@@ -3,22 +3,31 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
-from contextlib import contextmanager
+import os
+import re
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from . import Unusable
+from .commits import Snapshot
 
 _INDEX = "model_index.json"
+_SCHEDULER = "scheduler/scheduler_config.json"
+PEFT_CONFIGURATION = "adapter_config.json"
+#: Such as `model.fp16-00001-of-00002.safetensors` or `model.safetensors.index.fp16.json`.
+_WEIGHTS = re.compile(r"[^.]+(?:\.(\w+)[-\w]*)?\.(safetensors|bin|msgpack|onnx|h5)(?:\.index(?:\.(\w+))?\.json)?")
 
 
 class Checkpoint:
     """A model as `save_pretrained` writes it. Of a model on the Hub, only configurations and tokenizers are fetched here."""
 
-    def __init__(self, location: str) -> None:
+    def __init__(self, location: str, revision: str | None = None, variant: str | None = None) -> None:
         self.location = location
+        self.revision = revision
+        self.variant = variant
         self.folder = Path(location)
         #: None for a folder.
         self.commit: str | None = None
@@ -27,6 +36,8 @@ class Checkpoint:
         if not self.folder.is_dir():
             self.folder = self._fetch([_INDEX])
             self.commit = self.folder.name
+        elif revision:
+            raise Unusable(f"The model {location} is a folder, so it has no revisions. Remove the option “revision”.")
         self.index = self._read(_INDEX)
         if not isinstance(self.index.get("_class_name"), str):
             raise Unusable(
@@ -42,6 +53,47 @@ class Checkpoint:
         }
         if self.commit:
             self._fetch([f"{name}/*" if "tokenizer" in name else f"{name}/config.json" for name in self.components])
+        else:
+            self._check_variant()
+
+    def _check_variant(self) -> None:
+        stored = {name: self._variants(name) for name in self.components}
+        known = sorted({variant for variants in stored.values() for variant in variants if variant})
+        advice = f"Set the option variant to {' or '.join(known)}." if known else "Remove the option “variant”."
+        if self.variant and self.variant not in known:
+            raise Unusable(f"The model {self.location} has no weights of the variant “{self.variant}”. {advice}")
+        for name, variants in stored.items():
+            if variants and not variants & {None, self.variant}:
+                raise Unusable(f"The model {self.location} has only variants of the weights in {name}. {advice}")
+
+    def _variants(self, component: str) -> set[str | None]:
+        matches = (_WEIGHTS.fullmatch(path.name) for path in (self.folder / component).glob("*"))
+        return {match[1] or match[3] for match in matches if match}
+
+    def loaded_files(self, names: Collection[str]) -> set[str]:
+        """Those of a repository's files that `from_pretrained` takes: one form of each component's weights, and its settings."""
+        loaded = {_INDEX}
+        for component in self.components:
+            weights: dict[tuple[str | None, str], set[str]] = {}
+            for name in names:
+                if not name.startswith(f"{component}/") or name.endswith(".md"):
+                    continue
+                if match := _WEIGHTS.fullmatch(Path(name).name):
+                    weights.setdefault((match[1] or match[3], match[2]), set()).add(name)
+                else:
+                    loaded.add(name)
+            forms = [(variant, ending) for variant in (self.variant, None) for ending in ("safetensors", "bin")]
+            loaded |= next((weights[form] for form in forms if form in weights), set())
+        return loaded
+
+    @property
+    def snapshot(self) -> Snapshot | None:
+        return Snapshot(self.location, self.folder) if self.commit else None
+
+    def scheduler_configuration(self) -> dict[str, Any]:
+        if self.commit:
+            self._fetch([_SCHEDULER])
+        return self._read(_SCHEDULER)
 
     @property
     def class_name(self) -> str:
@@ -62,14 +114,18 @@ class Checkpoint:
 
     def _fetch(self, patterns: list[str]) -> Path:
         with _hub(f"The model {self.location} is not a folder") as hub:
-            return Path(hub.snapshot_download(self.location, revision=self.commit, allow_patterns=patterns))
+            return Path(hub.snapshot_download(self.location, revision=self.commit or self.revision, allow_patterns=patterns))
 
 
 @dataclass(frozen=True)
 class Lora:
     file: Path
     #: None for a local file, which i2vbench identifies by its contents.
-    commit: str | None = None
+    snapshot: Snapshot | None = None
+
+    def loaded_files(self, _: Collection[str]) -> set[str]:
+        name = self.file.relative_to(self.snapshot.folder) if self.snapshot else self.file
+        return {str(name), str(name.with_name(PEFT_CONFIGURATION))}
 
     @staticmethod
     def find(location: str) -> Lora:
@@ -79,11 +135,25 @@ class Lora:
             return Lora(path)
         if path.is_dir():
             return Lora(path / _only_weight_file(location, [file.name for file in path.iterdir()]))
+        # i2vbench keeps the finished videos of a deleted checkpoint.
+        if any(deleted.endswith(f"/{location.lstrip('./')}") for deleted in os.environ.get("I2VBENCH_DELETED", "").splitlines()):
+            return Lora(path)
         repository, name = "/".join(location.split("/")[:2]), "/".join(location.split("/")[2:])
         with _hub(f"The LoRA {location} is not a file or folder") as hub:
-            name = name or _only_weight_file(location, hub.list_repo_files(repository))
+            name = name or _only_weight_file(location, _repository_files(hub, repository))
             file = Path(hub.hf_hub_download(repository, name))
-        return Lora(file, commit=file.parents[name.count("/")].name)
+            snapshot = Snapshot(repository, file.parents[name.count("/")])
+            if file.name.startswith("adapter_model."):
+                with suppress(hub.errors.EntryNotFoundError):  # Only weights in PEFT's own format need it.
+                    hub.hf_hub_download(repository, str(Path(name).with_name(PEFT_CONFIGURATION)), revision=snapshot.commit)
+        return Lora(file, snapshot)
+
+
+def _repository_files(hub: Any, repository: str) -> list[str]:
+    if not hub.constants.HF_HUB_OFFLINE:
+        return list(hub.list_repo_files(repository))
+    folder = Path(hub.snapshot_download(repository, allow_patterns=["*.safetensors"]))
+    return [str(path.relative_to(folder)) for path in folder.rglob("*")]
 
 
 def _only_weight_file(location: str, names: list[str]) -> str:

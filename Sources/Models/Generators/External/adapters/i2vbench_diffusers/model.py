@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from . import Unusable, packages, pipelines
+from . import Unusable, packages, pipelines, schedule
 from .checkpoint import Checkpoint, Lora
 from .options import Option, option_for
 from .source import SourceClass, class_names, find_class
 
 #: The options that are read only once, while describing or loading.
-_RESTART = ("model", "dtype", "offload", "vae_tiling", "scheduler", "lora", "lora2")
+_RESTART = ("model", "revision", "variant", "dtype", "offload", "vae_tiling", "scheduler", "lora", "lora2")
+
+
+def _text(value: object) -> str | None:
+    return None if value in (None, "default") else str(value)
 
 
 class Model:
@@ -27,11 +32,16 @@ class Model:
                 "add --generator-option model=Lightricks/LTX-Video, or `options: { model: … }` in a plan."
             )
         packages.require(packages.BASIC, "diffusers_i2v")
-        self.checkpoint = Checkpoint(location)
+        self.checkpoint = Checkpoint(location, _text(given.get("revision")), _text(given.get("variant")))
         self.pipeline = pipelines.choose(self.checkpoint)
         self.parameters = self.pipeline.parameters("__call__")
         self.frame_rate = pipelines.frame_rate(self.pipeline, self.checkpoint)
         self.scheduler = self._scheduler(given.get("scheduler"))
+        #: What another scheduler needs to keep the model's noise schedule.
+        self.carried: dict[str, Any] = {}
+        own = self._component("scheduler")
+        if own and self.scheduler and own.name != self.scheduler.name:
+            self.carried = schedule.carried_settings(own, self.scheduler, self.checkpoint.scheduler_configuration(), given)
         self.offloads = given.get("offload") in ("model", "sequential")
         #: Wan 2.2 A14B has a second transformer for the steps with little noise.
         self._lora_options = ["lora", "lora2"] if "transformer_2" in self.checkpoint.components else ["lora"]
@@ -65,19 +75,53 @@ class Model:
 
     def description(self, fingerprint: Callable[[str], str]) -> dict[str, Any]:
         """The arguments of `serve`."""
-        weights = self.checkpoint.commit or fingerprint(self.checkpoint.location)
-        weights += "".join(f" {name} {lora.commit}" for name, lora in self.loras.items() if lora.commit)
+        options = self._own_options | {name: option.declaration() for name, option in self.options.items()}
+        # As defaults, these are in the keys. That replaces exactly the videos which earlier versions made without them.
+        for name, option in self.options.items():
+            if option.target == "scheduler" and option.parameter in self.carried:
+                options[name]["default"] = self.carried[option.parameter]
+        weights = self.checkpoint.commit or ""
+        weights += "".join(f" {name} {lora.snapshot.commit}" for name, lora in self.loras.items() if lora.snapshot)
+        snapshots = [self.checkpoint.snapshot, *(lora.snapshot for lora in self.loras.values())]
         description = {
-            "name": Path(self.checkpoint.location).name,
-            "weights": weights,
+            "name": self.name,
+            "weights": weights or None,
+            "weights_changes": self._weights_changes(fingerprint),
+            # The Hub has hashed these already.
+            "ignored_files": [str(snapshot.folder.parents[1]) for snapshot in snapshots if snapshot],
             "fps": self.frame_rate.value,
             "guessed_fps": self.frame_rate.is_guess,
-            "options": self._own_options | {name: option.declaration() for name, option in self.options.items()},
+            "options": options,
             "restart": [name for name in _RESTART if name in self._own_options],
             "ignores": [name for name in ("prompt", "negative_prompt") if name not in self.parameters],
             "warnings": self._warnings(),
         }
         return description | ({"version": self.version} if self.version else {})
+
+    @property
+    def name(self) -> str:
+        return Path(self.checkpoint.location).name
+
+    def _weights_changes(self, fingerprint: Callable[[str], str]) -> dict[str, list[str]]:
+        """The loaded files that differ from those of stored videos, by their `weights`."""
+        found = {}
+        for line in os.environ.get("I2VBENCH_STORED_WEIGHTS", "").splitlines():
+            name, _, weights = line.partition("\t")
+            model, *rest = weights.split(" ")
+            commits = dict(zip(rest[::2], rest[1::2]))
+            if name != self.name or commits.keys() != {key for key, lora in self.loras.items() if lora.snapshot}:
+                continue
+            if model and self.checkpoint.snapshot:
+                changes = self.checkpoint.snapshot.changes_since(model, self.checkpoint.loaded_files)
+            elif self.checkpoint.snapshot or model and model != fingerprint(self.checkpoint.location):
+                changes = [self.checkpoint.location]  # Earlier versions identified a folder by a fingerprint of all files.
+            else:
+                changes = []
+            for key, lora in self.loras.items():
+                if lora.snapshot:
+                    changes += lora.snapshot.changes_since(commits[key], lora.loaded_files)
+            found[weights] = changes
+        return found
 
     def _component(self, name: str) -> SourceClass | None:
         return find_class(self.checkpoint.components[name][1]) if name in self.checkpoint.components else None
@@ -97,6 +141,8 @@ class Model:
         rate = self.frame_rate
         options: dict[str, dict[str, Any]] = {
             "model": {"help": "A repository of the Hugging Face Hub, or a folder."},
+            "revision": {"help": "A branch, tag or commit of the repository."},
+            "variant": {"help": "Loads weight files such as model.fp16.safetensors."},
             "dtype": {"default": "auto", "values": ["auto", "bfloat16", "float16", "float32"]},
             "fps": {"type": "number", "help": f"Frame rate. Without it, {rate.value:g} ({rate.origin})."},
             "offload": {"values": ["none", "model", "sequential"], "help": "Keeps idle weights in CPU memory."},

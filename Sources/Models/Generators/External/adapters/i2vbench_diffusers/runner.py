@@ -6,17 +6,22 @@ import copy
 import gc
 import importlib
 import inspect
+import json
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from functools import cache
 from typing import Any
 
 from . import packages
+from .checkpoint import PEFT_CONFIGURATION, Lora
 from .model import Model
 from .pipelines import FRAME_COUNT_ARGUMENTS, FRAME_RATE_ARGUMENTS
 
 #: Transformers overflow in float16, which shows as black or noisy videos. These two U-Nets were trained for it.
 _FLOAT16_PIPELINES = ("I2VGenXLPipeline", "StableVideoDiffusionPipeline")
+#: The components that diffusers' examples keep in float32, by the beginnings of the pipelines' names.
+_FLOAT32_COMPONENTS = {"vae": ("Wan", "ChronoEdit", "Helios", "Sana", "SkyReelsV2"), "image_encoder": ("Wan", "ChronoEdit")}
+_PEFT_PREFIX = "base_model.model."
 #: Pipelines that always make one frame and whole groups of the frames that their VAE compresses together.
 _GROUPED_FRAMES = ("Wan", "LTX", "SkyReelsV2", "Kandinsky")
 #: Settings that a scheduler reads only if a switch has a certain value: start of its class name, setting, switch, value.
@@ -50,16 +55,14 @@ class Runner:
             precision = "float32" if device == "cpu" else "float16" if name in _FLOAT16_PIPELINES else "bfloat16"
         self.tell(log=f"loading {checkpoint.location} as {name} on {device} in {precision}")
         # The commit that identifies the videos, even if the repository has changed since.
-        revision = {"revision": checkpoint.commit} if checkpoint.commit else {}
-        exact = {}
-        for part in ("vae", "image_encoder") if name.startswith("Wan") else ():  # Wan's authors keep these in float32.
-            if part in checkpoint.components:
-                library, class_name = checkpoint.components[part]
-                exact[part] = getattr(importlib.import_module(library), class_name).from_pretrained(
-                    checkpoint.location, subfolder=part, torch_dtype=torch.float32, **revision
-                )
+        source = {"revision": checkpoint.commit, "variant": checkpoint.variant}
+        exact = {
+            part: self._load_in_float32(part)
+            for part, pipelines in _FLOAT32_COMPONENTS.items()
+            if name.startswith(pipelines) and part in checkpoint.components
+        }
         pipeline = pipeline_class.from_pretrained(
-            checkpoint.location, torch_dtype=getattr(torch, precision), **revision, **exact
+            checkpoint.location, torch_dtype=getattr(torch, precision), **source, **exact
         )
         self._load_loras(pipeline)
         tiling = options.get("vae_tiling")
@@ -79,10 +82,25 @@ class Runner:
                 self._configurations[part] = dict(component.config)
         self.pipeline = pipeline
 
+    def _load_in_float32(self, part: str) -> Any:
+        import torch
+
+        checkpoint = self.model.checkpoint
+        library, class_name = checkpoint.components[part]
+        load = getattr(importlib.import_module(library), class_name).from_pretrained
+        arguments = {"subfolder": part, "torch_dtype": torch.float32, "revision": checkpoint.commit}
+        if checkpoint.variant:
+            with suppress(OSError):  # As in diffusers, a component that lacks the variant has its usual weights.
+                return load(checkpoint.location, variant=checkpoint.variant, **arguments)
+        return load(checkpoint.location, **arguments)
+
     def _load_loras(self, pipeline: Any) -> None:
         for name, lora in self.model.loras.items():
-            second = {"load_into_transformer_2": True} if name == "lora2" else {}
-            pipeline.load_lora_weights(str(lora.file.parent), weight_name=lora.file.name, adapter_name=name, **second)
+            if _is_from_peft(lora):
+                _load_from_peft(lora, pipeline.transformer_2 if name == "lora2" else pipeline.transformer, name)
+            else:
+                second = {"load_into_transformer_2": True} if name == "lora2" else {}
+                pipeline.load_lora_weights(str(lora.file.parent), weight_name=lora.file.name, adapter_name=name, **second)
             # diffusers only logs that no weight had a name that it knows.
             if not any(name in names for names in pipeline.get_list_adapters().values()):
                 raise ValueError(
@@ -184,6 +202,7 @@ class Runner:
             chosen = type(unused)
             if part == "scheduler" and self.model.scheduler:
                 chosen = getattr(diffusers, self.model.scheduler.name)
+                settings = self.model.carried | settings
             is_unchanged = chosen is type(unused) and not settings
             component = copy.deepcopy(unused) if is_unchanged else chosen.from_config(unused.config, **settings)
             _check_switches(component, settings)
@@ -220,6 +239,27 @@ def _import_pipeline(name: str) -> Any:
     finally:
         gc.freeze()
         gc.enable()
+
+
+def _is_from_peft(lora: Lora) -> bool:
+    from safetensors import safe_open
+
+    if lora.file.suffix != ".safetensors":
+        return False
+    with safe_open(lora.file, framework="pt") as weights:
+        names = weights.keys()
+    return any(name.startswith(_PEFT_PREFIX) for name in names)
+
+
+def _load_from_peft(lora: Lora, network: Any, name: str) -> None:
+    """PEFT's `save_pretrained` names no component, and keeps the strength (`lora_alpha`) in a file of its own."""
+    from safetensors.torch import load_file
+
+    configuration = lora.file.with_name(PEFT_CONFIGURATION)
+    if not configuration.exists():
+        raise ValueError(f"The LoRA {lora.file} was saved by PEFT. Put its {PEFT_CONFIGURATION} in the same folder.")
+    weights = {key.removeprefix(_PEFT_PREFIX): value for key, value in load_file(lora.file).items()}
+    network.load_lora_adapter(weights, prefix=None, adapter_name=name, metadata=json.loads(configuration.read_bytes()))
 
 
 def _check_switches(component: Any, settings: Mapping[str, Any]) -> None:
