@@ -74,6 +74,12 @@ final class ReportContext {
                 ? "\(systems.count) \(rowNoun)s" : systems.map(\.title).joined(separator: ", "))
     }
 
+    /// A name of its test set with the status, unless that is current.
+    func withStatus(_ name: String) -> String {
+        let status = content.provenance.suiteStatus ?? .current
+        return status == .current ? name : "\(name) (\(status.label))"
+    }
+
     /// What the report calls the things that it compares.
     var noun: String { comparesVariants ? "variant" : "model" }
 

@@ -20,8 +20,7 @@ package struct SweepDocument {
         var context: ReportContext { pages.context }
         var folder: String { SweepDocument.folder(ofSuite: suite) }
         var status: SuiteStatus { context.content.provenance.suiteStatus ?? .current }
-        /// With its status, unless it is current.
-        var name: String { status == .current ? suite : "\(suite) (\(status.label))" }
+        var name: String { context.withStatus(suite) }
     }
 
     /// The folder of a suite's report. It has the suite's name, unless a results folder uses that for something else.

@@ -20,12 +20,6 @@ package struct SelectedResults {
         var name: String
         var context: ReportContext
         var quoted: [QuotedRow]
-
-        /// With its status, unless it is current.
-        var nameWithStatus: String {
-            let status = context.content.provenance.suiteStatus ?? .current
-            return status == .current ? name : "\(name) (\(status.label))"
-        }
     }
 
     /// At least one.
@@ -53,7 +47,10 @@ package struct SelectedResults {
     private var style: TableStyle { parts[0].context.report.style }
 
     var sources: [MainTable.Source] {
-        parts.map { MainTable.Source(name: parts.count > 1 ? $0.nameWithStatus : nil, context: $0.context) }
+        parts.map {
+            MainTable.Source(
+                name: parts.count > 1 ? $0.context.withStatus($0.name) : nil, context: $0.context)
+        }
     }
 
     /// Renamed models keep their new names.
