@@ -211,7 +211,7 @@ extension FactorGuess {
             }
             systems[index].isGuessedBaseline = true
             note(
-                "this is the baseline; --baseline names another",
+                "the others are compared with this model; choose another with --baseline",
                 from: [Model(name: system.title, members: [index])])
             return
         }
