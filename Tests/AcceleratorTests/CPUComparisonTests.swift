@@ -1,7 +1,6 @@
 import Accelerator
 import Media
 import Metrics
-import Networks
 import Synchronization
 import Tensor
 import TestSupport
@@ -43,7 +42,9 @@ import Testing
         #expect(failed.keys == passed.keys)
     }
 
-    @Test(arguments: NetworkRegistry.all.map(\.id)) func everyNetworkIsCompared(_ id: String) throws {
+    /// These cut their batch in a way of their own, or have several graphs.
+    @Test(arguments: ["consisti2v_unet", "lookback_unet", "sd_unet", "lpips_alex", "dreamsim"])
+    func networksAreCompared(_ id: String) throws {
         try expectOnlyCorruptionIsFound { try RecordingTests.run(id, .current) }
     }
 
