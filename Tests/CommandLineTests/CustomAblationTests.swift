@@ -47,11 +47,11 @@ struct CustomAblationTests {
 
     @Test func theAuthorsCodeNamesWhatIsMissing() throws {
         let command = "ablate demo --generator consisti2v_pytorch --dry-run"
-        #expect(try script.run(command, status: 65).messages.contains("checkout=FOLDER"))
+        #expect(try script.run(command, status: 64).messages.contains("checkout=FOLDER"))
 
         try script.project.write("", to: "fork/consisti2v/pipelines/pipeline_conditional_animation.py")
         try script.project.write("- diffusers==0.0.1", to: "fork/environment.yaml")
-        let messages = try script.run(command + " --generator-option checkout=fork", status: 65).messages
+        let messages = try script.run(command + " --generator-option checkout=fork", status: 64).messages
         #expect(messages.contains("pip install torch torchvision diffusers==0.0.1 transformers==4.25.1"))
     }
 }
