@@ -13,6 +13,8 @@ package final class FirstFrames {
         /// Equal for equal pixels.
         var content: String
         var read: @Sendable () throws -> RGBImage
+        /// Keeps the part that the user has chosen to score.
+        package var crop: @Sendable (RGBImage) throws -> RGBImage = { $0 }
 
         package init(path: String, content: String, read: @escaping @Sendable () throws -> RGBImage) {
             self.path = path
@@ -41,14 +43,17 @@ package final class FirstFrames {
     static let margin: Float = 0.15
 
     private struct Picture: Sendable {
-        /// Without bars.
+        /// Cropped, and without bars.
         var image: GreyImage
         var pattern: ImagePattern
-        /// With them, too: a dark sky may be taken for a bar in only one of two equal images.
+        /// The whole frame, too: of two equal images, only one may be cropped, or have its dark sky taken for a bar.
         var views: [GreyImage]
 
-        init(_ frame: RGBImage) {
-            views = [GreyImage(frame)]
+        init(_ source: Source) throws {
+            let whole = try source.read()
+            let frame = try source.crop(whole)
+            views = [GreyImage(whole)]
+            if frame.pixels.count < whole.pixels.count { views.append(GreyImage(frame)) }
             if let inside = BarDetector.picture(in: frame) {
                 views.append(
                     GreyImage(
@@ -78,7 +83,7 @@ package final class FirstFrames {
         let new = sources.filter { known[$0.content] == nil }.uniqued(by: \.content)
         let digests = FileDigests.current
         let read = Parallel.map(new.count) { index in
-            FileDigests.$current.withValue(digests) { try? Picture(new[index].read()) }
+            FileDigests.$current.withValue(digests) { try? Picture(new[index]) }
         }
         for (source, picture) in zip(new, read) { known[source.content] = .some(picture) }
         return sources.map { known[$0.content] ?? nil }

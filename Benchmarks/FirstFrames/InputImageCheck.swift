@@ -145,7 +145,7 @@ package struct InputImageCheck {
         var distance = start.distance ?? .infinity
         guard distance > FirstFrames.sameImage else { return nil }
         let input = GreyImage(try suite.firstFrame(of: sample))
-        let frame = GreyImage(try video.read())
+        let frame = GreyImage(try video.crop(video.read()))
         let source = try distances(of: frame, fromSourceOf: sample, in: suite)
         let nearest = source.min() ?? .infinity
         if let rival = start.rivalDistance, rival < 0.5 * nearest {

@@ -154,14 +154,16 @@ extension PlanResolver {
             }
             let crop = model.flatMap { crops[$0] ?? nil }
             let content = try? FileHash.of(path)
-            return .init(path: path, content: "\(content ?? path) \(crop?.description ?? "")") {
+            var source = FirstFrames.Source(
+                path: path, content: "\(content ?? path) \(crop?.description ?? "")"
+            ) {
                 // Scoring tries such a file last and alone.
                 if let content, decoder?.hasKilled(content) == true { throw CancellationError() }
-                func read() throws -> RGBImage {
-                    try MediaDecoder().image(at: path).cropped(to: crop, of: path)
-                }
+                func read() throws -> RGBImage { try MediaDecoder().image(at: path) }
                 return try decoder?.decode(path, content: content, read) ?? read()
             }
+            source.crop = { try $0.cropped(to: crop, of: path) }
+            return source
         }
         return reader
     }
