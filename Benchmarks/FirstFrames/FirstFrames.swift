@@ -154,6 +154,7 @@ package final class FirstFrames {
                 search(shown.filter { starts[$0].distance ?? .infinity <= margin })
             }
             Self.withdrawLoneRivals(&starts, claims: claims)
+            Self.withdrawChanceRivals(&starts)
 
             // In text-to-video, a few frames resemble some image by chance. A broken model may show one image in all videos.
             let claimed = shown.filter { claims[$0] != nil }
@@ -196,6 +197,17 @@ package final class FirstFrames {
                 served.contains(starts[index].fits[0]),
                 !shown.contains(claim)
             else { continue }
+            starts[index] = Start(distance: starts[index].distance)
+        }
+    }
+
+    /// A mix-up explains most of the videos that differ from their images. Otherwise the model does not keep its input, and among
+    /// similar scenes only an exact copy of another image is more than chance.
+    private static func withdrawChanceRivals(_ starts: inout [Start]) {
+        let explained = starts.count { $0.rivalDistance != nil }
+        let unexplained = starts.count { $0.rivalDistance == nil && $0.distance ?? 0 > similarImage }
+        guard explained < 2 * unexplained else { return }
+        for index in starts.indices where starts[index].rivalDistance ?? 0 > sameImage {
             starts[index] = Start(distance: starts[index].distance)
         }
     }
