@@ -322,6 +322,14 @@ struct CaveatTests {
         #expect(finding?.contains("defect") == false)
     }
 
+    @Test func theSamplesNeededAreThoseOfTheEasiestTest() throws {
+        var content = PlantedScores.content(samples: 4)
+        VerdictContent.addDistance(to: &content) { _ in 10 }
+        content.metrics.reverse()
+        let finding = try PlantedScores.report(content).allFindings.first { $0.contains("was tested") }
+        #expect(finding?.contains("distribution") == false)
+    }
+
     @Test func marksCompareWithAnAnnouncedBaseline() throws {
         let shifts = ["ours": 5.0, "baseline": 0, "other": -5]
         let content = PlantedScores.content(["ours", "baseline", "other"].map { System(id: $0) }) {

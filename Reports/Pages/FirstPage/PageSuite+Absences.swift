@@ -88,10 +88,11 @@ extension PageSuite {
     }
 
     private func notTested(_ factor: Factor) -> Finding {
-        // A defect explains only the metrics that reward it.
+        // A defect explains only the metrics that reward it, and those of single videos need the fewest samples.
         let directed = metrics.filter { $0.direction != .neither }
-        let sound = directed.first { !context.rewardsDefect($0, of: variants) }
-        let reason = reasonForNoTest(in: sound ?? directed.first ?? metrics[0])
+        let sound = directed.filter { !context.rewardsDefect($0, of: variants) }
+        let candidates = sound.filter(context.videoMetrics.contains) + sound + directed + metrics
+        let reason = reasonForNoTest(in: candidates[0])
         let factors = testedFactors
         if factors.count == 1, factor.kind != .component, !isBlock {
             return Finding(kind: .undecided, title: "No difference was tested:", text: reason + ".")
