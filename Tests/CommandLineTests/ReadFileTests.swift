@@ -107,6 +107,14 @@ import Testing
         #expect(try script.sweep().calls == 3)
     }
 
+    @Test func aFileWhoseDateDecidesCounts() throws {
+        for file in ["best.pt", "last.pt"] { try project.write("1", to: file) }
+        try script.writeModel("open(max(['last.pt', 'best.pt'], key=os.path.getmtime)).read()")
+        try script.sweep("--limit 1")
+        try project.write("2", to: "best.pt")
+        #expect(try script.sweep("--limit 1").calls == 1)
+    }
+
     @Test func aDeletedCheckpointKeepsItsResults() throws {
         try project.write("1", to: "last.pt")
         try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")

@@ -27,6 +27,7 @@ UPDATE = "update"  # Opened for both, as numpy.memmap and SQLite do by default.
 MAP = "map"
 PASS = "pass"  # To a program whose reads cannot be seen.
 ASK = "ask"  # The user's code has tested whether it exists.
+DATE = "date"  # The user's code has asked when it was changed.
 LIST = "list"
 FOLLOW = "follow"  # A symbolic link.
 
@@ -130,7 +131,7 @@ def note(action: str, given: Any) -> None:
         _noted.add((action, path, stamp))
         state = stamp
         # Closing a file would release the locks that the process has on it, so databases and maps are only stamped.
-        if action in (READ, RUN, PASS) and stamp.startswith(_STAMP) and not _is_large(stamp):
+        if action in (READ, RUN, PASS, DATE) and stamp.startswith(_STAMP) and not _is_large(stamp):
             with open(path, "rb") as file:
                 state = hashlib.sha256(file.read()).hexdigest()
         with open(_journal, "ab", buffering=0) as journal:
@@ -201,13 +202,23 @@ def _note_call(action: str, arguments: "tuple[Any, ...]", keywords: "dict[str, A
     note(action, paths[0] if paths else None)
 
 
+def _is_called_by_user() -> bool:
+    """For a function that `_wrap` calls."""
+    caller = sys._getframe(3).f_code.co_filename
+    return not caller.startswith("<") and not _is_foreign(caller)
+
+
+def _note_date(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
+    if arguments and _is_called_by_user():
+        note(DATE, arguments[0])
+
+
 def _note_question(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
     """A file that is looked for in vain would be read if it were there. Names without an ending are mostly folders."""
     if not arguments or not isinstance(arguments[0], (str, os.PathLike)) or "\0" in str(arguments[0]):
         return
     if os.access(arguments[0], os.F_OK):
-        caller = sys._getframe(2).f_code.co_filename
-        if not caller.startswith("<") and not _is_foreign(caller):
+        if _is_called_by_user():
             note(ASK, arguments[0])
     elif os.path.splitext(arguments[0])[1]:
         note(READ, arguments[0])
@@ -239,7 +250,7 @@ class _Wrappers:
             module: {name: functools.partial(_note_call, action) for name, action in functions.items()}
             for module, functions in _NATIVE.items()
         }
-        self.wanted["genericpath"] = {"exists": _note_question, "isfile": _note_question}
+        self.wanted["genericpath"] = {"exists": _note_question, "isfile": _note_question, "getmtime": _note_date}
         self.wanted["posixpath"] = {"realpath": _note_links}
         self.wanted["pathlib"] = {"Path.exists": _note_question, "Path.is_file": _note_question, "Path.resolve": _note_links}
         self.wanted["subprocess"] = {"Popen.__init__": _keep_watching}
@@ -402,12 +413,23 @@ class Reads:
         """Takes the journal's new lines."""
         _note_maps()
         known = set(self._files)
+        dated: list[list[Any]] = []
         with unwatched(), open(_journal, "rb") as journal:
             journal.seek(self._position)
             for line in journal:
-                if line.endswith(b"\n"):
-                    self._position += len(line)
-                    self._take(*json.loads(line))
+                if not line.endswith(b"\n"):
+                    continue
+                self._position += len(line)
+                action, *details = json.loads(line)
+                if action == DATE:
+                    dated.append(details)
+                else:
+                    self._take(action, *details)
+            # A date chooses between files, or says that a cache is stale. Of numbered files, i2vbench follows the newest.
+            series = {re.sub(r"\d+", "#", path) for path in self._files} if dated else set()
+            for details in dated:
+                if re.sub(r"\d+", "#", details[0]) not in series:
+                    self._take(READ, *details)
         for stamps in self._doubts.values():
             self._paths[WRITE].update(path for path, stamp in stamps.items() if _stamp(path)[0] != stamp)
         self._doubts[PASS] = {}
