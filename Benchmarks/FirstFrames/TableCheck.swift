@@ -174,7 +174,10 @@ package struct TableCheck {
         let hasLostPrompts = zip(table.rows, corrected.rows).contains {
             $0.sample.prompt != nil && $1.sample.prompt == nil
         }
-        if hasLostPrompts || correction.rows.contains(where: { $0.origin(.prompt) == .guessed }) {
+        if hasLostPrompts {
+            parts.append(
+                "fill in its empty prompts, because the list does not say which image each belongs to")
+        } else if correction.rows.contains(where: { $0.origin(.prompt) == .guessed }) {
             parts.append("check its prompts, which frames cannot confirm")
         }
         return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))

@@ -60,7 +60,7 @@ private final class Outputs {
     /// - Parameter testSet: makes it a plan of these models instead of `score`.
     func resolve(
         _ words: [String], prompts: String? = nil, images: String? = nil, testSet: String? = nil,
-        by choice: SampleMatching.Choice? = nil
+        by choice: SampleMatching.Choice? = nil, command: String? = nil
     ) throws -> ResolvedPlan {
         var configuration = RunConfiguration(
             .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
@@ -71,6 +71,7 @@ private final class Outputs {
         }
         configuration.metrics = ["temporal_flickering"]
         configuration.match = choice
+        if let command { configuration.record(command.components(separatedBy: " ").map(full)) }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
         return try PlanResolver(suites: SuiteRegistry(), locator: locator, store: root + "runs/store.sqlite")
             .resolve(configuration)
@@ -102,6 +103,17 @@ private final class Outputs {
 @Suite("The table of videos and their first frames")
 struct VideoTableTests {
     private let outputs = Outputs()
+
+    @Test func theAdvisedCommandKeepsTheOtherOptions() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices { try outputs.video("a/ComfyUI_0000\(sample + 1)_", of: sample) }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(
+                ["@a"], images: "@in", command: "i2vbench score --metrics flicker @a --images @in --out o")
+        }
+        let advised = outputs.full("i2vbench score @runs/videos-corrected.csv --metrics flicker --out o")
+        #expect(error?.description.hasSuffix(advised) == true)
+    }
 
     enum Evidence: CaseIterable { case otherModel, images, rows, testSet }
 

@@ -94,8 +94,7 @@ extension PlanResolver {
         let correctable = check.faults.filter { $0.isGuess || $0.expected == nil }
         if !correctable.isEmpty {
             let text = try check.message(about: correctable, writingTo: correctionFolder()) {
-                "It replaces the videos, --prompts, --images\(clips == nil ? "" : ", --reference") and --match: "
-                    + "i2vbench score \(ShellText.quoted($0))"
+                Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
             }
             let isNeeded = found.systems.count > 1 || !read.isEmpty || found.unmatchedImages != nil
             if isNeeded, correctable.contains(where: \.isGuess) { throw SuiteError.unmatched(text) }
@@ -118,6 +117,32 @@ extension PlanResolver {
             summary: summary.lines + advice)
         for system in found.systems { checked.warnings[system.name] = check.warning(about: system.name) }
         return checked
+    }
+
+    /// How to repeat a command with a corrected table, which takes the place of the videos and of what was matched with them.
+    private static func advice(toUse table: String, in configuration: RunConfiguration, hasReferences: Bool)
+        -> String
+    {
+        let replaced = PlanOption.all.filter {
+            [.prompts, .images, .files].contains($0.group) || $0.name == "match"
+        }
+        let inputs = hasReferences ? "prompts, images and references" : "prompts and images"
+        if configuration.planText != nil {
+            return
+                "List it under “systems” in place of the folders, and remove the plan's \(inputs): \(table)"
+        }
+
+        var command = ShellWords(configuration.words ?? [])
+        for option in replaced { command.remove(option.flag) }
+        var words = command.words
+        guard case .score(let videos, _, _) = configuration.task, let place = words.firstRange(of: videos)
+        else {
+            return "Score it in place of the videos and their \(inputs): \(table)"
+        }
+        words.removeSubrange(place)
+        var options = ShellWords(words.dropFirst(2).filter { $0 != "--" })
+        if hasReferences { options.remove(list: "--reference") }
+        return "Then run: " + ShellWords(["i2vbench", "score", table] + options.words).text
     }
 
     /// - Parameter hasSettledPictures: whether it is known that the pictures beside the videos are no previews.

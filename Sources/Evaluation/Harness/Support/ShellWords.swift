@@ -83,12 +83,20 @@ package struct ShellWords: Sendable, Equatable {
 
     /// Moves an option that takes all words up to the next option: without that one, it would take further words.
     mutating func moveToEnd(list option: String) {
+        let list = remove(list: option)
+        words += list
+    }
+
+    /// Removes such an option, and returns it with its words.
+    @discardableResult
+    mutating func remove(list option: String) -> [String] {
         var isInList = false
         let parts = Dictionary(grouping: words) { word in
             if word.hasPrefix("-") { isInList = word == option || word.hasPrefix(option + "=") }
             return isInList
         }
-        words = parts[false, default: []] + parts[true, default: []]
+        words = parts[false, default: []]
+        return parts[true, default: []]
     }
 
     /// Sets an option to one value, at the end.
