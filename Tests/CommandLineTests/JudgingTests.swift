@@ -149,7 +149,9 @@ private struct Lab {
 
     init() throws {
         script = try ScriptProject(samples: Self.samples)
-        try script.writeModel("request['seed'] = request['seed'], open('gpu.txt').read()")
+        try script.writeModel(
+            "request['seed'] = request['seed'], open('gpu.txt').read()",
+            fields: "restart=['ckpt'], ignored_files=['gpu.txt']")
         try script.writeJudge()
         try script.project.write("", to: "gpu.txt")
     }

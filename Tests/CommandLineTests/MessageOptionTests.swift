@@ -37,6 +37,7 @@ struct MessageOptionTests {
         // Their messages name the keys of plans as well.
         "Sources/Evaluation/Harness/Results/Excerpts": ["report"],
         "Sources/Evaluation/Harness/Results/Provenance": [],
+        "Sources/Evaluation/Harness/Running/Driver/EvaluationDriver+Inputs": [],
         "Sources/Evaluation/Harness/Results/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
         "Reports/Analysis/Compare": ["compare"],

@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import Media
 import TestSupport
 import Testing
@@ -157,6 +158,8 @@ struct PaperFolderTests {
             #expect(errors.contains("Did you mean \(nearest)"))
         }
         #expect(errors.contains("differ in a component"))
-        #expect(!exists("runs/plan/store.sqlite"))
+        // The database exists, because it records a crash while the first frames are read.
+        let database = try DatabaseQueue(path: project.path("runs/plan/store.sqlite"))
+        #expect(try database.read { try Int.fetchOne($0, sql: "SELECT count(*) FROM run") } == 0)
     }
 }

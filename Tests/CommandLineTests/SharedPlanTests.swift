@@ -48,8 +48,8 @@ import Testing
             $0.contains(">") ? $0.replacing("_", with: " ") : $0
         }
         let suite = words.contains("--real-clips") ? "real" : "A"
-        try project.write("{suites: [\(suite)], systems: [\(words[0])]}", to: "plan.yaml")
-        try project.run(["sweep", "plan.yaml", "--out", "swept"] + words.dropFirst())
+        try project.write("{suites: [\(suite)], systems: [still]}", to: "plan.yaml")
+        try project.run(["sweep", "plan.yaml", "--out", "swept", "--generator"] + words)
         try project.run(["run", suite, "--out", "single", "--generator"] + words)
 
         // A sweep makes the paths of its options absolute.
@@ -71,7 +71,8 @@ import Testing
             return Set(help.matches(of: #/\n  (?:-., )?--([a-z0-9-]+)/#).map(\.1))
         }
         let shared = try options(of: "run").intersection(options(of: "sweep"))
-        let tried = Self.lines.joined(separator: " ").matches(of: #/--([a-z0-9-]+)/#).map(\.1)
+        let tried = ("--generator " + Self.lines.joined(separator: " ")).matches(of: #/--([a-z0-9-]+)/#).map(
+            \.1)
         let exempt = "\(Self.outsideThePlan) \(Self.ofNamedTestSets)".split(separator: " ")
         #expect(shared.symmetricDifference(tried + exempt).sorted() == [])
     }

@@ -41,7 +41,7 @@ struct ShortHelpTests {
         let frames = try options(in: #require(sections.first { $0.hasPrefix("FRAMES:") }))
         #expect(frames.contains("--crop"))
         #expect(frames.contains("--reference-stride"))
-        #expect(frames.contains("--fps") == (command == "score"))
+        #expect(frames.contains("--fps") == (command != "run"))
     }
 
     @Test func theFullHelpHasTheDetails() throws {

@@ -184,7 +184,7 @@ private struct WrongDevice: UserFacingError {
         return
             "\(device) computes \(comparison.network) wrongly in \(comparison.arithmetic): \(finding). They were not stored. "
             + "Try \(fullPrecision)another version of ONNX Runtime or another GPU; `i2vbench doctor --device \(device)` tests "
-            + "single operations. With --device cpu, --generator consisti2v_pytorch can still generate on the GPU. "
+            + "single operations. With --device cpu, the model consisti2v_pytorch can still generate on the GPU. "
             + "To run anyway, set \(CheckChoice.variable)=never."
     }
 }
