@@ -27,7 +27,7 @@ public struct FolderSuite: Suite {
         samples = found.samples
         promptWarnings = found.warnings
         var counts = found.counts
-        for note in Self.notes(onCategoriesOf: samples) { counts.note(note) }
+        for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(note) }
         files = counts
         (self.definition, systems, videos) = (definition, [], nil)
     }
@@ -40,20 +40,21 @@ public struct FolderSuite: Suite {
         if !videos.vbenchDimensions.isEmpty { definition.restrict(toVBench: videos.vbenchDimensions) }
         self.definition = definition
         var counts = videos.counts
-        for note in Self.notes(onCategoriesOf: videos.samples) { counts.note(note) }
+        for note in Self.notes(on: "categories", videos.samples.map(\.category)) { counts.note(note) }
+        for note in Self.notes(on: "models", videos.systems.map(\.name)) { counts.note(note) }
         samples = videos.samples
         files = counts
         self.videos = videos
         systems = videos.isPlain ? [] : videos.systems
     }
 
-    /// Names categories that were probably meant to be one.
-    private static func notes(onCategoriesOf samples: [Sample]) -> [String] {
-        let alike = samples.map(\.category).uniqued().twins {
+    /// Names categories or models that were probably meant to be one.
+    private static func notes(on kind: String, _ names: [String]) -> [String] {
+        let alike = names.uniqued().twins {
             $0.lowercased().filter { !$0.isWhitespace && !"_-".contains($0) }
         }
         return alike.prefix(3).map { names in
-            "the categories \(SuiteError.list(names)) differ only in letter case or spacing, but are counted "
+            "the \(kind) \(SuiteError.list(names)) differ only in letter case or spacing, but are counted "
                 + "separately; spell them alike to make them one"
         }
     }

@@ -45,7 +45,13 @@ extension TableCheck {
             doubted.formUnion(verdict.doubted)
         }
         guard doubted.isEmpty else {
-            regroup(by: owners, among: candidates.map(\.sample), doubted: doubted)
+            var inputs = candidates.map(\.sample)
+            if inputs.contains(where: { $0.prompt != nil }) {
+                promptOrder = "images"
+            } else {
+                takePrompts(into: &inputs, by: owners)
+            }
+            regroup(by: owners, among: inputs, doubted: doubted)
             return false
         }
 
@@ -56,9 +62,28 @@ extension TableCheck {
         else { return false }
         for case (let index, let claim?) in claims.enumerated() where starts[index]?.fits == [claim] {
             confirm(.sample, of: index)
-            if candidates[claim].sample.row.imageName != nil { confirm(.prompt, of: index) }
+            let input = candidates[claim].sample
+            if [.stated, .name].contains(input.row.origins[.prompt]),
+                input.prompt == table.rows[index].sample.prompt
+            {
+                confirm(.prompt, of: index)
+            }
         }
         return true
+    }
+
+    /// A plain list does not say which image each line belongs to. Models with one sample for each image do, if they agree.
+    private func takePrompts(into inputs: inout [Sample], by owners: [Int: Int]) {
+        let complete = table.models.filter { rows in
+            Set(rows.compactMap { owners[$0] }).count == inputs.count && !table.rows[rows[0]].hasRejectedList
+        }
+        let videos = Dictionary(grouping: complete.joined()) { owners[$0] }.mapValues {
+            $0.map { table.rows[$0] }
+        }
+        guard videos.values.allSatisfy({ Set($0.map(\.sample.prompt)).count == 1 }) else { return }
+        for case (let owner?, let rows) in videos {
+            inputs[owner].link(.prompt, to: rows[0].sample.prompt, rows[0].origin(.prompt))
+        }
     }
 
     /// Names every sample after its image, because the videos' names have proved unreliable.
@@ -94,13 +119,12 @@ extension TableCheck {
     /// If no other model starts like the first few, the videos have no input images in common.
     private static let mostLeaders = 3
 
-    /// The model with the most samples stands for the input images. Videos that it does not explain get another round.
+    /// The videos of one model and seed stand for the input images. Videos that it does not explain get another round.
     private mutating func compareModels() throws {
-        var open = table.models
+        var open = table.series
         for _ in 0..<Self.mostLeaders where open.count > 1 {
             let samples = open.map { rows in rows.uniqued { corrected.rows[$0].sample.id } }
-            let ranks = try samples.map(rank)
-            let leader = ranks.indices.max { ranks[$0].lexicographicallyPrecedes(ranks[$1]) } ?? 0
+            let leader = try leader(among: samples)
             let leading = open.remove(at: leader)
             let candidates = zip(samples[leader], videos(samples[leader])).map {
                 Candidate(sample: corrected.rows[$0].sample, source: $1)
@@ -108,7 +132,10 @@ extension TableCheck {
             guard candidates.count > 1 else { return }
             let positions = Dictionary(
                 uniqueKeysWithValues: zip(candidates.map(\.sample.id), candidates.indices))
-            if starts.values.allSatisfy(\.fits.isEmpty) { evidence = "those of the other models" }
+            if starts.values.allSatisfy(\.fits.isEmpty) {
+                evidence = "those of the other \(table.models.count > 1 ? "models" : "seeds")"
+                promptOrder = "videos such as \(table.rows[leading[0]].video)"
+            }
 
             var unexplained: [[Int]] = []
             for rows in open {
@@ -129,6 +156,32 @@ extension TableCheck {
             }
             open = unexplained.filter { !$0.isEmpty }
         }
+    }
+
+    /// Among the series of the highest rank, one whose numbers most others agree with.
+    ///
+    /// - Parameter series: each with one row for each of its samples.
+    private func leader(among series: [[Int]]) throws -> Int {
+        let ranks = try series.map(rank)
+        let highest = ranks.max { $0.lexicographicallyPrecedes($1) }
+        let best = ranks.indices.filter { ranks[$0] == highest }
+        guard best.count > 2 else { return best[0] }
+
+        let first = series[best[0]]
+        let images = videos(first)
+        let positions = Dictionary(
+            uniqueKeysWithValues: zip(first.map { corrected.rows[$0].sample.id }, 0...))
+        var deviations: [Int: Set<[Int?]>] = [best[0]: []]
+        for other in best.dropFirst() {
+            let claims = series[other].map { positions[corrected.rows[$0].sample.id] }
+            let found = try frames.starts(
+                of: videos(series[other]), claims: claims, among: images, margin: FirstFrames.margin)
+            guard found.contains(where: { !$0.fits.isEmpty }) else { continue }
+            deviations[other] = Set(
+                zip(claims, found).filter { $1.rivalDistance != nil }.map { [$0, $1.fits.first] })
+        }
+        let parties = deviations.keys.sorted().grouped { deviations[$0] }
+        return parties.max { $0.count < $1.count }?[0] ?? best[0]
     }
 
     /// How well a model can stand for the others: its prompts are its own, it shows the most images, has names instead of a
@@ -174,6 +227,15 @@ extension TableCheck {
         }?[0].model
     }
 
+    /// Whether prompts were given by position to guessed samples, although there are just as many different first frames.
+    package var fitsPromptsBothWays: Bool {
+        guard refutesSeeds, let rows = table.models.first else { return false }
+        let prompts = rows.filter { table.rows[$0].origin(.prompt) == .guessed }.map {
+            table.rows[$0].sample.prompt
+        }
+        return !prompts.isEmpty && Set(prompts).count == Set(rows.compactMap { twins[$0] }).count
+    }
+
     /// Groups the samples without an input image whose videos have equal first frames in one model.
     ///
     /// - Parameter areSeedsGuessed: whether to compare all videos of a sample, instead of the first.
@@ -207,8 +269,10 @@ extension TableCheck {
                     labels[keys[index]] = known ?? PresumedGroup.frameLabel(table.rows[family[0]].sample.id)
                 }
             }
-            // Guessed seeds that run across the frames leave no groups. The summary then offers the right pattern.
-            guard Set(rows.map { labels[keys[$0]] ?? keys[$0] }).count > 1 else { continue }
+            guard Set(rows.map { labels[keys[$0]] ?? keys[$0] }).count > 1 else {
+                refutesSeeds = areSeedsGuessed
+                continue
+            }
             for (index, key) in keys.enumerated() where labels[key] != nil {
                 table.rows[index].sample.group = labels[key]
             }

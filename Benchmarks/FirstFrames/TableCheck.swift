@@ -45,8 +45,12 @@ package struct TableCheck {
     var starts: [Int: FirstFrames.Start] = [:]
     /// By row: the first video of its model that has the same first frame.
     var twins: [Int: Int] = [:]
+    /// Whether the videos that were guessed to be seeds of one sample start like those of all other samples.
+    package internal(set) var refutesSeeds = false
     /// What the first frames were compared with, such as `the input images`.
     var evidence: String?
+    /// The files whose numbers the guessed prompts of a correction follow.
+    var promptOrder = "videos"
     let reader: Reader
     let frames = FirstFrames()
 
@@ -147,6 +151,18 @@ package struct TableCheck {
         return VideoTable(rows)
     }
 
+    /// The given table without the guessed inputs of contradicted videos. Once written, these would count as stated.
+    package var uncontradicted: VideoTable {
+        let videos = Set(faults.filter(\.isGuess).map(\.row.video))
+        var rows = table.rows
+        for (index, row) in rows.enumerated() where videos.contains(row.video) {
+            for link in [Link.prompt, .image, .reference] where row.origin(link) == .guessed {
+                rows[index].sample.link(link, to: nil, nil)
+            }
+        }
+        return VideoTable(rows)
+    }
+
     /// Says what is wrong with some guesses, and how to go on.
     ///
     /// - Parameter folder: where the corrected table is written; nil in a dry run.
@@ -169,16 +185,26 @@ package struct TableCheck {
         let open = correction.rows.count { $0.sample.id.hasPrefix(Self.undecided) }
         var parts = ["A corrected table was written"]
         if open > 0 {
-            parts.append("fill in the \(CountText.text(open, "row")) whose sample is “\(Self.undecided)…”")
+            parts.append(
+                "fill in the \(CountText.text(open, "row")) whose sample is “\(Self.undecided)…”, which would stay unpaired"
+            )
         }
         let hasLostPrompts = zip(table.rows, corrected.rows).contains {
-            $0.sample.prompt != nil && $1.sample.prompt == nil
+            $0.sample.prompt != nil && $1.sample.prompt == nil && !$1.sample.id.hasPrefix(Self.undecided)
         }
         if hasLostPrompts {
             parts.append(
                 "fill in its empty prompts, because the list does not say which image each belongs to")
         } else if correction.rows.contains(where: { $0.origin(.prompt) == .guessed }) {
-            parts.append("check its prompts, which frames cannot confirm")
+            parts.append("check its prompts, which follow the numbers of the \(promptOrder)")
+        }
+        let series = correction.series
+        if series.count > table.series.count,
+            let few = series.first(where: { 2 * $0.count < series[0].count })
+        {
+            parts.append(
+                "a repeated job, such as \(correction.rows[few[0]].video), is a further seed, which the other samples lack "
+                    + "unless you delete its row")
         }
         return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
     }

@@ -4,6 +4,8 @@ import Files
 package struct TableSummary {
     /// Empty if equal names or a manifest have left nothing in doubt.
     package private(set) var lines: [String] = []
+    /// The one of them that offers a pattern for a part of the names that varies unexplained.
+    package private(set) var names: String?
     private let check: TableCheck
     private var rows: [VideoTable.Row] { check.table.rows }
 
@@ -12,18 +14,18 @@ package struct TableSummary {
     /// - Parameter hasGrouped: whether equal first frames have joined samples.
     package init(_ check: TableCheck, matches: [String], seedNote: String? = nil, hasGrouped: Bool = false) {
         self.check = check
-        let names = varyingNames(hasSeedNote: seedNote != nil && !hasGrouped, hasGuessed: !matches.isEmpty)
+        names = varyingNames(hasSeedNote: seedNote != nil && !hasGrouped, hasGuessed: !matches.isEmpty)
         let guessed = rows.indices.filter { index in
             VideoRow.Link.allCases.contains { rows[index].origin($0) == .guessed }
         }
-        let areRecognised = check.starts.values.contains { !$0.fits.isEmpty }
-        let hasStranger = areRecognised && guessed.contains { distance($0) > FirstFrames.unrelatedImage }
+        let hasStranger = guessed.contains { distance($0) > FirstFrames.unrelatedImage }
         let mayHaveGap = !guessed.isEmpty && Set(samplesOfModels).count > 1
         guard !rows.isEmpty, !matches.isEmpty || names != nil || hasGrouped || hasStranger || mayHaveGap
         else { return }
 
         lines = [counts] + matches.filter { names == nil || $0 != seedNote }
-        lines += [names, frames(areGuessed: !guessed.isEmpty), example(among: guessed)].compactMap(\.self)
+        lines += [names, frames(areGuessed: !guessed.isEmpty), repeatedJob, example(among: guessed)]
+            .compactMap(\.self)
     }
 
     private func distance(_ row: Int) -> Float { check.starts[row]?.distance ?? 0 }
@@ -38,6 +40,8 @@ package struct TableSummary {
         let seeds = matched.grouped { [$0.model, $0.sample.id] }.map(\.count).max() ?? 1
         let models = check.table.models.count
         var parts = [CountText.text(models, "model"), CountText.text(samples, "sample")]
+        let groups = Set(matched.map { $0.sample.group ?? $0.sample.id }).count
+        if groups < samples { parts[1] += " in \(CountText.text(groups, "group"))" }
         if seeds > 1 { parts.append("\(seeds) seeds") }
         let missing = models * samples * seeds - matched.count
         return "understood: \(CountText.text(matched.count, "video")) = \(parts.joined(separator: " × "))"
@@ -47,15 +51,37 @@ package struct TableSummary {
     private func frames(areGuessed: Bool) -> String? {
         let compared = check.starts.values.filter { $0.distance != nil }
         let agreeing = compared.count { $0.fits.count == 1 && $0.rivalDistance == nil }
-        guard let evidence = check.evidence, agreeing > 0 else {
-            return areGuessed
-                ? "first frames: they cannot check these guesses; see \(VideoTable.fileName)" : nil
+        guard let evidence = check.evidence, compared.contains(where: { !$0.fits.isEmpty }) else {
+            guard areGuessed else { return nil }
+            let strangers = compared.count { $0.distance ?? 0 > FirstFrames.unrelatedImage }
+            let reason =
+                strangers > 0
+                ? "\(strangers) of \(compared.count) do not resemble \(check.evidence ?? ""), so " : ""
+            return "first frames: \(reason)they cannot check these guesses; see \(VideoTable.fileName)"
         }
         let unlike = compared.count { $0.fits.isEmpty || $0.rivalDistance != nil }
         let unclear = compared.count - agreeing - unlike
-        return "first frames: \(agreeing) of \(compared.count) agree with \(evidence)"
-            + (unclear > 0 ? ", \(CountText.text(unclear, "fits", "fit")) several samples" : "")
-            + (unlike > 0 ? ", \(CountText.text(unlike, "differs", "differ"))" : "")
+        var parts = ["first frames: \(agreeing) of \(compared.count) agree with \(evidence)"]
+        if unclear > 0 { parts.append("\(CountText.text(unclear, "fits", "fit")) several samples") }
+        if unlike > 0 {
+            parts.append(
+                "\(CountText.text(unlike, "differs", "differ")) and may show another sample; check the example"
+            )
+        }
+        return parts.joined(separator: ", ")
+    }
+
+    /// A few equal first frames among prompts that were given by position. Many would be images with several prompts.
+    private var repeatedJob: String? {
+        let repeats = check.twins.filter { row, first in
+            rows[row].origin(.prompt) == .guessed && rows[row].sample.prompt != rows[first].sample.prompt
+        }
+        guard let (row, first) = repeats.min(by: { $0.key < $1.key }), 4 * repeats.count <= rows.count else {
+            return nil
+        }
+        return
+            "prompts: \(rows[first].video) and \(rows[row].video) have the same first frame; if that job ran twice, "
+            + "the later videos have the wrong prompts, so correct \(VideoTable.fileName) and score that"
     }
 
     /// The most doubtful row, or a middle one: the first is right under almost any wrong order.
@@ -70,7 +96,9 @@ package struct TableSummary {
             "sample \(row.sample.id)", row.sample.image?.fileName, prompt, row.sample.reference?.fileName,
             partner.map { "paired with \($0.video.fileName) of \($0.model)" },
         ]
-        return "example: \(row.video.fileName) → \(parts.compactMap(\.self).joined(separator: ", "))"
+        let isNameShared = rows.count { $0.video.fileName == row.video.fileName } > 1
+        let name = row.video.split(separator: "/").suffix(isNameShared ? 2 : 1).joined(separator: "/")
+        return "example: \(name) → \(parts.compactMap(\.self).joined(separator: ", "))"
     }
 
     /// - Parameter hasSeedNote: whether a pattern with `{seed}` is offered already.
@@ -103,7 +131,7 @@ package struct TableSummary {
             return "'\(word.replacing("'", with: "'\\''"))'"
         }
         return
-            "names: a part (\(values)) varies among the videos of one sample, and they are pooled; if it is the "
+            "names: a part (\(values)) varies among videos of the same input, and they are pooled; if it is the "
             + "\(field.name), use the pattern \(words.joined(separator: " "))"
     }
 }

@@ -60,7 +60,7 @@ private final class Outputs {
     /// - Parameter testSet: makes it a plan of these models instead of `score`.
     func resolve(
         _ words: [String], prompts: String? = nil, images: String? = nil, testSet: String? = nil,
-        by choice: SampleMatching.Choice? = nil, command: String? = nil
+        by choice: SampleMatching.Choice? = nil, command: String? = nil, reference: String? = nil
     ) throws -> ResolvedPlan {
         var configuration = RunConfiguration(
             .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
@@ -69,7 +69,8 @@ private final class Outputs {
             configuration.generators = []
             configuration.folders = words.map(full)
         }
-        configuration.metrics = ["temporal_flickering"]
+        configuration.metrics = [reference == nil ? "temporal_flickering" : "psnr"]
+        configuration.reference = reference.map { [full($0)] } ?? []
         configuration.match = choice
         if let command { configuration.record(command.components(separatedBy: " ").map(full)) }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
@@ -149,6 +150,44 @@ struct VideoTableTests {
         }
     }
 
+    @Test(arguments: [
+        ["a", "b", "c"], ["a/seed_1", "a/seed_2", "a/seed_3", "b/seed_1", "b/seed_2", "b/seed_3"],
+    ])
+    func theMajorityOfModelsAndSeedsDecidesThePrompts(folders: [String]) throws {
+        try outputs.writeInputs()
+        for (position, folder) in folders.enumerated() {
+            let jobs = position % 3 == 0 ? [0, 1, 3, 4, 5, 6, 7, 2] : Array(animals.indices)
+            for (counter, sample) in jobs.enumerated() {
+                try outputs.video("\(folder)/\(counter)", of: sample)
+            }
+        }
+        let models = folders.map { "@\($0.prefix(1))" }.uniqued()
+        let error = #expect(throws: SuiteError.self) { try outputs.resolve(models, prompts: "@list.txt") }
+        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+    }
+
+    @Test func promptsDoNotGoToTrainingSteps() throws {
+        try outputs.writeInputs()
+        for job in 0..<64 {
+            try outputs.video("out/validation_step_\(job / 8 + 1)00_video_\(job % 8)", of: job % 8)
+        }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@out"], prompts: "@list.txt", by: .order)
+        }
+        let pattern = try #require(error?.description.firstMatch(of: #/pattern '([^']*)'/#)).1
+        outputs.expectTruth(in: try outputs.resolve([String(pattern)], prompts: "@list.txt", by: .order))
+    }
+
+    @Test func aPlanFindsRowsByTheirImagesAndNamesTheirUnusedPrompts() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices { try outputs.video("out/\(sample)", of: sample) }
+        let rows = animals.indices.map { "out/\($0).npy,job\($0),in/\(animals[$0]).png,longer \(prompt($0))" }
+        try outputs.lines(["video,sample,image,prompt"] + rows, to: "mine.csv")
+        let plan = try outputs.resolve(["@mine.csv"], testSet: "@list.csv")
+        outputs.expectTruth(in: plan)
+        #expect(plan.plan.notices.contains { $0.contains("another prompt") })
+    }
+
     @Test func anImportStopsWithATableThatItAccepts() throws {
         try outputs.writeInputs()
         for sample in animals.indices.dropFirst() { try outputs.video("out/\(sample)", of: sample) }
@@ -221,6 +260,39 @@ struct VideoTableTests {
         #expect(plan.members.map(\.image?.fileName) == animals.reversed().map { "\($0).png" })
     }
 
+    @Test(arguments: [nil, SampleMatching.Choice.order])
+    func oneMatchBringsThePromptTheImageAndTheReference(choice: SampleMatching.Choice?) throws {
+        try outputs.writeInputs()
+        try outputs.lines(
+            ["id,prompt"] + animals.indices.map { "\(animals[$0]),\(prompt($0))" }, to: "ids.csv")
+        for sample in animals.indices {
+            try outputs.video(
+                choice == nil ? "out/\(sample)_\(prompt(sample))" : "out/video_\(sample)", of: sample)
+            try outputs.video("real/\(animals[sample])", of: sample)
+        }
+        let plan = try outputs.resolve(
+            ["@out"], prompts: "@ids.csv", images: "@in", by: choice, reference: "@real")
+        let rows = plan.videoTable.rows.map(\.sample)
+        #expect(rows.map(\.prompt) == animals.indices.map(prompt))
+        #expect(rows.map(\.image?.fileName) == animals.map { "\($0).png" })
+        #expect(rows.map(\.reference?.fileName) == animals.map { "\($0).npy" })
+    }
+
+    @Test func aMissingVideoDoesNotSeparateLinesFromTheirImages() throws {
+        try outputs.writeInputs { "\($0)" }
+        for sample in animals.indices where sample != 2 { try outputs.video("out/\(sample)", of: sample) }
+        outputs.expectTruth(in: try outputs.resolve(["@out"], prompts: "@list.txt", images: "@in"))
+    }
+
+    @Test func aCorrectedTableKeepsThePromptsOfAPlainList() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices { try outputs.video("out/\(sample)", of: sample) }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@out"], prompts: "@list.txt", images: "@in")
+        }
+        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+    }
+
     @Test(arguments: [
         ("tune_e00000K_0N_202605041K1N07_42", 3), ("validation_step_K000_inference_steps_50_video_N", 3),
         ("P_81K5N7_2026-05-04_1N-1K-NK", 1),
@@ -231,8 +303,7 @@ struct VideoTableTests {
             try outputs.video("out/" + name.replacing("P", with: prompt(sample)), of: sample)
         }
         let pooled = try outputs.resolve(["@out"])
-        // `video_0` is guessed to be a seed, which only the pattern corrects.
-        if !form.hasSuffix("video_N") { outputs.expectTruth(in: pooled, hasPrompts: false) }
+        outputs.expectTruth(in: pooled, hasPrompts: false)
         let pattern = try #require(pooled.plan.files?.notes.joined().firstMatch(of: #/pattern '([^']*)'/#)).1
         let stated = try outputs.resolve([String(pattern)])
         outputs.expectTruth(in: stated, hasPrompts: false)

@@ -25,6 +25,8 @@ public struct InputOptions: Sendable, Hashable {
     var takesWholeRows = false
     /// Whether first frames will be compared, so that images whose names fit no video are not an error yet.
     package var checksFrames = false
+    /// false once first frames have shown that numbers which look like seeds tell samples apart.
+    package var guessesSeeds = true
 
     /// What `--prompts` takes instead of a file if the names of the files are the prompts.
     package static let promptsInFileNames = "filenames"

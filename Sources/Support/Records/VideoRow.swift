@@ -22,6 +22,8 @@ package struct VideoRow: Sendable, Hashable {
     package var dimensions: [String]?
     /// What a list of prompts calls its input image. The file may be in another folder.
     package var imageName: String?
+    /// What that list calls its sample: an id, or the path of a source video.
+    package var listedName: String?
     package var origins: [Link: Origin] = [:]
 
     package init() {}

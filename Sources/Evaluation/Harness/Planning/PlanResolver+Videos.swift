@@ -10,6 +10,7 @@ extension PlanResolver {
         var summary: [String] = []
         /// By model: that its videos do not start as their rows say.
         var warnings: [String: String] = [:]
+        var refutesSeeds = false
     }
 
     /// The folders and manifests of a plan with a test set.
@@ -35,9 +36,10 @@ extension PlanResolver {
             starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)
         }
         guard starts.wrongGuesses.isEmpty else {
+            let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
             throw SuiteError.unmatched(
                 try starts.check.message(about: starts.wrongGuesses, writingTo: correctionFolder()) {
-                    "List it under “systems” in place of the folders: \($0)"
+                    "List it under “systems” in place of the folders\(limit): \($0)"
                 })
         }
         if let failure { throw failure }
@@ -68,17 +70,14 @@ extension PlanResolver {
         _ found: VideoSet, of samples: [Sample], metrics: [MetricInfo], clips: ClipMatching?,
         _ configuration: RunConfiguration
     ) throws -> CheckedVideos {
-        guard case .score(_, let prompts, let images) = configuration.task else { return CheckedVideos() }
         let read = Set(metrics.flatMap(\.readInputs)).subtracting([.referenceSet])
-        let inputs = VideoSet.inputSamples(
-            prompts: try locator.path(ofPrompts: prompts), images: images, options: configuration.input)
         let reader = Self.reader(configuration, decoder: try guardedDecoder())
         func compare(_ samples: [Sample]) throws -> TableCheck {
             let table = Self.table(
                 of: found, samples, clips: clips, hasSettledPictures: read.contains(.firstFrame))
             var check = TableCheck(table, reader: reader)
             try check.compare(
-                inputs: inputs,
+                inputs: found.given.samples,
                 references: clips.map { $0.given + table.rows.compactMap(\.sample.reference) } ?? [])
             return check
         }
@@ -110,11 +109,16 @@ extension PlanResolver {
 
         let hasGrouped = try check.groupEqualFrames(areSeedsGuessed: found.seedNote != nil)
         let summary = TableSummary(
-            check, matches: found.matchNotes + (clips?.notes ?? []), seedNote: found.seedNote,
+            check, matches: found.counts.explanations + (clips?.notes ?? []), seedNote: found.seedNote,
             hasGrouped: hasGrouped)
+        guard !check.fitsPromptsBothWays else {
+            throw SuiteError.unmatched(
+                "the prompts were matched by position with samples that the first frames contradict; "
+                    + (summary.names ?? "state the samples with a pattern or a manifest"))
+        }
         var checked = CheckedVideos(
-            table: VideoTable(check.table.rows.filter { selected.contains($0.sample.id) }),
-            summary: summary.lines + advice)
+            table: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
+            summary: summary.lines + advice, refutesSeeds: check.refutesSeeds)
         for system in found.systems { checked.warnings[system.name] = check.warning(about: system.name) }
         return checked
     }
@@ -196,8 +200,8 @@ extension PlanResolver {
 
 extension RunPlan {
     /// Records the summary in place of the separate notes about matches, and the groups of equal first frames.
-    mutating func take(_ videos: PlanResolver.CheckedVideos, inPlaceOf notes: [String]) {
-        files?.replace(notes, with: videos.summary)
+    mutating func take(_ videos: PlanResolver.CheckedVideos) {
+        files?.replaceExplanations(with: videos.summary)
         let groups = videos.table.rows.compactMap { row in row.sample.group.map { (row.sample.id, $0) } }
         declaredGroups = groups.isEmpty ? nil : Dictionary(groups) { first, _ in first }
     }

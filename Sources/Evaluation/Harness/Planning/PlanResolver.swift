@@ -25,6 +25,8 @@ public struct PlanResolver: Sendable {
     var folder: ResultFolder?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     var hasStandInGenerators = false
+    /// false for a plan of finished videos of which only the names are needed.
+    var comparesFirstFrames = true
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.
@@ -102,10 +104,15 @@ public struct PlanResolver: Sendable {
         plan.files = suite.files
         plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
         for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }
-        if let found = suite.finished {
+        if let found = suite.finished, comparesFirstFrames {
             let checked = try check(
                 found, of: samples, metrics: columns, clips: realClips == nil ? nil : matching, configuration)
-            plan.take(checked, inPlaceOf: found.matchNotes)
+            if checked.refutesSeeds, configuration.input.guessesSeeds {
+                var corrected = configuration
+                corrected.input.guessesSeeds = false
+                return try resolve(corrected)
+            }
+            plan.take(checked)
             answers.table = checked.table
             for index in answers.systems.indices {
                 answers.systems[index].importWarning = checked.warnings[plan.folderName(of: index)]

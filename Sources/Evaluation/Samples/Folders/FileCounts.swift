@@ -72,6 +72,12 @@ public struct FileCounts: Sendable, Hashable, Codable {
     public private(set) var leftOut: [LeftOut] = []
     /// Assumptions and other notes about the files.
     public private(set) var notes: [String] = []
+    /// Those of the notes that say how finished videos were understood. A run replaces them with its summary.
+    package private(set) var explanations: [String] = []
+    /// The matches of all folders, until they are described together.
+    private var matches: [MatchReport] = []
+
+    private enum CodingKeys: String, CodingKey { case noun, seen, samples, deselected, leftOut, notes }
 
     private static let shownPlaces = 4
 
@@ -181,8 +187,29 @@ public struct FileCounts: Sendable, Hashable, Codable {
 
     package mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
 
-    package mutating func replace(_ old: [String], with new: [String]) {
-        notes = notes.filter { !old.contains($0) && !new.contains($0) } + new
+    mutating func explain(_ text: String) {
+        note(text)
+        if !explanations.contains(text) { explanations.append(text) }
+    }
+
+    package mutating func replaceExplanations(with summary: [String]) {
+        notes = notes.filter { !explanations.contains($0) && !summary.contains($0) } + summary
+        explanations = []
+    }
+
+    /// - Parameter argument: what the user wrote, which may be a pattern for several files.
+    mutating func add(_ match: MatchReport, in argument: String? = nil) {
+        var match = match
+        match.argument = argument
+        matches.append(match)
+    }
+
+    /// One line for the prompts of all models, and one for their images.
+    mutating func describeMatches() {
+        for alike in matches.grouped(by: { [$0.use.rawValue, $0.argument] }) {
+            if let text = MatchReport.text(of: alike) { explain(text) }
+        }
+        matches = []
     }
 
     /// Records how many samples a run selects.
@@ -192,6 +219,8 @@ public struct FileCounts: Sendable, Hashable, Codable {
         (seen, samples) = (seen + other.seen, samples + other.samples)
         for group in other.leftOut { leaveOut(group) }
         for text in other.notes { note(text) }
+        for text in other.explanations { explain(text) }
+        matches += other.matches
     }
 }
 

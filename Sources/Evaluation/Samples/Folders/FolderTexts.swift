@@ -139,11 +139,17 @@ extension FolderScan {
             used.formUnion(files + [source.nameList(for: samples).map(tree.relative)].compactMap(\.self))
             let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
             do {
-                if let text = try give(source, to: below, besides: others).text { counts.note(text) }
+                record(try give(source, to: below, besides: others))
             } catch let error as SuiteError {
                 try tell(error, below)
             }
         }
+    }
+
+    /// Those of finished videos are described together with the other models'.
+    private mutating func record(_ match: MatchReport) {
+        if purpose == .videos { return counts.add(match) }
+        if let text = match.text { counts.note(text) }
     }
 
     /// Lists further up are too likely to belong to another project.
@@ -206,7 +212,7 @@ extension FolderScan {
         }
         let source = PromptSource(file: tree.absolute(table), options: options)
         guard !below.isEmpty, source.names(below.map { samples[$0] }) else { return false }
-        if let text = try source.give(to: &samples, below).text { counts.note(text) }
+        record(try source.give(to: &samples, below))
         used.insert(table)
         return true
     }

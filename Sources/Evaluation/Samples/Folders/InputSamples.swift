@@ -1,36 +1,89 @@
 import Files
 
-extension VideoSet {
-    /// The samples with an input image that `--prompts` and `--images` describe, whatever the videos are called.
-    ///
-    /// What is wrong with these files has been reported when they were matched with the videos.
-    package static func inputSamples(prompts: String?, images: String?, options: InputOptions) -> [Sample] {
-        guard images != noImages else { return [] }
+/// The samples that `--prompts` and `--images` describe, whatever the videos are called.
+///
+/// The list's rows are joined with the images before any video is looked at. So a video that matches either gets both.
+package struct InputSamples: Sendable {
+    let prompts: String?
+    let images: String?
+    let choice: SampleMatching.Choice?
+    let options: InputOptions
+    /// Those that have an image.
+    package private(set) var samples: [Sample] = []
+    /// Whether rows and images were joined by their positions or numbers, and not by equal names.
+    private(set) var isJoinGuessed = false
+    private var byRow: [[String?]: [Sample]] = [:]
+    private var byImage: [String?: [Sample]] = [:]
+
+    /// What is wrong with the files is reported when videos are matched with them.
+    init(
+        prompts: String? = nil, images: String? = nil, by choice: SampleMatching.Choice? = nil,
+        options: InputOptions = InputOptions()
+    ) {
+        self.prompts = prompts
+        self.images = images
+        self.choice = choice
+        self.options = options
+        guard options.takesWholeRows, images != VideoSet.noImages else { return }
+
         var paths: [String] = []
         if let images, let found = try? PathPattern.paths(FieldPattern(images)?.glob ?? images) {
-            paths =
-                (try? pictures(in: InputPlace(path: images, found: found, members: [])))?.map(\.path) ?? []
+            let place = VideoSet.InputPlace(path: images, found: found, members: [])
+            paths = (try? place.pictures())?.map(\.path) ?? []
         }
-        var samples = paths.map {
-            Sample(id: $0.fileName.withoutEnding, category: Manifest.defaultCategory, image: $0)
-        }
-        guard let prompts else { return samples }
+        samples = listedSamples(among: paths)
+        if samples.isEmpty { join(paths) }
 
+        let listed = samples.filter { $0.row.origins[.prompt] != nil }
+        byRow = Dictionary(grouping: listed, by: Self.row)
+        byImage = Dictionary(grouping: listed, by: \.image)
+    }
+
+    /// The rows that name their images.
+    private func listedSamples(among paths: [String]) -> [Sample] {
+        guard let prompts, let table = try? PromptTable(file: prompts, options: options) else { return [] }
         let files = ImageFiles(paths)
-        let rows = (try? PromptTable(file: prompts, options: options))?.readings.last?.entries ?? []
-        let listed = rows.compactMap { row -> Sample? in
+        return (table.readings.last?.entries ?? []).compactMap { row in
             guard let name = row.image else { return nil }
-            var sample = Sample(
-                id: name.fileName.withoutEnding, category: Manifest.defaultCategory, prompt: row.prompt)
+            var sample = Self.sample(namedAfter: name)
+            sample.prompt = row.prompt
             row.complete(&sample, from: prompts, origin: .stated)
             if images != nil { sample.image = files.path(named: name) }
             return sample.image == nil ? nil : sample
         }
-        guard listed.isEmpty, !samples.isEmpty else { return listed }
-        var options = options
-        options.takesWholeRows = true
-        _ = try? PromptSource(file: prompts, options: options).give(to: &samples, Array(samples.indices))
-        return samples
+    }
+
+    /// Makes a sample of each image, and finds its row. `--match` is about the videos, and says nothing here.
+    private mutating func join(_ paths: [String]) {
+        samples = paths.map(Self.sample)
+        for (index, path) in paths.enumerated() { samples[index].link(.image, to: path, .stated) }
+        guard let prompts, !paths.isEmpty,
+            let report = try? PromptSource(file: prompts, options: options)
+                .give(to: &samples, Array(samples.indices))
+        else { return }
+
+        isJoinGuessed = report.rule?.isExact != true
+        for index in samples.indices where !isJoinGuessed && samples[index].row.origins[.prompt] != nil {
+            samples[index].row.origins[.prompt] = .name
+        }
+    }
+
+    private static func sample(namedAfter image: String) -> Sample {
+        Sample(id: image.fileName.withoutEnding, category: Manifest.defaultCategory)
+    }
+
+    private static func row(of sample: Sample) -> [String?] { [sample.row.listedName, sample.prompt] }
+
+    /// The image of the row that a video has matched; nil unless there is exactly one.
+    func image(inRowOf video: Sample) -> String? {
+        guard let found = byRow[Self.row(of: video)], found.count == 1 else { return nil }
+        return found[0].image
+    }
+
+    /// nil unless the image has exactly one row.
+    func sample(withImage path: String?) -> Sample? {
+        guard let found = byImage[path], found.count == 1 else { return nil }
+        return found[0]
     }
 }
 

@@ -67,7 +67,7 @@ package struct OwnInputs: Sendable {
     }
 
     /// A video as it was found, with nothing from the other videos of its sample.
-    func video(of sample: String, system: String, number: Int) -> Sample? {
+    package func video(of sample: String, system: String, number: Int) -> Sample? {
         found[Address(system: system, sample: sample, number: number)]
     }
 
@@ -95,5 +95,25 @@ package struct OwnInputs: Sendable {
         }
         sample.labels = labels.nonEmpty
         return sample
+    }
+}
+
+extension Sample {
+    /// Fills the empty cells from another row of the same sample. A picture beside a video may be that video's own, and stays there.
+    mutating func complete(by other: Sample) {
+        if category == Manifest.defaultCategory { category = other.category }
+        if prompt == nil {
+            prompt = other.prompt
+            promptSource = other.promptSource
+            promptIssue = other.prompt == nil ? promptIssue ?? other.promptIssue : nil
+        }
+        if image == nil, other.imageGuess == nil { image = other.image }
+        reference = reference ?? other.reference
+        if objects.isEmpty { objects = other.objects }
+        scene = scene ?? other.scene
+        row.dimensions = row.dimensions ?? other.row.dimensions
+        group = group ?? other.group
+        labels = labels?.completed(by: other.labels) ?? other.labels
+        if motion.isEmpty { motion = other.motion }
     }
 }

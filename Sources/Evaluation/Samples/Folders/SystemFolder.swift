@@ -33,14 +33,9 @@ struct SystemFolder {
 extension SystemFolder {
     /// The systems of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
     /// together.
-    static func named(
-        _ words: [String], prompts: String?, images: String?, by choice: SampleMatching.Choice?,
-        options: InputOptions
-    ) throws -> [SystemFolder]? {
-        guard let found = try VariantFolders(words, options: options) else { return nil }
-        let sets = try found.variants.map {
-            try VideoSet($0, prompts: prompts, images: images, by: choice, options: options)
-        }
+    static func named(_ words: [String], given: InputSamples) throws -> [SystemFolder]? {
+        guard let found = try VariantFolders(words, options: given.options) else { return nil }
+        let sets = try found.variants.map { try VideoSet($0, given: given) }
         let areFrames = zip(found.variants, sets).allSatisfy {
             $1.samples.map(\.video) == $0.parts.map(\.path)
         }
@@ -51,7 +46,7 @@ extension SystemFolder {
         // `--exclude` may leave out a whole variant of a pattern.
         var folders = all.filter { !$0.videos.isEmpty }
         guard !folders.isEmpty else {
-            throw options.nothingSelected(in: words[0], of: sets.flatMap(\.excluded))
+            throw given.options.nothingSelected(in: words[0], of: sets.flatMap(\.excluded))
         }
         folders[0].given.counts.add(found.counts)
         for empty in sets where empty.samples.isEmpty {
@@ -118,24 +113,16 @@ extension SystemFolder {
 // The samples of all videos together.
 extension VideoSet {
     /// Videos by sample. Where samples that several systems share cannot be told, every video is a sample of its own.
-    init(_ folders: [SystemFolder], by choice: SampleMatching.Choice?, references: [String]) {
-        self.init()
-        for set in folders.map(\.given) {
-            counts.add(set.counts)
-            matches += set.matches
+    mutating func gather(_ folders: [SystemFolder]) {
+        for folder in folders {
+            counts.add(folder.given.counts)
+            labels[folder.name] = folder.label
         }
-        for use in [SampleMatching.Use.prompts, .images] {
-            var report = MatchReport.joined(matches.filter { $0.use == use })
-            // The summary of a run chooses its example by the first frames.
-            report?.example = nil
-            if let text = report?.text { matchNotes.append(text) }
-        }
-        for folder in folders { labels[folder.name] = folder.label }
+        counts.describeMatches()
 
-        let assignment = SampleAssignment(folders, by: choice, references: references)
+        let assignment = SampleAssignment(folders, by: given.choice, references: options.references)
         seedNote = assignment.seedNote
-        matchNotes += assignment.notes
-        for note in matchNotes { counts.note(note) }
+        for note in assignment.notes { counts.explain(note) }
         let first = assignment.videos[0]
         isPlain =
             folders.count == 1 && !folders[0].isNamed && Set(first.map(\.place.sample)).count == first.count
@@ -176,45 +163,26 @@ extension VideoSet {
             }
             add(system: folder.name, videos)
         }
-        samples = members.map { Self.joined($1, id: $0) }.sorted { NaturalOrder.precedes($0.id, $1.id) }
+        samples = members.keys.sorted(by: NaturalOrder.precedes).map { id in
+            var sample = Sample(id: id, category: Manifest.defaultCategory)
+            for video in members[id, default: []] { sample.complete(by: video) }
+            return sample
+        }
         takePictures(of: members)
         inputs.findDifferences(among: members)
-        if let note = inputs.note(among: samples) { counts.note(note) }
+        if let note = inputs.note(among: samples) { counts.explain(note) }
     }
 
     private mutating func add(system name: String, _ videos: [(found: Sample, sample: String, index: Int)]) {
         var system = ImportedSystem(name: name, suite: "", suiteHash: "", videos: [])
         for (found, sample, index) in videos {
             guard let path = found.video else { continue }
-            names[name, default: []].append(found.matchingNames)
             inputs.add(found, system: name, sample: sample, number: index)
             // A file that cannot be read fails by itself, when it is scored.
             system.videos.append(
                 .init(sample: sample, index: index, file: path, sha256: (try? FileHash.of(path)) ?? ""))
         }
         systems.append(system)
-    }
-
-    /// What any system's folder says of a sample, the first one's first. Where they disagree, `OwnInputs` has each video's.
-    /// Pictures beside videos may be those videos' own.
-    private static func joined(_ videos: [Sample], id: String) -> Sample {
-        var sample = Sample(id: id, category: Manifest.defaultCategory)
-        for found in videos {
-            if sample.category == Manifest.defaultCategory { sample.category = found.category }
-            if sample.prompt == nil {
-                (sample.prompt, sample.promptSource) = (found.prompt, found.promptSource)
-                sample.promptIssue = found.prompt == nil ? sample.promptIssue ?? found.promptIssue : nil
-            }
-            if sample.image == nil, found.imageGuess == nil { sample.image = found.image }
-            sample.reference = sample.reference ?? found.reference
-            if sample.objects.isEmpty { sample.objects = found.objects }
-            sample.scene = sample.scene ?? found.scene
-            sample.row.dimensions = sample.row.dimensions ?? found.row.dimensions
-            sample.group = sample.group ?? found.group
-            sample.labels = sample.labels?.completed(by: found.labels) ?? found.labels
-            if sample.motion.isEmpty { sample.motion = found.motion }
-        }
-        return sample
     }
 
     /// Pictures beside the videos of a sample are its input image where all of them are the same; others may be the first
@@ -237,7 +205,7 @@ extension VideoSet {
             samples[index].imageGuess = isConfirmed ? nil : first.imageGuess
         }
         guard let doubtful else { return }
-        counts.note(
+        counts.explain(
             "the images next to the videos of one sample differ, for example for “\(doubtful)”, so "
                 + "they are not used; set the input images in a manifest or with --images FOLDER")
     }

@@ -13,16 +13,11 @@ public struct VideoSet: Sendable {
     package internal(set) var systems: [ImportedSystem] = []
     /// Whether there is one system without a name, whose videos are samples of their own.
     package internal(set) var isPlain = false
-    /// What files that belong to a video may call it, by system, then in the order of its videos.
-    package internal(set) var names: [String: [[SampleMatching.Name]]] = [:]
     /// The prompt, image, labels and reference video that came with each video.
     package internal(set) var inputs = OwnInputs()
     /// With VBench's list of prompts: the dimensions that are computed on each category.
     package internal(set) var vbenchDimensions: [String: [String]] = [:]
-    /// What became of the files that belong to the videos.
-    var matches: [MatchReport] = []
-    /// The notes of `counts` that say how names were matched, and the one about guessed seeds.
-    package internal(set) var matchNotes: [String] = []
+    /// The note of `counts` about guessed seeds.
     package internal(set) var seedNote: String?
     /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
     package internal(set) var unmatchedImages: SuiteError?
@@ -30,7 +25,9 @@ public struct VideoSet: Sendable {
     package internal(set) var labels: [String: VariantLabel] = [:]
     /// The fields of a pattern, by the path of each video.
     var fields: [String: [String: String]] = [:]
-    private(set) var options = InputOptions()
+    /// What the videos are matched with.
+    package private(set) var given = InputSamples()
+    var options: InputOptions { given.options }
     /// The videos that `options` leave out.
     var excluded: [Sample] = []
 
@@ -50,15 +47,15 @@ public struct VideoSet: Sendable {
     ) throws {
         var options = options
         options.takesWholeRows = true
+        let given = InputSamples(prompts: prompts, images: images, by: choice, options: options)
         var folders =
-            try SystemFolder.named(words, prompts: prompts, images: images, by: choice, options: options)
-            ?? SystemFolder.listed(
-                VideoSet(words, for: .videos, prompts: prompts, images: images, by: choice, options: options),
-                words)
+            try SystemFolder.named(words, given: given)
+            ?? SystemFolder.listed(VideoSet(words, for: .videos, given: given), words)
         if categories.contains(where: SeededName.isSeed) {
             for index in folders.indices { folders[index].takeSeedsAsCategories() }
         }
-        self.init(folders, by: choice, references: options.references)
+        self.given = given
+        gather(folders)
         // Images may be called like the videos of one system alone.
         if folders.allSatisfy({ $0.given.unmatchedImages != nil }) {
             unmatchedImages = folders[0].given.unmatchedImages
@@ -81,8 +78,9 @@ public struct VideoSet: Sendable {
         paths: [String], prompts: String? = nil, images: String? = nil,
         by choice: SampleMatching.Choice? = nil
     ) throws {
-        try self.init(paths, for: .videos, prompts: prompts, images: images, by: choice)
+        try self.init(paths, for: .videos, given: InputSamples(prompts: prompts, images: images, by: choice))
         if let unmatchedImages { throw unmatchedImages }
+        counts.describeMatches()
         divideByDimensions()
     }
 
@@ -96,11 +94,8 @@ public struct VideoSet: Sendable {
         try requireUniqueIDs()
     }
 
-    init(
-        _ paths: [String], for purpose: FolderScan.Purpose, prompts: String? = nil, images: String? = nil,
-        by choice: SampleMatching.Choice? = nil, options: InputOptions = InputOptions()
-    ) throws {
-        self.options = options
+    init(_ paths: [String], for purpose: FolderScan.Purpose, given: InputSamples = InputSamples()) throws {
+        self.given = given
         if paths.count == 1, PathKind(at: paths[0]) == .folder {
             let folder = try FolderScan(root: paths[0], purpose: purpose, options: options)
             samples = folder.samples
@@ -112,57 +107,21 @@ public struct VideoSet: Sendable {
         if samples.isEmpty, !excluded.isEmpty { throw options.nothingSelected(in: paths[0], of: excluded) }
         try requireUniqueIDs()
         let root = paths.first.map { PathKind(at: $0) == .folder ? $0 : $0.parentFolder }
-        try addInputs(prompts: prompts, images: images, by: choice, above: purpose == .videos ? root : nil)
+        try addInputs(above: purpose == .videos ? root : nil)
     }
 
     /// The videos of one variant. It has none if `options` exclude all that a pattern names.
-    init(
-        _ variant: VariantFolders.Variant, prompts: String?, images: String?,
-        by choice: SampleMatching.Choice?,
-        options: InputOptions
-    ) throws {
+    init(_ variant: VariantFolders.Variant, given: InputSamples) throws {
         guard variant.parts.contains(where: { !$0.fields.isEmpty }) || variant.parts.count > 1 else {
-            try self.init(
-                variant.parts.map(\.path), for: .videos, prompts: prompts, images: images, by: choice,
-                options: options)
+            try self.init(variant.parts.map(\.path), for: .videos, given: given)
             return
         }
         self.init()
-        self.options = options
+        self.given = given
         try add(variant.parts)
         guard !samples.isEmpty else { return }
         let first = variant.parts[0]
-        try addInputs(
-            prompts: prompts, images: images, by: choice, above: first.root.isEmpty ? first.path : first.root)
-    }
-
-    /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
-    private mutating func addInputs(
-        prompts: String?, images: String?, by choice: SampleMatching.Choice?, above root: String?
-    ) throws {
-        if let prompts {
-            for place in try places(of: prompts) { try add(prompts: place, by: choice) }
-            joinMatches(of: .prompts, after: prompts)
-        } else if !samples.allSatisfy({ $0.row.origins[.prompt] == .stated }) {
-            takePromptsFromNames()
-            if let root { try takePrompts(above: root, by: choice) }
-        }
-        guard let images else { return }
-        // Pictures beside the videos, or in a list of prompts, are no further choice.
-        for index in samples.indices
-        where samples[index].imageGuess != nil || samples[index].row.imageName != nil {
-            samples[index].link(.image, to: nil, nil)
-        }
-        if images == Self.noImages, PathKind(at: images) == nil { return }
-        for place in try places(of: images) { try add(images: place, by: choice) }
-        joinMatches(of: .images, after: images)
-    }
-
-    /// One note sums up all files that a path with fields stands for.
-    private mutating func joinMatches(of use: SampleMatching.Use, after path: String) {
-        guard FieldPattern(path) != nil else { return }
-        let joined = MatchReport.joined(matches.filter { $0.use == use }, ofPattern: path)
-        matches = matches.filter { $0.use != use } + [joined].compactMap(\.self)
+        try addInputs(above: first.root.isEmpty ? first.path : first.root)
     }
 
     /// The videos of some samples, system by system.
@@ -189,128 +148,6 @@ public struct VideoSet: Sendable {
                 folder: "the given videos", id: samples[clash[0]].id,
                 files: clash.compactMap { samples[$0].video })
         }
-    }
-
-    /// Prompts that somebody gave are not mixed with those of file names.
-    private mutating func takePromptsFromNames() {
-        guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }) else { return }
-        let names = samples.map { PromptName($0.video ?? $0.id) }
-        for (index, name) in names.enumerated() { samples[index].prompt = name?.prompt }
-        if let name = names.lazy.compactMap(\.self).first {
-            counts.note("prompts are taken from file names, such as “\(name.prompt)-\(name.index)”")
-        }
-    }
-
-    /// Several models often share a list in the folder above theirs. It may be meant for other videos, so one that does not fit
-    /// is mentioned only if a metric needs prompts.
-    private mutating func takePrompts(above root: String, by choice: SampleMatching.Choice?) throws {
-        guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }),
-            let file = FolderScan.promptList(above: root)
-        else { return }
-        do {
-            let source = PromptSource(file: file, by: choice, options: options)
-            matches.append(try source.give(to: &samples, Array(samples.indices), besides: excluded))
-            counts.note("prompts are read from \(file)")
-        } catch let error as SuiteError {
-            for index in samples.indices { samples[index].promptIssue = error.readableDescription }
-        }
-    }
-
-    private mutating func add(prompts place: InputPlace, by choice: SampleMatching.Choice?) throws {
-        let file = place.found[0]
-        guard place.found.count == 1 else {
-            throw SuiteError.definition(
-                file: place.path,
-                reason:
-                    "fits \(file) and \(place.found[1]); name one file of prompts, or use a field such as {sample}"
-            )
-        }
-        let source = try PromptSource(named: file, by: choice, options: options)
-        if let list = VBenchPrompts(file: file) {
-            try list.give(to: &samples, counts: &counts)
-            return
-        }
-        do {
-            if place.isOfOneSample {
-                let prompt = try Caption.prompt(in: file)
-                for index in place.members { samples[index].prompt = prompt }
-            } else {
-                matches.append(try source.give(to: &samples, place.members, besides: excluded))
-            }
-        } catch let error as SuiteError {
-            counts.note(error.readableDescription)
-            for index in place.members where samples[index].prompt == nil {
-                samples[index].promptIssue = error.readableDescription
-            }
-        }
-    }
-
-    private mutating func add(images place: InputPlace, by choice: SampleMatching.Choice?) throws {
-        let pictures = try Self.pictures(in: place)
-        if place.isOfOneSample, pictures.count == 1 {
-            for index in place.members { samples[index].link(.image, to: pictures[0].path, .name) }
-            return
-        }
-        let videos = place.members.map { samples[$0] }
-        let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
-        let ofRows = videos.map { listed.path(named: $0.row.imageName) }
-        let prompted = videos.count { $0.prompt != nil }
-        if 2 * prompted > videos.count, ofRows.count(where: { $0 != nil }) == prompted {
-            for (index, path) in zip(place.members, ofRows) {
-                samples[index].link(.image, to: path, samples[index].row.origins[.prompt])
-            }
-            return
-        }
-        let names = pictures.map(\.name)
-        do {
-            let matching = try SampleMatching(videos, with: names.map { .init($0) }, for: .images, by: choice)
-            let origins = matching.origins(of: videos.map(\.id), by: choice)
-            for (video, partners) in matching.partners.enumerated() where partners.count == 1 {
-                samples[place.members[video]].link(.image, to: pictures[partners[0]].path, origins[video])
-            }
-            matches.append(
-                MatchReport(matching, place: place.path, use: .images, videos: videos.map(\.id), files: names)
-            )
-        } catch {
-            guard place.isOfOneSample else {
-                unmatchedImages = .unmatched(error.text(place.path, .images))
-                return
-            }
-            throw SuiteError.unmatched(
-                "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
-                    + "use a pattern that fits only the input image")
-        }
-    }
-
-    struct Picture {
-        var path: String
-        /// What is compared with the names of videos.
-        var name: String
-    }
-
-    static func pictures(in place: InputPlace) throws -> [Picture] {
-        var pictures: [Picture] = []
-        var files: [String] = []
-        for path in place.found {
-            let isExact = path == place.path
-            if PathKind(at: path) == .file, !isExact || place.isOfOneSample {
-                if isExact || FileKind(path: path) == .image {
-                    pictures.append(Picture(path: path, name: path))
-                }
-                files.append(path)
-                continue
-            }
-            let tree = try FileTree(root: path)
-            pictures += FolderContents(tree.folders, of: tree, findsFrames: false).images.map {
-                Picture(path: tree.absolute($0.path), name: isExact ? $0.path : tree.absolute($0.path))
-            }
-            files += tree.files
-        }
-        guard pictures.isEmpty else { return pictures }
-        let endings = Set(files.map { "." + $0.fileEnding }).sorted()
-        throw SuiteError.empty(
-            file: place.path, expected: "images such as PNG, JPEG or WebP",
-            found: endings.isEmpty ? "none" : "files ending in \(endings.joined(separator: ", "))")
     }
 }
 

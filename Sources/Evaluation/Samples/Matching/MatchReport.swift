@@ -1,15 +1,17 @@
 import Files
 
 /// What became of files that belong to videos, such as prompts or real clips.
-package struct MatchReport: Sendable {
+package struct MatchReport: Sendable, Hashable {
     private var place: String
+    /// The option's value that leads to `place`; nil for a file that was found.
+    var argument: String?
     let use: SampleMatching.Use
-    private var rule: SampleMatching.Rule?
+    private(set) var rule: SampleMatching.Rule?
     private var videos: Int
     /// Videos without a file, and files without a video.
     private var without: [String] = []
     private var unused: [String]
-    var example: (video: String, file: String)?
+    private var example: String?
     /// What else was assumed about the files.
     var remarks: [String] = []
     /// What the files belong to, such as `video`.
@@ -33,28 +35,27 @@ package struct MatchReport: Sendable {
         without = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
         // The first pair is right under almost any wrong order.
-        example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map { (videos[$0], files[$1]) }
-    }
-
-    /// One report of the same files for the videos of several systems.
-    package static func joined(_ reports: [MatchReport]) -> MatchReport? {
-        guard var joined = reports.first else { return nil }
-        for other in reports.dropFirst() {
-            joined.videos += other.videos
-            joined.without += other.without
-            let unused = Set(other.unused)
-            joined.unused.removeAll { !unused.contains($0) }
-            if other.rule != .name { (joined.rule, joined.example) = (other.rule, other.example) }
+        example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map {
+            "\(videos[$0]) has \(files[$1])"
         }
-        return joined
     }
 
-    /// One report of the different files that a path with fields stands for.
-    static func joined(_ reports: [MatchReport], ofPattern pattern: String) -> MatchReport? {
-        var joined = Self.joined(reports)
-        joined?.place = pattern
-        joined?.unused = reports.flatMap(\.unused)
-        return joined
+    /// One line for the matches of several models, or with several files. It has no example: the summary of a run chooses its
+    /// own by the first frames.
+    package static func text(of reports: [MatchReport]) -> String? {
+        let notable = reports.filter { $0.text != nil }
+        guard var joined = notable.last(where: { $0.rule != .name }) ?? notable.first else { return nil }
+        let files = reports.grouped(by: \.place)
+        joined.place =
+            joined.argument ?? joined.place + (files.count > 1 ? " and \(files.count - 1) more" : "")
+        joined.example = nil
+        joined.videos = reports.map(\.videos).reduce(0, +)
+        joined.without = reports.flatMap(\.without)
+        joined.unused = files.flatMap { models in
+            let unusedByEach = models.map { Set($0.unused) }
+            return models[0].unused.filter { name in unusedByEach.allSatisfy { $0.contains(name) } }
+        }
+        return joined.text
     }
 
     /// nil where every video has the file of its name, and no file is left over.
@@ -71,7 +72,7 @@ package struct MatchReport: Sendable {
             : "\(videos - without.count) of \(videos) \(owner)s have"
         var parts = ["\(place): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
         if let rule { parts[0] += ", \(rule.text)" }
-        if let example, rule?.isExact == false { parts[0] += " (\(example.video) has \(example.file))" }
+        if let example, rule?.isExact == false { parts[0] += " (\(example))" }
         if !without.isEmpty {
             parts.append(CountText.text(without.count, "has none", "have none") + examples(without))
         }
@@ -117,7 +118,9 @@ extension SampleMatching.Rule {
     }
 
     /// Whether everybody sees that the names are equal.
-    var isExact: Bool { [.content, .name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(self) }
+    package var isExact: Bool {
+        [.content, .name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(self)
+    }
 }
 
 extension SampleMatching.Failure {

@@ -63,7 +63,7 @@ struct SampleAssignment {
         for model in models.indices { groupEqualPrompts(of: model, references: references) }
         if models.count == 1 || shareStatedSamples {
             placeByEqualNames()
-            if models.count > 1 { noteOrigins(of: nil, by: choice) }
+            noteOrigins(of: nil, by: choice)
         } else {
             match(by: choice)
         }

@@ -313,7 +313,8 @@ extension SeedReading {
     init(_ model: SystemFolder) {
         self.init(
             model.videos.map { $0.matchingNames[0].text },
-            mayGuess: !model.areSeedsCategories && model.videos.contains { $0.statedSample == nil },
+            mayGuess: model.given.options.guessesSeeds && !model.areSeedsCategories
+                && model.videos.contains { $0.statedSample == nil },
             hasCategories: model.videos.contains { model.fields(of: $0)[FieldPattern.category] != nil })
     }
 }

@@ -70,7 +70,7 @@ package struct VideoMatcher: Sendable {
         var counts = model.given.counts
         var pairs: [VideoMatch.Pair] = []
         var strays: [VideoMatch.Stray] = []
-        if let note = placed.note { counts.note(note) }
+        for case let note? in [placed.note, note(onUnusedInputsOf: model, placed)] { counts.note(note) }
         for (video, place) in zip(model.videos, placed.places) {
             switch place {
             case .success(let place):
@@ -176,9 +176,21 @@ package struct VideoMatcher: Sendable {
     {
         let videos = model.videos
         let ids = Set(samples.map(\.id))
-        if videos.allSatisfy({ $0.row.origins[.sample] == .stated }),
-            videos.contains(where: { $0.statedSample != nil || ids.contains($0.id) })
-        {
+        let areStated = videos.allSatisfy { $0.row.origins[.sample] == .stated }
+        let hasKnownIDs = areStated && videos.contains { ids.contains($0.statedSample ?? $0.id) }
+        // A row without a known sample still says which image or prompt it has, whatever its file is called.
+        for link in [VideoRow.Link.image, .prompt]
+        where !hasKnownIDs && videos.allSatisfy({ $0.row.origins[link] == .stated }) {
+            func key(_ sample: Sample) -> String? {
+                link == .image ? sample.image?.standardizedPath : sample.prompt
+            }
+            let holders = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
+            let found = videos.compactMap { video in
+                holders[key(video)].map { Place(sample: $0[0].id, index: video.row.seed, origin: .stated) }
+            }
+            if Set(found).count == videos.count { return Placed(places: found.map { .success($0) }) }
+        }
+        if hasKnownIDs || areStated && videos.contains(where: { $0.statedSample != nil }) {
             var hints = Self.hintedStrays
             return Placed(
                 places: videos.map { video in
@@ -197,18 +209,6 @@ package struct VideoMatcher: Sendable {
         }
 
         let names = videos.map { $0.matchingNames[0].text }
-        // A row without a sample still says which image or prompt it has, whatever its file is called.
-        for link in [VideoRow.Link.image, .prompt]
-        where videos.allSatisfy({ $0.row.origins[link] == .stated }) {
-            func key(_ sample: Sample) -> String? {
-                link == .image ? sample.image?.standardizedPath : sample.prompt
-            }
-            let holders = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
-            let found = videos.compactMap { video in
-                holders[key(video)].map { Place(sample: $0[0].id, index: video.row.seed, origin: .stated) }
-            }
-            if Set(found).count == videos.count { return Placed(places: found.map { .success($0) }) }
-        }
         do {
             return try places(of: names, by: rule, source: source)
         } catch {
@@ -219,6 +219,23 @@ package struct VideoMatcher: Sendable {
             asSeeds.guessedSeeds = reading
             return asSeeds
         }
+    }
+
+    /// Names a stated input that differs from the test set's; nil if there is none.
+    func note(onUnusedInputsOf model: SystemFolder, _ placed: Placed) -> String? {
+        let byID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
+        for case (let video, .success(let place)) in zip(model.videos, placed.places) {
+            for link in [VideoRow.Link.prompt, .image, .reference] where video.row.origins[link] == .stated {
+                let sample = byID[place.sample]
+                let used = link == .reference ? sample?.reference ?? sample?.video : sample?[link]
+                guard let stated = video[link], stated != used else { continue }
+                if link != .prompt, (try? FileHash.of(stated)) == (try? used.map(FileHash.of)) { continue }
+                return
+                    "the manifest gives \(video.video ?? video.id) another \(link.rawValue) than the test set. All "
+                    + "videos are scored with the test set's; to use the manifest's, pass it to `i2vbench score`"
+            }
+        }
+        return nil
     }
 
     /// The search for what somebody may have meant takes too long for thousands.

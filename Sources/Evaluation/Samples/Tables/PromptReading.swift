@@ -81,12 +81,16 @@ struct PromptReading {
             $0.holdsImages && !$0.isNamed(withOneOf: ManifestRoles.otherFileWords)
         }
         let images = withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
+        let ids = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
+            .first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
         let hasHeader = records.count == table.lines.count
         let rows = table.lines.indices.map { row -> PromptTable.Entry? in
             guard let prompt = promptColumns.lazy.compactMap({ table.columns[$0].cells[row] }).first else {
                 return nil
             }
-            return .init(prompt: prompt, image: images?.cells[row], record: hasHeader ? records[row] : nil)
+            return .init(
+                prompt: prompt, image: images?.cells[row], record: hasHeader ? records[row] : nil,
+                id: ids?.cells[row])
         }
         func reading(_ column: ColumnTable.Column, _ kind: Kind) -> PromptReading {
             var reading = PromptReading(kind, column: column.header)

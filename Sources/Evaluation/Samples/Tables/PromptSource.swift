@@ -90,6 +90,9 @@ struct PromptSource {
             files: reading.entries.map { $0.name ?? $0.prompt })
         report.owner = Self.noun(for: videos)
         report.remarks = try remarks(on: reading)
+        if assignment.matching.rule == .order, let remark = Self.remark(onOrderOf: videos.map(\.id)) {
+            report.remarks.append(remark)
+        }
         return report
     }
 
@@ -180,6 +183,14 @@ struct PromptSource {
         let assignment = try best(by: choice)
         try assignment.requireOneOrder(of: samples, file: file)
         return assignment
+    }
+
+    /// Many loaders sort 10 before 2, and nothing but the list's author knows whether this one did.
+    private static func remark(onOrderOf names: [String]) -> String? {
+        let sorted = SampleMatching.order(of: names).map { names[$0] }
+        guard let (first, second) = zip(sorted, sorted.dropFirst()).first(where: >) else { return nil }
+        return
+            "\(first) comes before \(second); if your list has them the other way round, write a name in each line"
     }
 
     /// What was recognised by its contents, or left out of the prompts.

@@ -9,6 +9,8 @@ package struct PromptTable: Sendable {
         /// The input image, as the row writes it.
         var image: String?
         var record: ManifestRecord?
+        /// The cell that names the row, whichever column is matched.
+        var id: String?
 
         /// Gives a finished video the rest of the row.
         func complete(_ video: inout Sample, from file: String, origin: VideoRow.Origin) {
@@ -17,6 +19,7 @@ package struct PromptTable: Sendable {
             }
             video.row.origins[.prompt] = origin
             video.row.imageName = image
+            video.row.listedName = id ?? name
             if video.row.origins[.image] != .stated, let path = existing(image) {
                 video.link(.image, to: path, origin)
             }

@@ -57,6 +57,15 @@ package struct VideoTable: Sendable {
 
     /// The positions of each model's rows.
     package var models: [[Int]] { rows.indices.grouped { rows[$0].model } }
+
+    /// The same for each seed of each model. A counter starts again in each of them.
+    package var series: [[Int]] {
+        models.flatMap { own in
+            let seeds = own.grouped { rows[$0].seed }
+            let mostVideos = own.grouped { rows[$0].sample.id }.map(\.count).max()
+            return seeds.count == mostVideos ? seeds : [own]
+        }
+    }
 }
 
 extension VideoTable {

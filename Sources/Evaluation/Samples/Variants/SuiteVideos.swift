@@ -27,15 +27,14 @@ package struct SuiteVideos {
                 file: words.joined(separator: ", "), reason: "expected folders or patterns")
         }
         notes = found.counts.notes
-        let sets = try found.variants.map {
-            try VideoSet($0, prompts: nil, images: nil, by: choice, options: InputOptions())
-        }
+        let sets = try found.variants.map { try VideoSet($0, given: InputSamples(by: choice)) }
         try found.requireOneModel(forEachOf: sets.map(\.samples))
         for (variant, set) in zip(found.variants, sets) where ManifestText.isTable(variant.source) {
             notes += set.counts.notes
         }
         let models = try SystemFolder.models(of: found, sets)
         let rule = choice.flatMap { VideoMatch.Rule(rawValue: $0.rawValue) } ?? .automatic
+        let matcher = VideoMatcher(samples)
         var sampleNumbers = Numbering<String>()
         var places: [[SampleMatching.Place]] = []
         var readings: [SeedReading] = []
@@ -51,7 +50,7 @@ package struct SuiteVideos {
                 ?? model.name
             var placed = VideoMatcher.Placed(places: [])
             do {
-                placed = try VideoMatcher(samples).place(model, by: rule, source: source)
+                placed = try matcher.place(model, by: rule, source: source)
             } catch let error as SuiteError {
                 variant.failure = error
             }
@@ -67,7 +66,9 @@ package struct SuiteVideos {
                 variant.failure = .nothingMatches(
                     file: source, what: "video", names: samples.prefix(3).map(\.id))
             }
-            notes += [placed.note, Self.note(onStraysOf: variant)].compactMap(\.self)
+            notes += [
+                placed.note, matcher.note(onUnusedInputsOf: model, placed), Self.note(onStraysOf: variant),
+            ].compactMap(\.self)
             variants.append(variant)
             places.append(own)
             readings.append(placed.guessedSeeds ?? SeedReading([]))

@@ -1,6 +1,6 @@
 import Benchmarks
 
-/// Gives each video of a suite the file of `--reference` that has its name.
+/// Gives each video of a suite the file of `--reference` that has its name, or that of its row or input image.
 struct ClipMatching {
     /// All videos of the suite.
     let places: [VideoPlace]
@@ -18,19 +18,25 @@ struct ClipMatching {
         files = match(given.filter { $0.video != nil }, to: groups, configuration)
     }
 
-    /// Videos that are matched together, each with the ways to call it.
-    private typealias Group = (places: [VideoPlace], names: [[SampleMatching.Name]])
+    /// Videos that are matched together.
+    private struct Group {
+        var places: [VideoPlace]
+        var videos: [Sample]
+    }
 
     /// The videos of each system, or the samples where videos are yet to be made. All of them, so that a selection changes no pair.
     private static func groups(in suite: any Suite) -> [Group] {
         guard let found = suite.finished else {
-            return [(suite.samples.map { VideoPlace(sample: $0.id) }, suite.samples.map(\.matchingNames))]
+            return [Group(places: suite.samples.map { VideoPlace(sample: $0.id) }, videos: suite.samples)]
         }
         return found.systems.map { system in
             let places = system.videos.map {
                 VideoPlace(sample: $0.sample, system: system.name, seed: $0.index)
             }
-            return (places, found.names[system.name] ?? [])
+            let videos = places.compactMap {
+                found.inputs.video(of: $0.sample, system: system.name, number: $0.seed)
+            }
+            return Group(places: places, videos: videos)
         }
     }
 
@@ -45,10 +51,24 @@ struct ClipMatching {
         var matched: [VideoPlace: Result<String, Reason>] = [:]
         var reports: [MatchReport] = []
         for group in groups where !group.places.isEmpty {
-            let (ids, paths) = (group.names.map { $0[0] }, group.names.map { $0[1] })
+            let ids = group.videos.map { $0.matchingNames[0] }
+            let byName = Result { () throws(SampleMatching.Failure) in
+                try SampleMatching(group.videos, with: names, for: .clips, by: configuration.match)
+            }
+            if (try? byName.get())?.rule?.isExact != true,
+                let partners = Self.partners(ofSamplesIn: group, among: names)
+            {
+                for (place, partner) in zip(group.places, partners) {
+                    matched[place] = .success(files[partner.file])
+                    origins[place] = partner.origin
+                }
+                notes =
+                    (notes + ["\(folder): reference videos are matched with the videos' rows or input images"])
+                    .uniqued()
+                continue
+            }
             do {
-                let matching = try SampleMatching(
-                    trying: [ids, paths], with: names, for: .clips, by: configuration.match)
+                let matching = try byName.get()
                 for (place, partners) in zip(group.places, matching.partners) where !partners.isEmpty {
                     let first = files[partners[0]]
                     matched[place] =
@@ -67,7 +87,30 @@ struct ClipMatching {
                 if !notes.contains(text) { notes.append(text) }
             }
         }
-        notes += [MatchReport.joined(reports)?.text].compactMap(\.self)
+        notes += [places.first?.system == nil ? reports.first?.text : MatchReport.text(of: reports)]
+            .compactMap(\.self)
         return matched
+    }
+
+    private struct Partner {
+        var file: Int
+        /// It is as certain as the link that leads to it.
+        var origin: VideoRow.Origin
+    }
+
+    /// By video, the file that has exactly the name of its row or its input image; nil unless each has one.
+    private static func partners(ofSamplesIn group: Group, among files: [SampleMatching.Name]) -> [Partner]? {
+        for link in [VideoRow.Link.prompt, .image] {
+            let origins = group.videos.compactMap { $0.row.origins[link] }
+            let names = group.videos.compactMap { link == .prompt ? $0.row.listedName : $0.image }
+            let samples = names.uniqued()
+            guard origins.count == group.videos.count, names.count == origins.count,
+                let matching = try? SampleMatching([samples.map { .init($0) }, files], for: .clips),
+                matching.rule?.isExact == true, matching.partners.allSatisfy({ $0.count == 1 })
+            else { continue }
+            let partners = Dictionary(uniqueKeysWithValues: zip(samples, matching.partners.joined()))
+            return zip(names.compactMap { partners[$0] }, origins).map(Partner.init)
+        }
+        return nil
     }
 }

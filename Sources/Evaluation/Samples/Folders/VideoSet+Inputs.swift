@@ -1,0 +1,193 @@
+import Files
+
+// Matches the videos of one model with the samples of `--prompts` and `--images`.
+extension VideoSet {
+    /// A video is looked up in the list, and its row brings the image. Otherwise it is looked up among the images, and its image
+    /// brings the row. It is matched with both only where nothing joins the two.
+    ///
+    /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
+    mutating func addInputs(above root: String?) throws {
+        var rejections: [String] = []
+        if let prompts = given.prompts {
+            rejections = try places(of: prompts).compactMap { try add(prompts: $0) }
+        } else if !samples.allSatisfy({ $0.row.origins[.prompt] == .stated }) {
+            takePromptsFromNames()
+            if let root { try takePrompts(above: root) }
+        }
+        if let images = given.images {
+            try add(images: images)
+            if takeRowsOfImages() { return }
+        }
+        for rejection in rejections { counts.explain(rejection) }
+    }
+
+    /// Prompts that somebody gave are not mixed with those of file names.
+    private mutating func takePromptsFromNames() {
+        guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }) else { return }
+        let names = samples.map { PromptName($0.video ?? $0.id) }
+        for (index, name) in names.enumerated() { samples[index].prompt = name?.prompt }
+        if let name = names.lazy.compactMap(\.self).first {
+            counts.explain("prompts are taken from file names, such as “\(name.prompt)-\(name.index)”")
+        }
+    }
+
+    /// Several models often share a list in the folder above theirs. It may be meant for other videos, so one that does not fit
+    /// is mentioned only if a metric needs prompts.
+    private mutating func takePrompts(above root: String) throws {
+        guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }),
+            let file = FolderScan.promptList(above: root)
+        else { return }
+        do {
+            let source = PromptSource(file: file, by: given.choice, options: options)
+            counts.add(try source.give(to: &samples, Array(samples.indices), besides: excluded))
+            counts.explain("prompts are read from \(file)")
+        } catch let error as SuiteError {
+            for index in samples.indices { samples[index].promptIssue = error.readableDescription }
+        }
+    }
+
+    /// Returns why the file does not fit these videos; nil if it does.
+    private mutating func add(prompts place: InputPlace) throws -> String? {
+        let file = place.found[0]
+        guard place.found.count == 1 else {
+            throw SuiteError.definition(
+                file: place.path,
+                reason:
+                    "fits \(file) and \(place.found[1]); name one file of prompts, or use a field such as {sample}"
+            )
+        }
+        let source = try PromptSource(named: file, by: given.choice, options: options)
+        if let list = VBenchPrompts(file: file) {
+            try list.give(to: &samples, counts: &counts)
+            return nil
+        }
+        do {
+            if place.isOfOneSample {
+                let prompt = try Caption.prompt(in: file)
+                for index in place.members { samples[index].prompt = prompt }
+            } else {
+                counts.add(try source.give(to: &samples, place.members, besides: excluded), in: given.prompts)
+            }
+            return nil
+        } catch let error as SuiteError {
+            for index in place.members where samples[index].prompt == nil {
+                samples[index].promptIssue = error.readableDescription
+            }
+            return error.readableDescription
+        }
+    }
+
+    private mutating func add(images: String) throws {
+        // Pictures beside the videos, or in a list of prompts, are no further choice.
+        for index in samples.indices
+        where samples[index].imageGuess != nil || samples[index].row.imageName != nil {
+            samples[index].link(.image, to: nil, nil)
+        }
+        if images == Self.noImages, PathKind(at: images) == nil { return }
+        for place in try places(of: images) {
+            let pictures = try place.pictures()
+            if place.isOfOneSample, pictures.count == 1 {
+                for index in place.members { samples[index].link(.image, to: pictures[0].path, .name) }
+            } else {
+                try add(pictures, in: place)
+            }
+        }
+    }
+
+    private mutating func add(_ pictures: [InputPlace.Picture], in place: InputPlace) throws {
+        let videos = place.members.map { samples[$0] }
+        let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
+        let ofRows = videos.map { listed.path(named: $0.row.imageName) ?? given.image(inRowOf: $0) }
+        let areRowsEnough = 2 * ofRows.count { $0 != nil } > videos.count
+        func takeImagesOfRows() {
+            for case (let index, let path?) in zip(place.members, ofRows) {
+                let origin = given.isJoinGuessed ? .guessed : samples[index].row.origins[.prompt]
+                samples[index].link(.image, to: path, origin)
+            }
+        }
+        if !given.isJoinGuessed, !ofRows.contains(nil) { return takeImagesOfRows() }
+
+        let names = pictures.map(\.name)
+        let matching: SampleMatching
+        do {
+            matching = try SampleMatching(
+                videos, with: names.map { .init($0) }, for: .images, by: given.choice)
+        } catch {
+            if areRowsEnough { return takeImagesOfRows() }
+            guard place.isOfOneSample else {
+                unmatchedImages = .unmatched(error.text(place.path, .images))
+                return
+            }
+            throw SuiteError.unmatched(
+                "\(place.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
+                    + "use a pattern that fits only the input image")
+        }
+        let ofNames = matching.partners.map { $0.count == 1 ? pictures[$0[0]].path : nil }
+        let contradictsRows = zip(ofRows, ofNames).contains { $0 != nil && $0 != $1 }
+        if areRowsEnough, contradictsRows, !given.isJoinGuessed { return takeImagesOfRows() }
+
+        let ids = videos.map(\.id)
+        let origins = matching.origins(of: ids, by: given.choice)
+        for case (let video, let path?) in ofNames.enumerated() {
+            samples[place.members[video]].link(.image, to: path, origins[video])
+        }
+        counts.add(
+            MatchReport(matching, place: place.path, use: .images, videos: ids, files: names),
+            in: given.images)
+    }
+
+    /// Completes the videos that the list does not fit from the rows of their images. Returns whether all of them have one.
+    private mutating func takeRowsOfImages() -> Bool {
+        guard let list = given.prompts, samples.allSatisfy({ $0.promptIssue != nil }) else { return false }
+        // A counter that merely ends early may have moved up after any failed job.
+        let images = Set(samples.compactMap(\.image))
+        let mayHaveMoved =
+            given.choice != .name && images == Set(given.samples.prefix(images.count).compactMap(\.image))
+        if given.isJoinGuessed, mayHaveMoved { return false }
+
+        for index in samples.indices {
+            guard let input = given.sample(withImage: samples[index].image) else { continue }
+            samples[index].complete(by: input)
+            samples[index].row.listedName = input.row.listedName
+            samples[index].row.origins[.prompt] =
+                given.isJoinGuessed ? .guessed : samples[index].row.origins[.image]
+            counts.explain(
+                "\(list): the videos have the prompts of their images"
+                    + (given.isJoinGuessed ? ", by position" : ""))
+        }
+        return samples.allSatisfy { $0.prompt != nil }
+    }
+}
+
+extension VideoSet.InputPlace {
+    struct Picture {
+        var path: String
+        /// What is compared with the names of videos.
+        var name: String
+    }
+
+    func pictures() throws -> [Picture] {
+        var pictures: [Picture] = []
+        var files: [String] = []
+        for path in found {
+            let isExact = path == self.path
+            if PathKind(at: path) == .file, !isExact || isOfOneSample {
+                if isExact || FileKind(path: path) == .image {
+                    pictures.append(Picture(path: path, name: path))
+                }
+                files.append(path)
+                continue
+            }
+            let tree = try FileTree(root: path)
+            pictures += FolderContents(tree.folders, of: tree, findsFrames: false).images.map {
+                Picture(path: tree.absolute($0.path), name: isExact ? $0.path : tree.absolute($0.path))
+            }
+            files += tree.files
+        }
+        guard pictures.isEmpty else { return pictures }
+        let endings = Set(files.map { "." + $0.fileEnding }).sorted()
+        throw SuiteError.empty(
+            file: path, expected: "images such as PNG, JPEG or WebP",
+            found: endings.isEmpty ? "none" : "files ending in \(endings.joined(separator: ", "))")
+    }
+}
