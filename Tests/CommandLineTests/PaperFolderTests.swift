@@ -1,5 +1,4 @@
 import Foundation
-import GRDB
 import Media
 import TestSupport
 import Testing
@@ -158,8 +157,6 @@ struct PaperFolderTests {
             #expect(errors.contains("Did you mean \(nearest)"))
         }
         #expect(errors.contains("differ in a component"))
-        // The database exists, because it records a crash while the first frames are read.
-        let database = try DatabaseQueue(path: project.path("runs/plan/store.sqlite"))
-        #expect(try database.read { try Int.fetchOne($0, sql: "SELECT count(*) FROM run") } == 0)
+        #expect(!exists("runs/plan/store.sqlite"))
     }
 }

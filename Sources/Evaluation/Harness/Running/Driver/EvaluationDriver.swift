@@ -95,9 +95,13 @@ package struct EvaluationDriver: Sendable {
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked(), isScoring: onlyScores)
         {
+            // Reading first frames creates the database, which a rejected plan must not leave behind.
+            if onlyScores, checkNames != nil, !FileManager.default.fileExists(atPath: context.storePath) {
+                try checkNames(in: self.plans(observer, interruption, comparesFirstFrames: false))
+            }
             var plans = try plans(observer, interruption)
             try checkFiles(of: plans)
-            try checkNames?(NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: true) }))
+            try checkNames(in: plans)
             let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             for index in plans.indices {
                 plans[index].relatedStores = related.filter(plans[index].hasSameJudges)
@@ -131,6 +135,10 @@ package struct EvaluationDriver: Sendable {
             try storage?.finish(store)
             return results
         }
+    }
+
+    private func checkNames(in plans: [ResolvedPlan]) throws {
+        try checkNames?(NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: true) }))
     }
 
     /// Records the edits that `keepsVideos` declares harmless, for jobs that run the plan later.
