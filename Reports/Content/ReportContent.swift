@@ -57,7 +57,7 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
-    /// Those of the notes that say what was assumed about that. Tables print them beside the affected metrics.
+    /// What was assumed about that; a note begins with each. Tables print them beside the affected metrics.
     package var referenceAssumptions: [String] = []
     /// Ids of those metrics.
     package var referenceMetrics: [String] = []

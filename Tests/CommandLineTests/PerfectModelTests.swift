@@ -20,6 +20,10 @@ struct PerfectModelTests {
         try model.writeScript(declaring: "fps=8")
         let assumed = try model.results(run)
         #expect(assumed.hasNote("--reference-stride"))
+        let table = try model.project.run(["report", "runs/folder", "--table", "main", "--style", "plain"])
+            .output
+        #expect(table.contains("stride 1 is assumed"))
+        #expect(!table.contains("--reference-stride"))
         #expect(model.project.takeCalls() == 3)
 
         let stated = try model.results("\(run) --reference real --reference-stride 3")

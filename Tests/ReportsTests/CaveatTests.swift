@@ -130,6 +130,13 @@ struct CaveatTests {
         return content
     }
 
+    @Test func anUntestedDistanceSaysWhatItNeeds() throws {
+        var content = Self.content(with: .noise)
+        for index in content.setValues.indices { content.setValues[index].pairing = "samples \(index)" }
+        let text = try FirstPage(PlantedScores.report(content)).tableText
+        #expect(text.contains("need values for the same samples and seeds"))
+    }
+
     @Test(arguments: Fault.allCases) func everyRegisteredTableStatesIt(fault: Fault) throws {
         var report = try PlantedScores.report(Self.content(with: fault))
         if fault == .notInSubset { report = try report.limited(toCategories: ["kind-0", "kind-1"]) }

@@ -539,10 +539,18 @@ extension PageSuite {
             }
             return "the metric rewards a defect of one \(context.noun)"
         }
-        return shortfalls.max { $0.needed ?? 0 < $1.needed ?? 0 }?.text
-            ?? (context.leaders[metric.id]?.undecided == .differentVideos
-                ? "the \(context.noun)s have different videos"
-                : "these \(context.noun)s cannot be compared")
+        if let largest = shortfalls.max(by: { $0.needed ?? 0 < $1.needed ?? 0 }) { return largest.text }
+
+        let models = content.systems.filter { variants.contains($0.id) }
+        let obstacles = models.flatMap { ColumnPair.obstacles($0, models[0]) }.map(\.kind)
+        if obstacles.contains(.weights) {
+            return "the \(context.noun)s have different kinds of weights; generate with official ones"
+        }
+        if !obstacles.isEmpty { return "the \(context.noun)s need the same protocol" }
+        if context.leaders[metric.id]?.undecided == .differentVideos {
+            return "the \(context.noun)s have different videos"
+        }
+        return "the \(context.noun)s need values for the same samples and seeds"
     }
 }
 

@@ -126,7 +126,8 @@ struct SetUp {
         var all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
         if isOfPaper { all.removeAll { Comparability.isAboutDataset($0) || $0.hasPrefix("Sizes differ") } }
         // These stand below the table.
-        all.removeAll(where: suites.flatMap(\.content.referenceAssumptions).contains)
+        let assumptions = suites.flatMap(\.content.referenceAssumptions)
+        all.removeAll { note in assumptions.contains(where: note.hasPrefix) }
         var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
         if all.count > Self.mostNotes {
             texts.append("The details have \(CountText.text(all.count - Self.mostNotes, "more note"))")

@@ -134,13 +134,22 @@ extension ReferenceClips {
         return movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
     }
 
+    struct Assumption {
+        /// Tables print only this, because the readers of a paper cannot follow the advice.
+        var fact: String
+        var advice: String
+
+        var note: String { "\(fact); \(advice)" }
+    }
+
     /// nil if every stride is stated or cannot matter.
-    var assumption: String? {
+    var assumption: Assumption? {
         guard !metricsAtStride.isEmpty else { return nil }
         if models.contains(where: { $0.rule.strideOrigin == .alreadyCut }) {
-            return
-                "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
-                + "read at stride 1; --reference-stride sets the stride"
+            return Assumption(
+                fact:
+                    "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
+                    + "read at stride 1", advice: "--reference-stride sets the stride")
         }
         let assumed = systemsWithAssumedStride
         guard let first = assumed.first else { return nil }
@@ -148,7 +157,8 @@ extension ReferenceClips {
         let scope = assumed.count < movingSystems.count ? " of \(names(assumed))" : ""
         let advice =
             models[first].strideHint ?? "if one generated frame spans N real frames, add --reference-stride N"
-        return "\(models[first].strideText) is assumed for the reference clips\(scope); \(advice)"
+        return Assumption(
+            fact: "\(models[first].strideText) is assumed for the reference clips\(scope)", advice: advice)
     }
 
     /// For the report, whose metrics name the real videos that were too short.
@@ -156,7 +166,7 @@ extension ReferenceClips {
         let ofModels = zip(models, plan.systems).flatMap { model, system in
             [model.strideWarning(about: system.title), model.windowWarning(about: system.title)]
         }
-        return (ofModels + [differences, assumption, unusedRate]).compactMap(\.self).uniqued()
+        return (ofModels + [differences, assumption?.note, unusedRate]).compactMap(\.self).uniqued()
     }
 
     /// Before the first video.

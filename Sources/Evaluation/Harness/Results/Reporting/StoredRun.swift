@@ -246,7 +246,7 @@ package struct StoredRun {
         try addClipValues(to: &content)
         content.referenceHash = hashOfReferenceClips
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
-        content.referenceAssumptions = [referenceClips?.assumption].compactMap(\.self)
+        content.referenceAssumptions = [referenceClips?.assumption?.fact].compactMap(\.self)
         content.referenceMetrics = referenceClips?.metricsAtStride ?? []
         content.assumedVariants = (referenceClips?.systemsWithAssumedStride ?? []).map { plan.systems[$0].id }
         content.wrongStarts = (plan.wrongStarts ?? []).map { plan.systems[$0].id }
