@@ -49,6 +49,12 @@ import Testing
         #expect(try script.sweep().messages.contains(warning))
     }
 
+    @Test func aShardCountsItsOwnNewVideos() throws {
+        try script.sweep("--shard 2/2")
+        try script.append("VALUE = 2", to: "net.py")
+        #expect(try script.sweep("--shard 2/2").messages.contains("Model gets 1 new video;"))
+    }
+
     @Test func ofAFolderOnlyWhatIsReadCounts() throws {
         for folder in ["ddim", "euler"] {
             try project.write(folder, to: "\(folder)/scheduler.json")
@@ -123,7 +129,9 @@ import Testing
         let before = try script.videos()
         try remove("a.ckpt")
         try remove("last.pt")
-        #expect(try script.sweep("--limit 2").messages.contains("a.ckpt, last.pt no longer exist"))
+        let again = try project.run(["sweep", "plan.yaml", "--out", "out", "--limit", "2"])
+        #expect(again.errors.contains("a.ckpt, last.pt no longer exist"))
+        #expect(!again.output.contains("no longer exist"))
         #expect(try script.videos() == before)
 
         // This model turns out to run without the file, and its videos must not be mixed with the others.

@@ -5,11 +5,19 @@ import Workers
 
 /// Says before the first video why the stored results of custom models and metrics are reused, or are not.
 struct ReuseDecision {
+    struct Work {
+        var plan: ResolvedPlan
+        /// The videos that the command works on; nil for all.
+        var shard: [RunUnit]?
+    }
+
     private struct Variant {
         var program: ResolvedPlan.Program
-        /// Numbers of videos; 0 for a metric.
+        /// Numbers of the command's videos; 0 for a metric.
         var stored = 0
         var missing = 0
+        /// In the whole plan, so that all shards accept or reject `--keep-videos` alike.
+        var lacksVideos = false
 
         var code: ProgramCode { program.code }
         var changes: [String] { code.decision.editedFiles.map(\.path) + code.decision.otherChanges }
@@ -20,26 +28,26 @@ struct ReuseDecision {
 
     /// - Parameter paths: the databases whose videos the command would use. One that cannot be read is named elsewhere.
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
-    init(_ plans: [ResolvedPlan], stores paths: [String], keepsVideos: Bool) throws {
+    init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
         self.keepsVideos = keepsVideos
-        let hasModels = plans.flatMap(\.sources).contains { $0.custom?.code.hasResults == true }
+        let hasModels = work.flatMap(\.plan.sources).contains { $0.custom?.code.hasResults == true }
         let stores = hasModels ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
-        for plan in plans {
-            variants += try plan.programs.map { try Self.variant($0, of: plan, stores) }
+        for suite in work {
+            variants += try suite.plan.programs.map { try Self.variant($0, of: suite, stores) }
         }
-        if let objection = variants.filter({ $0.missing > 0 }).compactMap(\.code.decision.objection).first {
+        if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
             throw WorkerError.rejected(
                 path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
         }
     }
 
-    private static func variant(_ program: ResolvedPlan.Program, of resolved: ResolvedPlan, _ stores: [Store])
+    private static func variant(_ program: ResolvedPlan.Program, of work: Work, _ stores: [Store])
         throws
         -> Variant
     {
         var variant = Variant(program: program)
-        let plan = resolved.plan
+        let plan = work.plan.plan
         guard let system = plan.systems.first(where: { $0.id == program.user }) else { return variant }
         let generator = try system.generatorHash(arithmetic: plan.arithmetic)
         var stored: Set<GenerationKey> = []
@@ -49,13 +57,19 @@ struct ReuseDecision {
                 stored.insert(key)
             }
         }
-        let wanted = resolved.members.flatMap { sample in
-            system.seeds.map {
-                GenerationKey(generator: generator, sample: sample, seed: $0.stored, encoding: plan.encoding)
+        let ofShard = work.shard.map { videos in
+            Dictionary(grouping: videos.filter { plan.systems[$0.system].id == system.id }, by: \.sample)
+        }
+        for sample in work.plan.members {
+            for seed in system.seeds.map(\.stored) {
+                let key = GenerationKey(
+                    generator: generator, sample: sample, seed: seed, encoding: plan.encoding)
+                let isStored = stored.contains(key)
+                if !isStored { variant.lacksVideos = true }
+                if let ofShard, !ofShard[sample.id, default: []].map(\.seed).contains(seed) { continue }
+                if isStored { variant.stored += 1 } else { variant.missing += 1 }
             }
         }
-        variant.stored = wanted.count(where: stored.contains)
-        variant.missing = wanted.count - variant.stored
         return variant
     }
 

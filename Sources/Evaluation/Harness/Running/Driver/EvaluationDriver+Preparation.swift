@@ -47,12 +47,18 @@ extension EvaluationDriver {
         return estimates
     }
 
-    func reuseDecision(for plans: [ResolvedPlan]) throws -> ReuseDecision {
-        try ReuseDecision(plans, stores: context.stores, keepsVideos: context.keepsVideos)
+    func reuseDecision(for plans: [ResolvedPlan], part: RunPart = .whole) throws -> ReuseDecision {
+        var division = ShardDivision()
+        let work = plans.map { plan in
+            guard part.isShard else { return ReuseDecision.Work(plan: plan) }
+            let suite = division.add(plan.plan, samples: plan.members)
+            return ReuseDecision.Work(plan: plan, shard: suite.applied(to: part).units(suite.videos))
+        }
+        return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
 
     func noteReuse(in plans: [ResolvedPlan], _ observer: any RunObserver) throws {
-        let decision = try reuseDecision(for: plans)
+        let decision = try reuseDecision(for: plans, part: part)
         for warning in decision.warnings { observer.note("warning: \(warning)") }
         for note in decision.notes { observer.note("note: \(note)") }
     }
@@ -60,7 +66,9 @@ extension EvaluationDriver {
     /// Which edits a merge has accepted is known only when its shards have been compared.
     func noteMergedPrograms(in plans: inout [ResolvedPlan], _ observer: any RunObserver) {
         for index in plans.indices { plans[index].plan.programs = plans[index].plannedPrograms }
-        for warning in plans.flatMap(\.programWarnings).uniqued() { observer.note("warning: \(warning)") }
+        for warning in plans.flatMap(\.programWarnings).uniqued() {
+            observer.report(Notice(note: warning).prefixed("warning: "))
+        }
     }
 
     /// The stores that can be opened. Each of the others is named, because its results have to be computed again.
@@ -84,7 +92,7 @@ extension EvaluationDriver {
             let names =
                 concerned.isEmpty || concerned.count == plans.count
                 ? "" : concerned.joined(separator: ", ") + ": "
-            observer.note("warning: \(names)\(warning)")
+            observer.report(Notice(note: warning).prefixed("warning: \(names)"))
         }
     }
 
