@@ -44,6 +44,11 @@ struct ShortHelpTests {
         #expect(frames.contains("--fps") == (command != "run"))
     }
 
+    @Test func reportShowsItsCommonOptionsFirst() throws {
+        #expect(try options(in: help("report", "--help")).count <= 12)
+        #expect(try options(in: help("report", "--help-hidden")).contains("--rename"))
+    }
+
     @Test func theFullHelpHasTheDetails() throws {
         #expect(try !help("sweep", "--help").contains("Further keys"))
         #expect(try help("sweep", "--help-hidden").contains("Further keys"))

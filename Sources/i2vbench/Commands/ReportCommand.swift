@@ -3,7 +3,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
-struct ReportCommand: ExampleCommand {
+struct ReportCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "report", abstract: "Regenerate or combine the reports of experiments.",
         discussion: """
@@ -16,6 +16,11 @@ struct ReportCommand: ExampleCommand {
             --with-published adds the results of published papers. They are marked, keep the paper's \
             rounding, and are never ranked with yours.
             """)
+
+    static let commonOptions = [
+        "--table", "--figure", "--style", "--metrics", "--quote", "--formats", "--out", "--with-published",
+        "--bundle",
+    ]
 
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
@@ -94,7 +99,8 @@ struct ReportCommand: ExampleCommand {
             return printPlace(folder, formats)
         }
         try Report.write(
-            try paperDocument(runs, request), to: folder, formats: formats.intersection(ReportFormat.text))
+            try paperDocument(suitesOfPaper(runs), request), to: folder,
+            formats: formats.intersection(ReportFormat.text))
         print("tables: \(folder.relativePath)")
     }
 
@@ -143,10 +149,7 @@ struct ReportCommand: ExampleCommand {
     }
 
     /// The runs in the layout of the papers' tables, which is also the only one for runs on different suites.
-    private func paperDocument(_ runs: [(report: StoredRun, home: URL)], _ request: ExcerptRequest) throws
-        -> Document
-    {
-        let suites = try suitesOfPaper(runs)
+    private func paperDocument(_ suites: [ExcerptMaker.Suite], _ request: ExcerptRequest) throws -> Document {
         let reports = suites.map(\.report)
         guard paper || Set(reports.map(\.content.suite.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
@@ -298,11 +301,12 @@ extension ReportCommand {
             return try ExcerptMaker(testSets(runs)).files(for: request)
         }
 
-        let tables = try paperDocument(runs, request).tablesByName
+        let suites = try suitesOfPaper(runs)
+        let tables = try paperDocument(suites, request).tablesByName
         guard let table = tables.first(where: { $0.name == request.subject }) else {
             throw RunnerError.unknownName(kind: "table", request.subject, tables.map(\.name))
         }
-        return try ExcerptMaker(suitesOfPaper(runs)).files(of: TableExcerpt(table), for: request)
+        return try ExcerptMaker(suites).files(of: TableExcerpt(table), for: request)
     }
 
     /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.

@@ -39,8 +39,8 @@ struct SweepCommand: ShortHelpCommand {
             """)
 
     static let commonOptions = [
-        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--vary", "--seeds", "--data", "--table",
-        "--print-plan", "--shard", "--device",
+        "--dry-run", "--out", "--limit", "--metrics", "--weights", "--seeds", "--steps", "--device", "--vary",
+        "--data", "--table", "--print-plan",
     ]
     static let firstDetail: String? = "Further keys"
 
