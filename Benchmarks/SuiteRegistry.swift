@@ -109,7 +109,15 @@ public struct SuiteRegistry: Sendable {
                 file: annotations,
                 reason: "the test set “\(id)” is not a public dataset and takes no annotations")
         }
-        if let option = inputOptions.words.first, [.dataset, .procedural].contains(definition.source) {
+        let isGiven: KeyValuePairs = [
+            "--include": !inputOptions.include.isEmpty, "--exclude": !inputOptions.exclude.isEmpty,
+            "--key-column": inputOptions.keyColumn != nil,
+            "--prompt-column": inputOptions.promptColumn != nil,
+            "--prompts": inputOptions.prompts != nil,
+        ]
+        if let option = isGiven.first(where: \.value)?.key,
+            [.dataset, .procedural].contains(definition.source)
+        {
             throw SuiteError.unmatched(
                 "\(option) applies to your own folders and manifests, not to the test set “\(id)”; "
                     + "select its samples with --categories or --limit")

@@ -27,6 +27,18 @@ struct SharedOptionTests {
         try script.run("\(command) --workers 0", status: 64)
     }
 
+    @Test(arguments: [("--seeds x", Int32(65)), ("--fps 0", 65), ("--fps x", 64), ("--crop x", 64)])
+    func aBadValueHasItsExitCode(option: String, status: Int32) throws {
+        try script.sweep(option, status: status)
+    }
+
+    @Test func theLastFrameRateCounts() throws {
+        let printed = try script.project.run([
+            "sweep", "plan.yaml", "--fps", "8", "--fps", "9", "--print-plan",
+        ])
+        #expect(printed.output.contains("fps: 9"))
+    }
+
     @Test(arguments: [
         "{systems: [m]}",
         "{suites: [A], systems: [m, {system: still, options: {fps: 4, frames: 2, width: 16, height: 16}}]}",

@@ -31,12 +31,19 @@ struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomRef
     /// Whether an option was given with nothing but commas.
     var hasEmptyList: Bool { fields.contains(where: \.isEmptyList) }
 
-    func validate() throws {
+    /// What is wrong with the first value that a `PlanOption` cannot have.
+    var problem: String? {
         let given = given
         for option in Selection.options.compactMap(\.shared) {
-            guard let problem = given[option.name].flatMap(option.problem) else { continue }
-            throw ValidationError("\(option.flag): \(problem).")
+            if let problem = given[option.name].flatMap(option.problem) {
+                return "\(option.flag): \(problem)."
+            }
         }
+        return nil
+    }
+
+    func validate() throws {
+        if Selection.isCheckedByParser, let problem { throw ValidationError(problem) }
     }
 }
 
@@ -89,6 +96,12 @@ extension OptionDeclaration {
 
 protocol OptionSelection {
     static var options: [OptionDeclaration] { get }
+    /// False where a bad value counts as a problem of the plan, which has another exit code.
+    static var isCheckedByParser: Bool { get }
+}
+
+extension OptionSelection {
+    static var isCheckedByParser: Bool { true }
 }
 
 enum EveryOption: OptionSelection {

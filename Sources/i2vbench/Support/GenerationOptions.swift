@@ -71,6 +71,7 @@ struct GenerationOptions: ParsableArguments {
     func configuration(
         _ harness: HarnessOptions, _ sampling: GeneratorOptionValues, _ computing: SharedComputeOptions
     ) throws -> RunConfiguration {
+        if let problem = models.shared.problem { throw UsageError(description: problem) }
         let choice = try harness.own.choice(named: suite, data: path ?? data)
         var configuration = try harness.configuration(
             .generate(suite: choice.id, files: choice.files), computing)

@@ -20,10 +20,17 @@ extension PlanGroup {
 /// The parser creates its arguments from their types alone, so each group needs one.
 enum Groups {
     enum Common: PlanGroup { static let group = PlanOption.Group.common }
-    enum Generating: PlanGroup { static let group = PlanOption.Group.generating }
+    enum Generating: PlanGroup {
+        static let group = PlanOption.Group.generating
+        static let isCheckedByParser = false
+    }
     enum References: PlanGroup { static let group = PlanOption.Group.references }
     enum Frames: PlanGroup { static let group = PlanOption.Group.frames }
     enum Rate: PlanGroup { static let group = PlanOption.Group.rate }
+    enum RateOfPlan: PlanGroup {
+        static let group = PlanOption.Group.rate
+        static let isCheckedByParser = false
+    }
     enum Margin: PlanGroup { static let group = PlanOption.Group.margin }
     enum Stopping: PlanGroup { static let group = PlanOption.Group.stopping }
     enum Baseline: PlanGroup { static let group = PlanOption.Group.baseline }

@@ -42,14 +42,21 @@ struct SweepOptions: ParsableArguments {
     @OptionGroup var models: ModelOptions
     @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
     @OptionGroup(title: "Input files") var images: PlanArguments<Groups.Images>
-    @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.Rate>
+    @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.RateOfPlan>
     @OptionGroup(title: "Computing") var computing: SharedComputeOptions
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
     var own: SuiteOptions { common.own }
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
+    /// `--fps` with numbers alone is read like the sampling options: the last one counts, and the plan checks its range.
+    private var numericRate: PlanValues? {
+        guard rate.given.values.flatMap(\.texts).allSatisfy({ Double($0) != nil }) else { return nil }
+        return rate.given.compactMapValues { PlanValue(texts: $0.texts.suffix(1)) }
+    }
+
     func validate() throws {
+        if numericRate == nil, let problem = rate.problem { throw ValidationError(problem) }
         try require(
             generator.map(HarnessOptions.list) != [], "--generator is empty; see `i2vbench list generators`.")
         if let odd = tables.first(where: { Int($0) == nil }) {
@@ -63,7 +70,8 @@ struct SweepOptions: ParsableArguments {
         overrides.data = data
         overrides.annotations = annotations
         overrides.values = common.given.replaced(
-            by: models.shared.given, comparison.given, images.given, rate.given, computing.arithmetic.given)
+            by: models.shared.given, comparison.given, images.given, numericRate ?? rate.given,
+            computing.arithmetic.given)
         overrides.modelOptions = models.customOptions
         overrides.generators = HarnessOptions.list(generator ?? "")
         overrides.vary = models.vary

@@ -93,6 +93,27 @@ struct PlanOptionTests {
         #expect(try run(plan + "options: {steps: [null, 3]}").settings[0].values == levels)
     }
 
+    @Test func onlyACommonFrameRateExcludesTheFactor() throws {
+        let plan = "systems: [consisti2v, m]\nsuites: demo\n"
+        var overrides = PlanOverrides()
+        overrides.vary = ["fps=4,8"]
+        overrides.values["fps"] = PlanValue(.text("m=16"))
+        let varied = try run(plan, overrides)
+        #expect(varied.settings.flatMap(\.values).map(\.text) == ["4", "8"])
+        #expect(varied.frames.selection(for: ["m"]).rate == 16)
+
+        overrides.values["fps"] = PlanValue(.text("m=16,12"))
+        #expect(throws: RunnerError.self) { try run(plan, overrides) }
+    }
+
+    @Test(arguments: ["baseline", "include", "key-column", "prompts"])
+    func anEmptyArgumentIsRejected(name: String) throws {
+        var overrides = PlanOverrides()
+        overrides.values[name] = PlanValue(.text(""))
+        let error = #expect(throws: RunnerError.self) { try run("systems: m", overrides) }
+        #expect(error?.description.contains("found nothing") == true)
+    }
+
     @Test func valuesOfTheLibraryAreCheckedToo() throws {
         var overrides = PlanOverrides()
         overrides.limit = 0

@@ -61,27 +61,16 @@ extension PlanOverrides {
         generators.contains { GeneratorRegistry.ids.spelt(like: $0) == nil }
     }
 
-    /// The values for one test set of a plan. Those about the user's own files skip the bundled test sets; if there are only
-    /// such, each gets them and rejects them.
-    func values(for entry: Node, among entries: [Node], suites: SuiteRegistry) -> PlanValues {
-        func isOwn(_ entry: Node) -> Bool {
-            ![.dataset, .procedural].contains(suites.definition(of: entry)?.source)
-        }
-        let takesAll = isOwn(entry) || !entries.contains(where: isOwn)
-        return fullValues.of { option in
-            option.isOfSuite && (takesAll || ![.files, .prompts, .images].contains(option.group))
-        }
-    }
-
     /// A plan that means the same without these overrides. It is only printed; the reader takes the values themselves.
     func written(into plan: Node, suites: SuiteRegistry) throws -> Node {
         guard var fields = plan.mapping else { return plan }
-        for option in PlanOption.all where !option.isOfSuite && replacedNames.contains(option.name) {
+        for option in PlanOption.all where !option.isOfSuite && values.replacedNames.contains(option.name) {
             fields[option.key] = nil
         }
-        fields.set(fullValues.of { !$0.isOfSuite })
+        let given = fullValues
+        fields.set(given.of { !$0.isOfSuite })
 
-        if frames.selection().rate != nil { fields["options"]?.mapping?["fps"] = nil }
+        for name in values.fixedSettings { fields["options"]?.mapping?[name] = nil }
         var common = fields["options"]?.mapping ?? [:]
         for setting in try settings() {
             let nodes = setting.values.map { Node($0.isDefault ? "null" : $0.text) }
@@ -93,11 +82,32 @@ extension PlanOverrides {
         let entries = fields.suiteEntries
         let completed = entries.map { listed -> Node in
             var entry = listed
-            entry.mapping?.set(values(for: listed, among: entries, suites: suites))
+            entry.mapping?.set(given.of(testSet: listed, among: entries, suites: suites))
             return entry
         }
         fields["suites"] = Node(completed)
         return .mapping(fields)
+    }
+}
+
+// The values of the command line, beside a plan.
+extension PlanValues {
+    /// The names of the options whose values in the plan no longer count.
+    var replacedNames: Set<String> {
+        let encodings = ["crf", "lossless"]
+        let choosesEncoding = encodings.contains { self[$0] != nil }
+        return Set(keys).union(choosesEncoding ? encodings : [])
+    }
+
+    /// Values about the user's own files skip the bundled test sets; if there are only such, each gets them and rejects them.
+    func of(testSet entry: Node, among entries: [Node], suites: SuiteRegistry) -> PlanValues {
+        func isOwn(_ entry: Node) -> Bool {
+            ![.dataset, .procedural].contains(suites.definition(of: entry)?.source)
+        }
+        let takesAll = isOwn(entry) || !entries.contains(where: isOwn)
+        return of { option in
+            option.isOfSuite && (takesAll || ![.files, .prompts, .images].contains(option.group))
+        }
     }
 }
 

@@ -55,13 +55,6 @@ public struct PlanOverrides: Sendable {
         return words
     }
 
-    /// The names of the options whose values in the plan no longer count.
-    var replacedNames: Set<String> {
-        let encodings = ["crf", "lossless"]
-        let choosesEncoding = encodings.contains { values[$0] != nil }
-        return Set(values.keys).union(choosesEncoding ? encodings : [])
-    }
-
     /// With full paths, because those of a plan are relative to its file.
     var fullValues: PlanValues {
         var full = values
@@ -71,6 +64,7 @@ public struct PlanOverrides: Sendable {
                 switch paths {
                 case .weights: Self.weights(text)
                 case .besides(let words) where words.contains(text) && PathKind(at: text) == nil: text
+                case .besides where text.isEmpty: text
                 case .all, .besides: Self.fullPath(text)
                 }
             }

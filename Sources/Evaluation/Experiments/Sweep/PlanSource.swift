@@ -71,7 +71,8 @@ package struct PlanSource: Sendable {
 
     private func reader(_ suites: SuiteRegistry, allowsMissingDatasets: Bool) throws -> SweepPlanReader {
         SweepPlanReader(
-            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets, overrides: overrides,
+            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets,
+            givenValues: overrides.fullValues,
             givenSettings: try overrides.settings())
     }
 

@@ -7,13 +7,9 @@ import Yams
 extension SweepPlanReader {
     /// The settings for all models: the plan's, unless the command line replaces them, and then those of the command line.
     func commonSettings(_ fields: PlanFields, for models: [ChosenGenerator]) -> [GivenSetting] {
-        let values = overrides.fullValues
-        let named = PlanOption.settingNames.compactMap { name in
-            values[name].map { GivenSetting(name, .init(.text($0.text)), origin: .commandLine) }
-        }
         let own = settings(
             in: fields, weightsField: "generator_weights", origin: .plan, for: models,
-            except: Set((givenSettings + named).map(\.name)))
+            except: Set(givenSettings.map(\.name) + givenValues.fixedSettings))
 
         guard !models.isEmpty || givenSettings.isEmpty else {
             problems.add(Self.noModelTakesOptions, at: PlanProblem.commandLine)
@@ -28,8 +24,14 @@ extension SweepPlanReader {
             problems.addUnknown("field", setting.name, models.settingNames, at: PlanProblem.commandLine)
             return nil
         }
-        return own + declared
-            + named.compactMap { checked($0, as: GeneratorOption($0.name, .text, help: "")) }
+        let named = PlanOption.all.compactMap { option -> GivenSetting? in
+            guard PlanOption.settingNames.contains(option.name), let value = givenValues[option.name] else {
+                return nil
+            }
+            let setting = GivenSetting(option.key, .init(.text(value.text)), origin: .commandLine)
+            return checked(setting, as: GeneratorOption(option.name, .text, help: ""))
+        }
+        return own + declared + named
     }
 
     private static let noModelTakesOptions = "options: no model under “systems” takes them"

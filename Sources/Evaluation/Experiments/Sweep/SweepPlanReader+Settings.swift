@@ -12,19 +12,11 @@ extension SweepPlanReader {
     )
         -> RunConfiguration
     {
-        // For generators, the common frame rate is a setting. Only finished videos need it as a frame option.
-        let rate = values.of { $0.group == .rate }.configuration.frames
-        let needsRate = !folders.isEmpty || generators.isEmpty || !rate.models.isEmpty
-        var run = values.of { $0.group != .rate || needsRate }.configuration
+        var run = values.of { $0.group != .rate }.configuration
         run.folders = folders
         run.generators = generators.map(\.choice)
         run.settings = commonSettings(fields, for: run.generators)
-        if let given = values["fps"], let common = rate.selection().rate, !generators.isEmpty {
-            let setting = GivenSetting(
-                "fps", .init(parsing: OptionValue.number(common).text), origin: given.origin)
-            // The plan's `options` are more specific than its key, but weaker than the command line.
-            run.settings.insert(setting, at: given.origin == .plan ? 0 : run.settings.count)
-        }
+        run.applyFrameRate(checked: values)
         check(run, generators, line: fields.node("options")?.line ?? PlanProblem.commandLine)
 
         run.studyOrigin = .plan

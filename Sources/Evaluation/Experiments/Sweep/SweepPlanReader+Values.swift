@@ -12,9 +12,9 @@ extension SweepPlanReader {
         func isCommon(_ option: PlanOption) -> Bool {
             !option.isOfSuite && !PlanOption.settingNames.contains(option.name)
         }
-        let replaced = overrides.replacedNames
+        let replaced = givenValues.replacedNames
         let own = fields.values { isCommon($0) && !replaced.contains($0.name) }
-        let values = checked(own.replaced(by: overrides.fullValues.of(isCommon)))
+        let values = checked(own.replaced(by: givenValues.of(isCommon)))
 
         if let quality = values["crf"], values["lossless"] != nil {
             problems.add("crf cannot be combined with “lossless: true”; remove one", at: quality.line)
@@ -37,6 +37,12 @@ extension SweepPlanReader {
     }
 
     private func isValid(_ value: PlanValue, for option: PlanOption) -> Bool {
+        // An empty argument usually comes from a shell variable that is not set.
+        if value.origin == .commandLine, value.text.isEmpty {
+            let expected = option.kind == .text ? "text" : "text or a list of texts"
+            problems.add("\(option.key): expected \(expected), found nothing", at: value.line)
+            return false
+        }
         let outOfRange = NumericOption.problem(with: value.text, of: option.flag, in: "sweep")
         guard let problem = outOfRange ?? option.problem(with: value).map({ "\(option.key): \($0)" }) else {
             return true
@@ -67,7 +73,7 @@ extension SweepPlanReader {
         var lines: [UInt64: Int] = [:]
         for entry in seeds.entries {
             for range in entry.value.text.split(separator: ",") {
-                let found = ["seeds": PlanValue(.text(String(range)))].configuration.seeds
+                let found = (try? SeedList.parse(String(range))) ?? []
                 if let twice = found.first(where: { lines[$0] != nil }), let first = lines[twice] {
                     problems.addRepeated("seeds: \(twice)", at: entry.line, first: first)
                 }

@@ -19,8 +19,8 @@ struct SweepPlanReader {
     let suites: SuiteRegistry
     /// Whether a public dataset may be absent, as in a dry run.
     let allowsMissingDatasets: Bool
-    let overrides: PlanOverrides
-    /// Those of `overrides`.
+    /// What the command line puts in place of the plan's keys and `options`, with full paths.
+    let givenValues: PlanValues
     let givenSettings: [GivenSetting]
     let problems = PlanProblems()
 
@@ -128,7 +128,7 @@ extension SweepPlanReader {
             }
             var entry = read
             if let own { addSettings(own, to: &entry, generators, common: common) }
-            let given = overrides.values(for: node.value, among: nodes.map(\.value), suites: suites)
+            let given = givenValues.of(testSet: node.value, among: nodes.map(\.value), suites: suites)
             entry.values = checked(defaults.replaced(by: own?.values(of: \.isOfSuite) ?? [:], given))
             if let images = entry.values["images"], !entry.scoresFolders {
                 problems.add(

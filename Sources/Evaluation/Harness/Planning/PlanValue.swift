@@ -60,9 +60,6 @@ extension PlanValues {
         stronger.reduce(self) { merged, values in merged.merging(values) { _, new in new } }
     }
 
-    /// The settings of models that these values fix, so that `--vary` cannot have them too.
-    package var fixedSettings: [String] { (PlanOption.settingNames + ["fps"]).filter { self[$0] != nil } }
-
     /// The defaults with these values, which have to be checked already.
     package var configuration: RunConfiguration {
         var configuration = RunConfiguration(.generate(suite: "", files: nil))

@@ -35,15 +35,9 @@ struct FramePlanner: Sendable {
     ) throws {
         self.settings = settings
         self.makeDecoder = makeDecoder
-        let options = configuration.frames
-        frames.shared = options.selection()
+        frames.shared = configuration.frames.selection()
         frames.systems = systems.map(\.system).map {
-            $0.kind == .reference ? FrameSelection() : options.selection(for: [$0.id, $0.title])
-        }
-        // Beside folders, the common rate has reached the generators as a setting, which their own may replace.
-        for (index, planned) in systems.enumerated() where !configuration.folders.isEmpty {
-            let hasCommonRate = frames.systems[index].rate == frames.shared.rate
-            if planned.system.kind == .generated, hasCommonRate { frames.systems[index].rate = nil }
+            $0.kind == .reference ? FrameSelection() : configuration.frameSelection(of: $0)
         }
         let ids = members.map(\.id)
         videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, settings) }

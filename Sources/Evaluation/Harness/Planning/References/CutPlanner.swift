@@ -59,7 +59,8 @@ struct CutPlanner {
         guard sources.values.contains(where: { $0.header != nil }) else { return nil }
 
         // All samples and systems count, so that selecting some of them changes no clip.
-        let length = try commonLength(of: all.values.sorted())
+        let mayBeCutAlready = answers.allSystems.contains { $0.abilities?.frameStride ?? 1 > 1 }
+        let length = mayBeCutAlready ? try commonLength(of: all.values.sorted()) : nil
         let rules = rules(of: answers.allSystems, realLength: length)
         let cuts = PlannedCuts(
             rules: answers.systems.compactMap { rules[$0.system.id] }, sources: sources,
@@ -113,7 +114,7 @@ extension CutPlanner {
     }
 
     private func rule(of planned: PlannedSystem, realLength: Int?) -> PlannedCuts.Rule {
-        let selection = configuration.frames.selection(for: [planned.system.id, planned.system.title])
+        let selection = configuration.frameSelection(of: planned.system)
         var rule = PlannedCuts.Rule(strideOrigin: .assumed, offset: selection.offset ?? 0)
         rule.modelStride = planned.abilities?.frameStride
         rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames

@@ -1,0 +1,43 @@
+import Benchmarks
+import Generators
+import Store
+
+// Where the option `fps` of a plan goes. `NAME=RATE` replaces the rate that one model's files state. A rate without a name does
+// that for finished videos, but is a setting for generators, which their own settings may replace.
+
+private let rateName = FrameOptions.Option.fps.name
+
+extension PlanValues {
+    /// The settings of models that these values fix, so that `--vary` and a plan's `options` cannot have them too.
+    package var fixedSettings: [String] {
+        let named = PlanOption.settingNames.filter { self[$0] != nil }
+        let rates = self[rateName]?.text.split(separator: ",") ?? []
+        return rates.allSatisfy { $0.contains("=") } ? named : named + [rateName]
+    }
+}
+
+extension RunConfiguration {
+    /// Call it when the generators, their settings and the folders are known.
+    package mutating func applyFrameRate(checked values: PlanValues) {
+        guard let given = values[rateName] else { return }
+        let rates = [rateName: given].configuration.frames
+        // A frame option is part of the plan's hash, so generators alone must not get one.
+        if !folders.isEmpty || generators.isEmpty || !rates.models.isEmpty {
+            apply(checked: [rateName: given])
+        }
+
+        guard let common = rates.selection().rate, !generators.isEmpty else { return }
+        let setting = GivenSetting(
+            rateName, .init(parsing: OptionValue.number(common).text), origin: given.origin)
+        // The plan's `options` are more specific than its key, but weaker than the command line.
+        settings.insert(setting, at: given.origin == .plan ? 0 : settings.count)
+    }
+
+    /// The frame options of one model, without a rate that has reached it as a setting.
+    func frameSelection(of system: System) -> FrameSelection {
+        var selection = frames.selection(for: [system.id, system.title])
+        let hasSetting = system.kind == .generated && settings.contains { $0.name == rateName }
+        if hasSetting, selection.rate == frames.selection().rate { selection.rate = nil }
+        return selection
+    }
+}
