@@ -499,6 +499,11 @@ class GenerationTests(VideoTestCase):
             model = Model({"model": "me/wan", "lora": "me/style/v1/style.safetensors"})
             self.assertEqual(model.description(str)["weights"], f"{'a' * 40} lora {'b' * 40}")
             self.assertEqual(Model({"model": "me/wan", "lora": "me/style"}).loras, model.loras)
+            listing = [mock.Mock(path="transformer/diffusion_pytorch_model.fp16.safetensors")]
+            with mock.patch("huggingface_hub.list_repo_tree", return_value=listing):
+                for variant in ("bf16", None):
+                    with self.assertRaisesRegex(Unusable, "Set the option variant to fp16"):
+                        Model({"model": "me/wan", "variant": variant})
             (FOLDER / "hub/models--me--wan/refs/main").write_text("c" * 40)  # A newer commit must not be loaded.
             runner = Runner(model, lambda **_: None)
             runner.load({"dtype": "auto"})

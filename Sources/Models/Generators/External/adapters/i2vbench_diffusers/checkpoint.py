@@ -53,11 +53,18 @@ class Checkpoint:
         }
         if self.commit:
             self._fetch([f"{name}/*" if "tokenizer" in name else f"{name}/config.json" for name in self.components])
-        else:
-            self._check_variant()
+        self._check_variant()
 
     def _check_variant(self) -> None:
-        stored = {name: self._variants(name) for name in self.components}
+        if self.snapshot:
+            try:
+                names = list(self.snapshot.listed(self.snapshot.commit))
+            except Exception:  # noqa: BLE001 (offline; stored videos need no weights in the cache, and loading names missing ones)
+                return
+            files = [Path(name) for name in names]
+        else:
+            files = [Path(name, path.name) for name in self.components for path in (self.folder / name).glob("*")]
+        stored = {name: _variants(name, files) for name in self.components}
         known = sorted({variant for variants in stored.values() for variant in variants if variant})
         advice = f"Set the option variant to {' or '.join(known)}." if known else "Remove the option “variant”."
         if self.variant and self.variant not in known:
@@ -65,10 +72,6 @@ class Checkpoint:
         for name, variants in stored.items():
             if variants and not variants & {None, self.variant}:
                 raise Unusable(f"The model {self.location} has only variants of the weights in {name}. {advice}")
-
-    def _variants(self, component: str) -> set[str | None]:
-        matches = (_WEIGHTS.fullmatch(path.name) for path in (self.folder / component).glob("*"))
-        return {match[1] or match[3] for match in matches if match}
 
     def loaded_files(self, names: Collection[str]) -> set[str]:
         """Those of a repository's files that `from_pretrained` takes: one form of each component's weights, and its settings."""
@@ -147,6 +150,11 @@ class Lora:
                 with suppress(hub.errors.EntryNotFoundError):  # Only weights in PEFT's own format need it.
                     hub.hf_hub_download(repository, str(Path(name).with_name(PEFT_CONFIGURATION)), revision=snapshot.commit)
         return Lora(file, snapshot)
+
+
+def _variants(component: str, files: list[Path]) -> set[str | None]:
+    matches = (_WEIGHTS.fullmatch(path.name) for path in files if path.parent == Path(component))
+    return {match[1] or match[3] for match in matches if match}
 
 
 def _repository_files(hub: Any, repository: str) -> list[str]:

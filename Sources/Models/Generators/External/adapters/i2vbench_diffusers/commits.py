@@ -23,12 +23,12 @@ class Snapshot:
         if commit == self.commit:
             return []
         try:
-            old, new = self._listed(commit), self._listed(self.commit)
+            old, new = self.listed(commit), self.listed(self.commit)
         except Exception:  # noqa: BLE001 (offline, or a commit that the Hub has dropped; the classes depend on the client)
             old, new = self._cached(commit), self._cached(self.commit)
         return [f"{self.repository}/{name}" for name in sorted(loaded(old) | loaded(new)) if old.get(name) != new.get(name)]
 
-    def _listed(self, commit: str) -> dict[str, str]:
+    def listed(self, commit: str) -> dict[str, str]:
         import huggingface_hub
 
         entries = huggingface_hub.list_repo_tree(self.repository, revision=commit, recursive=True)
