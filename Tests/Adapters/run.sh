@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the adapter for the newest diffusers, installed as the manual says, on pipelines with few random weights. Then tests a
-# model with several ranks, and the adapter for vision-language models with mock servers and a small model.
+# model with several ranks, the reads of native libraries, and the adapter for vision-language models with mock servers.
 # Usage: Tests/Adapters/run.sh PROGRAM
 set -euo pipefail
 
@@ -42,6 +42,7 @@ export OMP_NUM_THREADS=1
 
 HF_HUB_OFFLINE=1 python3 "$here/diffusers_tests.py" "$program"
 python3 "$here/ranks_tests.py" "$program"
+python3 "$here/reads_tests.py" numpy safetensors sentencepiece sqlite3 tokenizers torch
 
 # A number in its usual forms: the mean of 3, 4.5, 4 and 2.5.
 coproc replies { exec python3 "$here/replies.py"; }

@@ -9,6 +9,7 @@ import contextlib
 import functools
 import hashlib
 import json
+import mmap
 import os
 import re
 import stat
@@ -17,6 +18,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from importlib.machinery import SourceFileLoader
+from types import ModuleType
 from typing import Any
 
 # What a process can do with a path.
@@ -39,21 +41,6 @@ _STAMP = "stamp "
 _JOURNAL = "I2VBENCH_READS"
 _HERE = os.path.dirname(os.path.abspath(__file__))
 
-# Functions that open files in native code, which Python's audit events do not show.
-_NATIVE = {
-    "av": {"open": PASS},
-    "cv2": {"imread": READ, "imwrite": WRITE, "dnn.readNet": READ, "dnn.readNetFromONNX": READ},
-    "decord": {"VideoReader.__init__": READ},
-    "h5py": {"File.__init__": UPDATE},
-    "onnxruntime": {"InferenceSession.__init__": READ},
-    "pyarrow.parquet": {"read_table": PASS},
-    "safetensors": {"safe_open": READ, "serialize_file": WRITE},
-    "sentencepiece": {"SentencePieceProcessor.LoadFromFile": READ},
-    "tokenizers": {"Tokenizer.from_file": READ},
-    "torch.jit._serialization": {"load": READ},
-    "torch.serialization": {"save": WRITE},
-    "torchvision.io.image": {"read_file": READ},
-}
 _INSTALLED = re.compile(
     r"/(site|dist)-packages(/|$)|/lib(64)?/python\d|/(__pycache__|\.git)(/|$)|\.(egg|dist)-info/|/pyvenv\.cfg$"
     r"|_\w+\.resources/|/i2vbench_(worker|reads)\.py$|^/(proc|sys|dev(?!/shm))/"
@@ -150,7 +137,7 @@ def _audit(event: str, arguments: "tuple[Any, ...]") -> None:
     elif event in ("os.rename", "os.link", "os.symlink"):
         note(WRITE, arguments[1])
     elif event == "sqlite3.connect":
-        note(UPDATE, arguments[0])
+        note(UPDATE, _database_path(arguments[0]))
     elif event in ("os.listdir", "os.scandir"):
         if "importlib" not in sys._getframe(1).f_code.co_filename:
             note(LIST, arguments[0] or ".")
@@ -158,6 +145,14 @@ def _audit(event: str, arguments: "tuple[Any, ...]") -> None:
         _note_command(arguments[1], arguments[2])
     elif event == "os.system":
         _note_command([arguments[0]], None)
+
+
+def _database_path(given: Any) -> Any:
+    if not isinstance(given, str) or not given.startswith("file:"):
+        return given
+    from urllib.parse import unquote, urlsplit
+
+    return unquote(urlsplit(given).path)
 
 
 def _note_command(command: "Iterable[Any]", folder: Any) -> None:
@@ -177,6 +172,99 @@ def _note_maps() -> None:
             note(MAP, path)
 
 
+def _note_each(action: str, *given: Any) -> None:
+    for value in given:
+        for path in value if isinstance(value, (list, tuple)) else [value]:
+            note(action, path)
+
+
+_note_reads = functools.partial(_note_each, READ)
+_note_writes = functools.partial(_note_each, WRITE)
+_note_passed = functools.partial(_note_each, PASS)
+
+
+def _note_hdf5(path: Any, mode: Any) -> None:
+    note(READ if mode in (None, "r") else UPDATE, path)
+
+
+def _note_parquet(source: Any) -> None:
+    """A folder is read as one table, apart from names that begin with a dot or an underscore."""
+    _note_reads(source)
+    if isinstance(source, (str, os.PathLike)) and os.path.isdir(source):
+        for name in os.listdir(source):
+            if not name.startswith((".", "_")):
+                _note_parquet(os.path.join(source, name))
+
+
+def _note_onnx(path: Any) -> None:
+    """A large network has its weights in other files. It names them in Protobuf entries: "location", a length and a path."""
+    if not isinstance(path, (str, os.PathLike)):
+        return
+    note(READ, path)
+    with contextlib.suppress(OSError, ValueError), open(path, "rb") as file:
+        contents = mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)
+        for entry in re.finditer(rb"\n\x08location\x12([\x80-\xff]?[\x01-\x7f])", contents):
+            length = sum((byte & 0x7F) << (7 * index) for index, byte in enumerate(entry[1]))
+            name = os.fsdecode(contents[entry.end():entry.end() + length])
+            note(READ, os.path.join(os.path.dirname(path), name))
+
+
+# Functions that open files in native code, which Python's audit events do not show. Each has its first parameters, and a
+# function that gets those not named `_`.
+_NATIVE: "dict[str, dict[str, Callable[..., None]]]" = {
+    "av": {"open(file)": _note_passed},
+    "cv2": {
+        "imread(filename)": _note_reads,
+        "imwrite(filename)": _note_writes,
+        "VideoCapture.__init__(_, filename)": _note_reads,
+        "VideoCapture.open(_, filename)": _note_reads,
+        "VideoWriter.__init__(_, filename)": _note_writes,
+        "dnn.readNet(model, config)": _note_reads,
+        "dnn.readNetFromONNX(onnxFile)": _note_onnx,
+    },
+    "decord": {"VideoReader.__init__(_, uri)": _note_reads},
+    "h5py": {"File.__init__(_, name, mode)": _note_hdf5},
+    "onnxruntime": {"InferenceSession.__init__(_, path_or_bytes)": _note_onnx},
+    "pyarrow.dataset": {"dataset(source)": _note_passed},
+    "pyarrow.parquet": {
+        "read_table(source)": _note_parquet,
+        "ParquetFile.__init__(_, source)": _note_reads,
+        "ParquetWriter.__init__(_, where)": _note_writes,
+    },
+    "safetensors": {"safe_open(filename)": _note_reads, "serialize_file(_, filename)": _note_writes},
+    "sentencepiece": {"SentencePieceProcessor.LoadFromFile(_, filename)": _note_reads},
+    "tokenizers": {
+        "Tokenizer.from_file(path)": _note_reads,
+        "Tokenizer.save(_, path)": _note_writes,
+        "models.BPE.from_file(vocab, merges)": _note_reads,
+        "models.BPE.read_file(vocab, merges)": _note_reads,
+        "ByteLevelBPETokenizer.__init__(_, vocab, merges)": _note_reads,
+        "BertWordPieceTokenizer.__init__(_, vocab)": _note_reads,
+    },
+    "torch.jit._script": {"ScriptModule.save(_, f)": _note_writes, "RecursiveScriptModule.save(_, f)": _note_writes},
+    "torch.jit._serialization": {"load(f)": _note_reads},
+    "torch.serialization": {"save(_, f)": _note_writes},
+    "torchvision.io.image": {"read_file(path)": _note_reads, "write_file(filename)": _note_writes},
+}
+
+
+def _note_call(
+    take: "Callable[..., None]", parameters: "list[str]", arguments: "tuple[Any, ...]", keywords: "dict[str, Any]"
+) -> None:
+    given = dict(zip(parameters, arguments), **keywords)
+    take(*(given.get(name) for name in parameters if name != "_"))
+
+
+class _Unbound(functools.partial):  # type: ignore[type-arg]
+    """Like a built-in function, it does not become a method in a class, and is pickled by its name."""
+
+    def __get__(self, *_: Any) -> "_Unbound":
+        return self
+
+    def __reduce__(self) -> Any:
+        return vars(self)["__qualname__"]
+
+
 def _wrap(owner: Any, name: str, before: "Callable[[tuple[Any, ...], dict[str, Any]], None]") -> None:
     """Shows `before` the arguments of each call."""
     original = getattr(owner, name)
@@ -188,18 +276,24 @@ def _wrap(owner: Any, name: str, before: "Callable[[tuple[Any, ...], dict[str, A
     replacement: Any
     if isinstance(original, type):
         # A native class may allow no subclass, and its name must still work in annotations and with isinstance.
-        methods = {"__call__": staticmethod(call), "__instancecheck__": lambda _, value: isinstance(value, original)}
-        replacement = type(name, (type,), methods)(name, (), {})
+        methods = {
+            "__call__": staticmethod(call),
+            "__instancecheck__": lambda _, value: isinstance(value, original),
+            "__getattr__": lambda _, attribute: getattr(original, attribute),
+        }
+        replacement = type(name, (type,), methods)(name, (), {"__module__": owner.__name__})
     else:
-        replacement = functools.wraps(original)(call)
-        if isinstance(vars(owner).get(name), staticmethod):
-            replacement = staticmethod(replacement)
+        replacement = functools.wraps(original)(call if hasattr(original, "__get__") else _Unbound(call))
+        replacement.__prepare_scriptable__ = lambda: original  # What TorchScript compiles in its place.
     setattr(owner, name, replacement)
 
-
-def _note_call(action: str, arguments: "tuple[Any, ...]", keywords: "dict[str, Any]") -> None:
-    paths = [value for value in (*arguments, *keywords.values()) if isinstance(value, (str, os.PathLike))]
-    note(action, paths[0] if paths else None)
+    # Other names of the function must lead to the same object, or their calls are missed and pickle fails.
+    places = [owner]
+    if isinstance(owner, ModuleType):
+        places += [module for key, module in list(sys.modules.items()) if module and key.startswith(f"{owner.__name__}.")]
+    for place in places:
+        for alias in [alias for alias, value in vars(place).items() if value is original]:
+            setattr(place, alias, replacement)
 
 
 def _is_called_by_user() -> bool:
@@ -246,10 +340,11 @@ class _Wrappers:
     """An import hook that wraps a library's functions as soon as it is imported."""
 
     def __init__(self) -> None:
-        self.wanted: dict[str, dict[str, Any]] = {
-            module: {name: functools.partial(_note_call, action) for name, action in functions.items()}
-            for module, functions in _NATIVE.items()
-        }
+        self.wanted: dict[str, dict[str, Any]] = {module: {} for module in _NATIVE}
+        for module, functions in _NATIVE.items():
+            for signature, take in functions.items():
+                name, *parameters = re.findall(r"[\w.]+", signature)
+                self.wanted[module][name] = functools.partial(_note_call, take, parameters)
         self.wanted["genericpath"] = {"exists": _note_question, "isfile": _note_question, "getmtime": _note_date}
         self.wanted["posixpath"] = {"realpath": _note_links}
         self.wanted["pathlib"] = {"Path.exists": _note_question, "Path.is_file": _note_question, "Path.resolve": _note_links}
@@ -394,7 +489,7 @@ class Reads:
         if action in (WRITE, ASK, LIST, FOLLOW) or action == PASS and state == _FOLDER:
             self._paths[action].add(path)
             return
-        if action in self._doubts and path not in self._files:
+        if action == UPDATE or action == PASS and path not in self._files:
             self._doubts[action].setdefault(path, stamp)
         if state == _FOLDER or state == ABSENT and action != READ:
             return
@@ -408,6 +503,14 @@ class Reads:
             self._shared.add(path)
         self._files[path] = state
         self._real_paths[os.path.realpath(path)] = path
+
+    def _has_new_log(self, path: str) -> bool:
+        """SQLite may write to a log, and change the database itself only when it closes."""
+        try:
+            log = os.stat(path + "-wal")
+        except OSError:
+            return False
+        return log.st_size > 0 and log.st_mtime >= self._started
 
     def update(self, has_failed: bool = False) -> None:
         """Takes the journal's new lines."""
@@ -432,6 +535,7 @@ class Reads:
                     self._take(READ, *details)
         for stamps in self._doubts.values():
             self._paths[WRITE].update(path for path, stamp in stamps.items() if _stamp(path)[0] != stamp)
+        self._paths[WRITE].update(filter(self._has_new_log, self._doubts[UPDATE]))
         self._doubts[PASS] = {}
         for path in self._files.keys() - known:
             # Supplying the file that a sample has failed for must not discard the other samples' videos.
