@@ -121,6 +121,22 @@ import Testing
         #expect(try script.sweep("--limit 1").calls == 1)
     }
 
+    @Test func aVariantThatFindsACacheFilledDependsOnItsSource() throws {
+        try project.write("1", to: "last.pt")
+        try script.writeModel(
+            """
+            if not os.path.exists('cache.pt'): open('cache.pt', 'w').write(open('last.pt').read())
+            net.VALUE = open('cache.pt').read()
+            """)
+        try script.sweep("--limit 1")
+        try script.plan("options: {level: other}")
+        try script.sweep("--limit 1")
+        try remove("cache.pt")
+        #expect(try script.sweep("--limit 1").calls == 0)
+        try project.write("2", to: "last.pt")
+        #expect(try script.sweep("--limit 1").calls == 1)
+    }
+
     @Test func aDeletedCheckpointKeepsItsResults() throws {
         try project.write("1", to: "last.pt")
         try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")

@@ -147,7 +147,11 @@ package final class ProgramCode: Sendable {
         }) {
             let isNew = !state.handled.contains(path)
             if isNew, state.facts.record.has(.written, about: tree.name(of: path)) {
-                state.written.insert(path)
+                let isOnlyRead = state.written.insert(path).inserted
+                // A variant that finds a cache filled does not read what it was made from.
+                if isOnlyRead, !decision.hasResults, reported != SourceFile.absent {
+                    new += history.sources(ofCache: tree.name(of: path), tree)
+                }
             }
             // The worker itself watches the files that options name.
             guard !state.written.contains(path), tree.options.hashes[path] == nil else { continue }

@@ -140,6 +140,19 @@ package final class ProgramHistory: Sendable {
         return []
     }
 
+    /// What a cache may have been made from: the unchanged inputs of the variants that are known to write it.
+    func sources(ofCache name: String, _ tree: SourceTree) -> [SourceFile] {
+        let comparison = ProgramComparison(tree: tree, edits: storedEdits)
+        let writers = records.filter { record in
+            record.files.contains(tree.script) && record.has(.written, about: name)
+                && comparison.sharedChanges(since: record).isEmpty
+        }
+        return writers.flatMap(\.inputs).filter { file in
+            if let option = file.option, tree.options.folders[option] == nil { return false }
+            return !file.isAbsent && file != tree.script && tree.present(file) == file
+        }
+    }
+
     /// Whether a record may identify a folder as earlier versions did. Finding out hashes files that no model may read.
     private func hasEarlierFolders(_ tree: SourceTree, _ settings: Settings) -> Bool {
         !tree.options.folders.isEmpty
