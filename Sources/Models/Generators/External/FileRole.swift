@@ -11,6 +11,8 @@ enum FileRole: String {
     case option = "option "
     /// The one with the highest number in a folder that the program has listed, as in `newest runs/step_#.pt`.
     case newest = "newest "
+    /// The same for the one that was modified last.
+    case lastModified = "last modified "
     /// A file of the newest commit that the cache of the Hugging Face Hub has.
     case hub = "hub "
 

@@ -32,18 +32,37 @@ enum MovingPaths {
             }
         }
 
-        /// The path with the highest number; nil if none is left.
-        var newest: String? {
+        /// The paths of the folder's entries that differ only in their numbers, the highest first.
+        private var series: [String] {
             FileDigests.current.see(folder)
             let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-            let last = names.filter { Self.pattern(of: $0) == pattern }.max {
-                $0.compare($1, options: .numeric) == .orderedAscending
+            let sorted = names.filter { Self.pattern(of: $0) == pattern }.sorted {
+                $0.compare($1, options: .numeric) == .orderedDescending
             }
-            return last.map { "\(folder)/\($0)\(rest)" }
+            return sorted.map { "\(folder)/\($0)" }
+        }
+
+        /// A program that has asked for the dates of all entries chooses by date.
+        func role(in usage: WorkerUsage) -> FileRole {
+            Set(usage.reads?.dated ?? []).isSuperset(of: series) ? .lastModified : .newest
+        }
+
+        /// The path that has this role now; nil if none is left.
+        func current(_ role: FileRole) -> String? {
+            guard role == .lastModified else { return series.first.map { $0 + rest } }
+            let last = series.max { Self.date(of: $0) < Self.date(of: $1) }
+            return last.map { $0 + rest }
+        }
+
+        private static func date(of path: String) -> Double {
+            FileDigests.current.see(path)
+            var status = stat()
+            guard stat(path, &status) == 0 else { return 0 }
+            return Double(status.st_mtim.tv_sec) + Double(status.st_mtim.tv_nsec) / 1e9
         }
     }
 
-    /// nil unless the program has listed a folder, and has read only the entry with the highest number.
+    /// nil unless the program has listed a folder, and has read only the last entry by number or by date.
     static func choice(of path: String, in usage: WorkerUsage) -> Numbered? {
         let splits = (0..<min(3, path.count { $0 == "/" } - 1)).map { Numbered(path, depth: $0) }
         return splits.first { split in
@@ -53,7 +72,7 @@ enum MovingPaths {
             let readsOthers = usage.files.keys.contains { other in
                 other != path && Numbered.pattern(of: other) == Numbered.pattern(of: path)
             }
-            return !readsOthers && split.newest == path
+            return !readsOthers && split.current(split.role(in: usage)) == path
         }
     }
 

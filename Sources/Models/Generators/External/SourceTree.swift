@@ -126,7 +126,8 @@ struct SourceTree: Sendable {
         {
             file.name = FileRole.hub.name(snapshot.name)
         } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice) {
-            file.name = FileRole.newest.name(path(of: "\(choice.folder)/\(choice.pattern)\(choice.rest)"))
+            file.name = choice.role(in: usage).name(
+                path(of: "\(choice.folder)/\(choice.pattern)\(choice.rest)"))
         }
         return file
     }
@@ -195,9 +196,10 @@ struct SourceTree: Sendable {
             let moved = OptionFiles.full("\(folder)/\(recorded.path)")
             if !recorded.path.hasPrefix("../") || PathKind(at: moved) != nil { place = moved }
         }
-        if let pattern = FileRole.newest.subject(of: recorded) {
+        for role in [FileRole.newest, .lastModified] {
+            guard let pattern = role.subject(of: recorded) else { continue }
             let depth = pattern.reversed().prefix { $0 != "#" }.count { $0 == "/" }
-            return MovingPaths.Numbered(place, depth: depth).newest ?? place
+            return MovingPaths.Numbered(place, depth: depth).current(role) ?? place
         }
         guard FileRole.hub.subject(of: recorded) != nil else { return place }
         return MovingPaths.Snapshot(place)?.newest ?? place

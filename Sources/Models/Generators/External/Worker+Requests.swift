@@ -14,6 +14,8 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         var optional: [String]
         /// The folders that it has listed.
         var listed: [String]
+        /// Their entries whose dates the user's code has asked for; nil from the `serve` of earlier versions.
+        var dated: [String]?
         /// The folders that it has given to programs whose reads cannot be seen.
         var passed: [String]
     }

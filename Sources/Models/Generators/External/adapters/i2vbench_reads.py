@@ -423,7 +423,7 @@ class Reads:
         self._real_paths: dict[str, str] = {}
         #: Read while no option named them. The others belong only to the variants whose options do.
         self._shared: set[str] = set()
-        self._paths: dict[str, set[str]] = {action: set() for action in (RUN, WRITE, ASK, LIST, FOLLOW, PASS)}
+        self._paths: dict[str, set[str]] = {action: set() for action in (RUN, WRITE, ASK, DATE, LIST, FOLLOW, PASS)}
         #: The stamps of files that may be written without a further event.
         self._doubts: dict[str, dict[str, str]] = {UPDATE: {}, PASS: {}}
 
@@ -526,6 +526,7 @@ class Reads:
                 action, *details = json.loads(line)
                 if action == DATE:
                     dated.append(details)
+                    self._paths[DATE].add(details[0])
                 else:
                     self._take(action, *details)
             # A date chooses between files, or says that a cache is stale. Of numbered files, i2vbench follows the newest.
@@ -565,6 +566,7 @@ class Reads:
             "written": sorted(self._paths[WRITE]),
             "optional": sorted(self._paths[ASK] & files.keys()),
             "listed": sorted(self._paths[LIST]),
+            "dated": sorted(path for path in self._paths[DATE] if os.path.dirname(path) in self._paths[LIST]),
             "passed": sorted(self._paths[PASS]),
         }
         return {"files": files, "reads": reads}
