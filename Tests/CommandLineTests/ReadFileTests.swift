@@ -142,6 +142,17 @@ import Testing
         #expect(try script.sweep("--limit 1").calls == 1)
     }
 
+    @Test func pinningTheRevisionOfStoredVideosKeepsThem() throws {
+        try script.writeModel(
+            fields: "weights=given.get('revision', 'v1'), weights_options=['revision']",
+            options: "'revision': {}")
+        try script.sweep("--limit 1")
+        try script.plan("options: {revision: v1}")
+        #expect(try script.sweep("--limit 1").calls == 0)
+        try script.plan("options: {revision: v2}")
+        #expect(try script.sweep("--limit 1").calls == 1)
+    }
+
     @Test func aDeletedCheckpointKeepsItsResults() throws {
         try project.write("1", to: "last.pt")
         try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")

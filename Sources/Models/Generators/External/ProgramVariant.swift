@@ -38,10 +38,15 @@ struct ProgramVariant: Sendable {
         settings.floatRange == nil || record.floatRange == nil || record.floatRange == settings.floatRange
     }
 
-    /// Whether its options name the same folders. A record of other folders applies only if they hold the same files.
+    /// Whether its options name the same folders and revisions. A record of others applies only if they hold the same files.
     func hasSamePlaces(as record: ProgramRecord) -> Bool {
-        tree.options.folders.keys.allSatisfy { record.values(ofOption: $0).allSatisfy(tree.isAtSamePlace) }
+        guard weightsOptions.allSatisfy({ record.settings[$0] == settings.values[$0] }) else { return false }
+        return tree.options.folders.keys.allSatisfy {
+            record.values(ofOption: $0).allSatisfy(tree.isAtSamePlace)
+        }
     }
+
+    private var weightsOptions: [String] { description.weightsOptions ?? [] }
 
     /// What the program describes differently than for the record; nil if the user's options differ too.
     func declaredChanges(since record: ProgramRecord) -> [String]? {
@@ -66,6 +71,7 @@ struct ProgramVariant: Sendable {
     /// The keys that differ, without the options whose files the record has: these are compared one by one.
     private func differingSettings(of record: ProgramRecord) -> Set<String> {
         var values = withWeights(of: record, settings.values)
+        for option in weightsOptions { values[option] = record.settings[option] }
         for option in Array(tree.options.paths.keys) + tree.options.otherTexts.keys {
             let key = record.settings["option \(option)"] == nil ? option : "option \(option)"
             let recorded = record.values(ofOption: option)

@@ -47,6 +47,8 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var options: [String: Option]?
     /// The files in which stored values of `weights` differ from this one; none if only the name differs.
     var weightsChanges: [String: [String]]?
+    /// The options that only choose `weights`, such as a revision.
+    var weightsOptions: [String]?
     /// Whether it reports the files that it reads.
     var seesReads: Bool?
     /// Paths of further files and folders that it consists of.

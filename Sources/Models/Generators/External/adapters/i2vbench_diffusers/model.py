@@ -87,6 +87,7 @@ class Model:
             "name": self.name,
             "weights": weights or None,
             "weights_changes": self._weights_changes(fingerprint),
+            "weights_options": ["revision"],
             # The Hub has hashed these already.
             "ignored_files": [str(snapshot.folder.parents[1]) for snapshot in snapshots if snapshot],
             "fps": self.frame_rate.value,
