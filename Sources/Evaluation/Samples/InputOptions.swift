@@ -35,16 +35,6 @@ public struct InputOptions: Sendable, Hashable {
 
     package var selectsFiles: Bool { !include.isEmpty || !exclude.isEmpty }
 
-    /// The command-line options that say the same.
-    package var words: [String] {
-        func option(_ name: String, _ values: [String?]) -> [String] {
-            values.compactMap(\.self).flatMap { $0.hasPrefix("-") ? ["\(name)=\($0)"] : [name, $0] }
-        }
-        return option("--include", include) + option("--exclude", exclude)
-            + option("--key-column", [keyColumn]) + option("--prompt-column", [promptColumn])
-            + option("--prompts", [prompts])
-    }
-
     /// Whether a file is used.
     ///
     /// - Parameter root: the folder that the user named. Its own name and those above it only count in patterns with a slash.
@@ -80,13 +70,11 @@ public struct InputOptions: Sendable, Hashable {
 
     /// The error for patterns that leave nothing.
     package func nothingSelected(in place: String, of excluded: [Sample]) -> SuiteError {
-        var patterns = InputOptions()
-        patterns.include = include
-        patterns.exclude = exclude
+        let patterns = include.map { "--include \($0)" } + exclude.map { "--exclude \($0)" }
         let example = excluded.first?.file ?? place
         return .definition(
             file: place,
-            reason: "\(patterns.words.joined(separator: " ")) leaves none of the "
+            reason: "\(patterns.joined(separator: " ")) leaves none of the "
                 + "\(CountText.text(excluded.count, "file")), such as \(example); change the patterns")
     }
 
