@@ -70,6 +70,20 @@ struct PerfectModelTests {
         try model.results("sweep plan.yaml \(options)").expectPerfect()
     }
 
+    @Test func anAddedModelChangesNoClipOfTheOthers() throws {
+        let model = try PerfectModel()
+        func changes(_ systems: String, strides: String) throws -> String {
+            try writePlan(model, systems: systems)
+            _ = try model.results("sweep plan.yaml --metrics psnr --reference-stride \(strides)")
+            return try model.project.run(["runs", "runs/plan"]).output
+        }
+        _ = try changes("perfect/", strides: "3")
+        #expect(
+            try !changes("perfect/, frozen/", strides: "perfect=3,frozen=1").contains("other reference clips")
+        )
+        #expect(try changes("perfect/, frozen/", strides: "2").contains("other reference clips"))
+    }
+
     @Test func finishedVideos() throws {
         let model = try PerfectModel()
         try model.results("score perfect frozen --reference real --reference-stride 3 \(options)")

@@ -73,4 +73,12 @@ extension MetricInfo {
 extension RunPlan {
     /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
     var usedCuts: PlannedCuts? { metrics.contains(where: \.readsReferences) ? cuts : nil }
+
+    /// An added model with a rule of its own changes no clip of the others.
+    func hasOtherCuts(than old: RunPlan) -> Bool {
+        guard let cuts = usedCuts, cuts.id != old.cuts?.id else { return false }
+        guard let oldRules = old.cuts?.rules else { return true }
+        let rules = Dictionary(zip(systems.map(\.id), cuts.rules)) { first, _ in first }
+        return zip(old.systems, oldRules).contains { system, rule in rules[system.id]?.id != rule.id }
+    }
 }

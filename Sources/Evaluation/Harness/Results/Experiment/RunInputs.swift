@@ -265,7 +265,7 @@ extension RunInputs {
         if old.plan.requestedReference?.hash ?? "" != plan.requestedReference?.hash ?? "" {
             changes.append(
                 PlanChange(.samples, "another reference set: \(plan.requestedReference?.title ?? "none")"))
-        } else if let cuts = plan.usedCuts, cuts.id != old.plan.cuts?.id {
+        } else if plan.hasOtherCuts(than: old.plan) {
             changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
         return changes
