@@ -341,6 +341,10 @@ struct VideoTableTests {
         let plan = try outputs.resolve(["@out"], prompts: "@info.json")
         #expect(plan.members.map(\.prompt) == [prompt(2), prompt(0)])
         #expect(!plan.suite.definition.computes("i2v_subject", on: "camera_motion"))
+
+        try outputs.lines(["[", rows[1], ",", rows[3], "]"], to: "info.json")
+        let error = #expect(throws: SuiteError.self) { try outputs.resolve(["@out"], prompts: "@info.json") }
+        #expect(error?.description.contains("camera_motion") == true)
     }
 
     @Test func aSamplesFolderIsNoCategory() throws {

@@ -329,6 +329,14 @@ extension PlanResolver {
                 (configuration.categories.isEmpty || configuration.categories.contains(name))
                     && metrics.contains { suite.definition.computes($0.descriptor.id, on: name) }
             })
+        if used.isEmpty, configuration.categories.isEmpty, let listed = suite.finished?.vbenchDimensions,
+            !listed.isEmpty
+        {
+            throw SuiteError.unmatched(
+                "the list of prompts assigns these videos only to the dimensions "
+                    + "\(Set(listed.values.joined()).sorted().joined(separator: ", ")); choose one of them with --metrics, "
+                    + "or remove the dimensions from the list")
+        }
         var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
         places.removeAll { !used.contains($0.sample.category) }
         let skip = configuration.skip ?? 0
