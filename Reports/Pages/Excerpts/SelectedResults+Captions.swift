@@ -26,7 +26,9 @@ extension SelectedResults {
         if !marks.isEmpty {
             facts.append(String(marks.dropFirst()))
         } else if let weights = table.weightWarnings {
-            facts.append("Made with \(weights).")
+            let hasQuotedRows = parts.contains { !$0.quoted.isEmpty }
+            facts.append(
+                "Made with \(weights)\(hasQuotedRows ? ", so not comparable with quoted values" : "").")
         }
         if table.rows.joined().contains(where: { $0.remarks.count != nil }) {
             facts.append("(n=…): only so many videos have a value.")
