@@ -46,12 +46,14 @@ extension TableCheck {
         }
         guard doubted.isEmpty else {
             var inputs = candidates.map(\.sample)
-            if inputs.contains(where: { $0.prompt != nil }) {
-                promptOrder = "images"
-            } else {
-                takePrompts(into: &inputs, by: owners)
-            }
+            let arePromptsJoined = inputs.contains { $0.prompt != nil }
+            if arePromptsJoined { promptOrder = "images" }
+            let isOrderKnown = arePromptsJoined || takePrompts(into: &inputs, by: owners)
             regroup(by: owners, among: inputs, doubted: doubted)
+            for index in corrected.rows.indices
+            where !isOrderKnown && corrected.rows[index].origin(.prompt) == .guessed {
+                corrected.rows[index].sample.link(.prompt, to: nil, nil)
+            }
             return false
         }
 
@@ -72,18 +74,21 @@ extension TableCheck {
         return true
     }
 
-    /// A plain list does not say which image each line belongs to. Models with one sample for each image do, if they agree.
-    private func takePrompts(into inputs: inout [Sample], by owners: [Int: Int]) {
+    /// A plain list does not say which image each line belongs to. Models with one sample for each image do.
+    ///
+    /// - Returns: false if they disagree.
+    private func takePrompts(into inputs: inout [Sample], by owners: [Int: Int]) -> Bool {
         let complete = table.models.filter { rows in
             Set(rows.compactMap { owners[$0] }).count == inputs.count && !table.rows[rows[0]].hasRejectedList
         }
         let videos = Dictionary(grouping: complete.joined()) { owners[$0] }.mapValues {
             $0.map { table.rows[$0] }
         }
-        guard videos.values.allSatisfy({ Set($0.map(\.sample.prompt)).count == 1 }) else { return }
+        guard videos.values.allSatisfy({ Set($0.map(\.sample.prompt)).count == 1 }) else { return false }
         for case (let owner?, let rows) in videos {
             inputs[owner].link(.prompt, to: rows[0].sample.prompt, rows[0].origin(.prompt))
         }
+        return true
     }
 
     /// Names every sample after its image, because the videos' names have proved unreliable.
@@ -203,7 +208,8 @@ extension TableCheck {
         let candidates = sources.map { Candidate(sample: Sample(id: $0.path, category: ""), source: $0) }
         let positions = Dictionary(uniqueKeysWithValues: zip(sources.map(\.path), sources.indices))
         evidence = evidence ?? "the reference videos"
-        for rows in table.models {
+        // With an offset, a video may rightly start like the first frame of the next, overlapping reference.
+        for rows in table.models where !reader.hasOffset(table.rows[rows[0]].model) {
             let claims = rows.map { table.rows[$0].sample.reference.flatMap { positions[$0] } }
             let verdict = try compare(rows, .reference, claims: claims, with: candidates)
             let doubted = Set(verdict.doubted)
@@ -225,6 +231,14 @@ extension TableCheck {
                 && rows.contains(where: \.hasRejectedList)
                 && own == Set(all.prefix(own.count))
         }?[0].model
+    }
+
+    /// Whether wrong guesses have put unrelated videos into one sample, or given them one image. Intervals depend on that.
+    package var hasWrongGroups: Bool {
+        func unit(_ row: VideoTable.Row) -> String { row.sample.image ?? row.sample.id }
+        return table.rows.indices.twins { unit(table.rows[$0]) }.contains { rows in
+            Set(rows.map { unit(corrected.rows[$0]) }).count > 1
+        }
     }
 
     /// Whether prompts were given by position to guessed samples, although there are just as many different first frames.

@@ -64,9 +64,11 @@ package struct TableSummary {
         var parts = ["first frames: \(agreeing) of \(compared.count) agree with \(evidence)"]
         if unclear > 0 { parts.append("\(CountText.text(unclear, "fits", "fit")) several samples") }
         if unlike > 0 {
+            // Where many differ, a model redraws its input.
+            let isException = 4 * unlike <= agreeing
             parts.append(
-                "\(CountText.text(unlike, "differs", "differ")) and may show another sample; check the example"
-            )
+                CountText.text(unlike, "differs", "differ")
+                    + (isException ? "; check the example, which may show another sample" : ""))
         }
         return parts.joined(separator: ", ")
     }

@@ -278,6 +278,52 @@ struct VideoTableTests {
         #expect(rows.map(\.reference?.fileName) == animals.map { "\($0).npy" })
     }
 
+    @Test func aPromptOfSeveralRowsChoosesNoneOfThem() throws {
+        try outputs.writeInputs { "img\($0)" }
+        try outputs.lines(
+            ["image,prompt"] + animals.indices.map { "in/img\($0).png,\(prompt($0 % 7))" }, to: "list.csv")
+        for sample in animals.indices { try outputs.video("out/\(sample)_\(prompt(sample % 7))", of: sample) }
+        let plan = try outputs.resolve(["@out"], prompts: "@list.csv", images: "@in")
+        outputs.expectTruth(in: plan, hasPrompts: false)
+        #expect(plan.members.map(\.image?.fileName) == animals.indices.map { "img\($0).png" })
+    }
+
+    @Test func modelsThatDisagreeOnThePromptsOrderLeaveThemOpen() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices {
+            try outputs.video("a/video_\(sample)", of: sample)
+            try outputs.video("b/\(animals[sample])", of: sample)
+        }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@a", "@b"], prompts: "@list.txt", images: "@in", by: .order)
+        }
+        let plan = try outputs.resolve([outputs.advisedTable(error)])
+        outputs.expectTruth(in: plan, hasPrompts: false)
+        #expect(plan.members.allSatisfy { $0.prompt == nil })
+    }
+
+    @Test func anIntervalNeedsTheRightGroups() throws {
+        try outputs.writeInputs { "00\($0)" }
+        for job in 0..<16 { try outputs.video("out/00\(job / 2)/\(job % 2)", of: job / 2) }
+        let error = #expect(throws: SuiteError.self) { try outputs.resolve(["@out"], images: "@in") }
+        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]), hasPrompts: false)
+    }
+
+    @Test(arguments: [false, true]) func anOffsetAllowsOverlappingReferences(hasOffset: Bool) throws {
+        var rows: [VideoTable.Row] = []
+        for sample in animals.indices {
+            try outputs.video("out/\(sample)", of: sample + 1)
+            try outputs.video("real/\(sample)", of: sample)
+            rows.append(.init(unmatched: outputs.full("@out/\(sample).npy"), model: "mine"))
+            rows[sample].sample.link(.reference, to: outputs.full("@real/\(sample).npy"), .guessed)
+        }
+        var reader = TableCheck.Reader()
+        reader.hasOffset = { _ in hasOffset }
+        var check = TableCheck(VideoTable(rows), reader: reader)
+        try check.compare(inputs: [], references: rows.compactMap(\.sample.reference))
+        #expect(check.faults.isEmpty == hasOffset)
+    }
+
     @Test func aMissingVideoDoesNotSeparateLinesFromTheirImages() throws {
         try outputs.writeInputs { "\($0)" }
         for sample in animals.indices where sample != 2 { try outputs.video("out/\(sample)", of: sample) }

@@ -297,6 +297,12 @@ extension PlanResolver {
         if let skip = configuration.skip, skip > 0 {
             chosen.notes.append("--skip leaves out the samples that --limit \(skip) selects")
         }
+        let isWhole =
+            configuration.limit == nil && configuration.skip == nil && configuration.categories.isEmpty
+        if isWhole, suite.finished != nil, chosen.places.count < suite.samples.count {
+            chosen.notes.append(
+                "the list of prompts assigns the other videos to dimensions that were not requested")
+        }
         let (isGenerating, readsImages) = (
             configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
         )

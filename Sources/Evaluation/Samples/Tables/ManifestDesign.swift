@@ -69,6 +69,15 @@ struct ManifestDesign {
                 videos[index].row.settings.append(VariantSetting(name, level, origin: .path))
             }
         }
+        let nested = records[0].fields.filter { if case .record = $0.value { true } else { false } }
+        let arePooled = samples.contains { rows in
+            !rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
+        }
+        if !nested.isEmpty, arePooled {
+            notes.append(
+                "\(table.file): the fields inside \(SuiteError.list(nested.map(\.name))) are ignored; move a seed or "
+                    + "a factor to the top level of each row")
+        }
         guard let example = unused.first else { return }
         notes.append(
             "\(table.file): the videos of a sample differ in \(SuiteError.list(unused)), which is ignored; to make a "

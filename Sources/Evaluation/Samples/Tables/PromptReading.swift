@@ -42,6 +42,11 @@ struct PromptReading {
         entries = zip(names, prompts).map { .init(name: $0, prompt: $1) }
     }
 
+    /// A video with one of these in its name may belong to any of its rows.
+    var promptsOfSeveralSamples: Set<String> {
+        Set(entries.uniqued { [$0.prompt, $0.id, $0.image] }.twins(by: \.prompt).map { $0[0].prompt })
+    }
+
     /// Adds a name that may be there already, with whatever prompt.
     mutating func append(_ name: String, _ prompt: String) {
         entries.append(.init(name: name, prompt: prompt))

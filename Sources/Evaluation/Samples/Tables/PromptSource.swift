@@ -67,19 +67,24 @@ struct PromptSource {
         let rows = assignment.matching.pairs.map(\.1)
         let areRowsShared = Set(rows).count < rows.count
         let origins = assignment.matching.origins(of: videos.map(\.id), by: choice)
+        let areFoundByPrompt = reading.kind == .none && assignment.matching.rule != .order
+        let sharedPrompts = areFoundByPrompt ? reading.promptsOfSeveralSamples : []
         for (index, (partners, origin)) in zip(members, zip(assignment.matching.partners, origins)) {
             if partners.count == 1 {
+                var entry = reading.entries[partners[0]]
+                let isRowUnknown = sharedPrompts.contains(entry.prompt)
                 if samples[index].group == nil || PresumedGroup.isLabel(samples[index].group) {
-                    let entry = reading.entries[partners[0]]
                     let row = [entry.name, entry.prompt].compactMap(\.self).joined(separator: ": ")
-                    let isRelated = areRowsShared && samples[index].video != nil
+                    let isRelated =
+                        areRowsShared && samples[index].video != nil && !(isRowUnknown && entry.image != nil)
                     samples[index].group = isRelated ? PresumedGroup.label(row) : nil
                 }
-                samples[index].prompt = reading.entries[partners[0]].prompt
+                if isRowUnknown { entry = .init(prompt: entry.prompt) }
+                samples[index].prompt = entry.prompt
                 samples[index].promptSource = reading.promptColumn
                 samples[index].promptIssue = nil
                 if options.takesWholeRows {
-                    reading.entries[partners[0]].complete(&samples[index], from: file, origin: origin)
+                    entry.complete(&samples[index], from: file, origin: origin)
                 }
             } else if partners.count > 1, samples[index].prompt == nil {
                 samples[index].promptIssue = "\(file): several prompts fit this \(Self.noun(for: videos))"
