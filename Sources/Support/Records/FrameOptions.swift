@@ -86,11 +86,6 @@ public struct FrameOptions: Sendable, Hashable {
         return values.isEmpty ? nil : values.joined(separator: ",")
     }
 
-    /// The same options on the command line.
-    package var words: [String] {
-        Option.allCases.flatMap { option in text(of: option).map { [option.flag, $0] } ?? [] }
-    }
-
     /// The models that have values of their own.
     package var models: [String] { entries.compactMap(\.model).uniqued() }
 
