@@ -113,8 +113,16 @@ import Testing
         #expect(try script.sweep().calls == 3)
     }
 
+    @Test func aFileWhoseDateDecidesCounts() throws {
+        for file in ["best.pt", "last.pt"] { try project.write("1", to: file) }
+        try script.writeModel("open(max(['last.pt', 'best.pt'], key=os.path.getmtime)).read()")
+        try script.sweep("--limit 1")
+        try project.write("2", to: "best.pt")
+        #expect(try script.sweep("--limit 1").calls == 1)
+    }
+
     @Test(arguments: [["best.pt", "last.pt"], ["step_1.pt", "step_2.pt"]])
-    func aFileWhoseDateDecidesCounts(files: [String]) throws {
+    func aListedFileWhoseDateDecidesCounts(files: [String]) throws {
         try project.write("1", to: "steps/\(files[0])")
         try FileManager.default.setAttributes(
             [.modificationDate: Date(timeIntervalSince1970: 0)],
