@@ -50,6 +50,11 @@ struct ManifestDesign {
         return [video.prompt, video.image, video.reference]
     }
 
+    /// Whether no two of a sample's rows have the same variant and seed.
+    private func areToldApart(_ rows: [Int]) -> Bool {
+        rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
+    }
+
     private static let ownColumns = ManifestColumns.known.union(ManifestColumns.system)
         .union(
             ManifestColumns.dimensions + ManifestColumns.group + ["seed", "index", ManifestColumns.origin])
@@ -70,10 +75,7 @@ struct ManifestDesign {
             }
         }
         let nested = records[0].fields.filter { if case .record = $0.value { true } else { false } }
-        let arePooled = samples.contains { rows in
-            !rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
-        }
-        if !nested.isEmpty, arePooled {
+        if !nested.isEmpty, !samples.allSatisfy(areToldApart) {
             notes.append(
                 "\(table.file): the fields inside \(SuiteError.list(nested.map(\.name))) are ignored; move a seed or "
                     + "a factor to the top level of each row")
@@ -101,10 +103,8 @@ struct ManifestDesign {
     private mutating func joinEqualInputs() {
         let samples = videos.indices.grouped(by: sampleKey)
         let areRepeated = samples.contains { rows in !rows.twins { videos[$0].system }.isEmpty }
-        let areToldApart = samples.allSatisfy { rows in
-            rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
-        }
-        guard samples.count > 1, areRepeated, areToldApart, videos.allSatisfy({ $0.row.sample == nil })
+        guard samples.count > 1, areRepeated, samples.allSatisfy(areToldApart),
+            videos.allSatisfy({ $0.row.sample == nil })
         else { return }
 
         let namings: [(Sample) -> String?] = [

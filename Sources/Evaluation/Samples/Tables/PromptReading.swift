@@ -86,8 +86,8 @@ struct PromptReading {
             $0.holdsImages && !$0.isNamed(withOneOf: ManifestRoles.otherFileWords)
         }
         let images = withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
-        let ids = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
-            .first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
+        let others = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
+        let ids = others.first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
         let hasHeader = records.count == table.lines.count
         let rows = table.lines.indices.map { row -> PromptTable.Entry? in
             guard let prompt = promptColumns.lazy.compactMap({ table.columns[$0].cells[row] }).first else {
@@ -107,10 +107,9 @@ struct PromptReading {
         }
         if let key { return [reading(table.columns[key], .videos)] }
         let usual = ManifestColumns.video + ManifestColumns.id + ManifestColumns.image
-        let columns = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
-            .sorted {
-                usual.firstIndex(of: $0.name) ?? usual.count < usual.firstIndex(of: $1.name) ?? usual.count
-            }
+        let columns = others.sorted {
+            usual.firstIndex(of: $0.name) ?? usual.count < usual.firstIndex(of: $1.name) ?? usual.count
+        }
         var keyed = columns.map { reading($0, kind(of: $0, isAlone: columns.count == 1)) }
         // Some rows may have a `file` and others an `id`.
         let named = columns.filter { usual.contains($0.name) }
