@@ -47,14 +47,18 @@ package struct SystemImport: Sendable {
                     "the file exists and is not a model imported for “\(suite.id)”, so it is not "
                     + "replaced; move it, or choose another name or output folder")
         }
-        let (match, starts) = try checkedMatch(of: videos, name: name, rule: rule, folder: folder)
+        var match = try VideoMatch(importing: videos, as: name, of: suite.samples, by: rule)
+        let starts = try InputImageCheck(match.table.rows, of: suite, isByOrder: rule == .order)
+        try starts.require(match, writingTo: folder) { "Import it in place of the videos: \($0)" }
+        match.table = starts.check.table
+
+        let rows = match.matched
         let done = Atomic<Int>(0)
-        let results = Parallel.map(match.pairs.count, lanes: Compute.current.threads) {
+        let results = Parallel.map(rows.count, lanes: Compute.current.threads) {
             index -> Result<ImportedSystem.Video, VideoMatch.Stray> in
-            defer { progress(done.add(1, ordering: .relaxed).newValue, match.pairs.count) }
-            let pair = match.pairs[index]
-            return Result { try take(pair, below: "\(folder)/\(name)") }
-                .mapError { VideoMatch.Stray(file: pair.file, reason: "\($0)") }
+            defer { progress(done.add(1, ordering: .relaxed).newValue, rows.count) }
+            return Result { try take(rows[index], below: "\(folder)/\(name)") }
+                .mapError { VideoMatch.Stray(file: rows[index].video, reason: "\($0)") }
         }
         let unusable = results.compactMap { if case .failure(let stray) = $0 { stray } else { nil } }
         guard unusable.count < results.count else {
@@ -64,49 +68,19 @@ package struct SystemImport: Sendable {
             name: name, suite: suite.id, suiteHash: try suite.hash, comparison: comparison?.id,
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
-        let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.video.file) }
+        let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
         system.warning = starts.warning(about: name)
         try system.write(to: file)
         return Outcome(system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts)
     }
 
-    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
-    private func checkedMatch(of videos: String, name: String, rule: VideoMatch.Rule, folder: String) throws
-        -> (VideoMatch, InputImageCheck)
-    {
-        let byName = Result { try VideoMatcher(suite.samples).match(videos, by: rule, model: name) }
-        let pairs = (try? byName.get().pairs) ?? []
-        var rows = pairs.map { pair in
-            var row = VideoTable.Row(unmatched: pair.file, model: name)
-            row.seed = pair.index
-            row.sample.link(.sample, to: pair.sample, pair.origin)
-            return row
-        }
-        let matched = Set(pairs.map(\.file))
-        rows += try VideoMatcher.videos(at: videos, by: rule, model: name).filter { !matched.contains($0) }
-            .map { VideoTable.Row(unmatched: $0, model: name) }
-
-        let starts = try InputImageCheck(rows, of: suite, isByOrder: rule == .order)
-        guard starts.wrongGuesses.isEmpty else {
-            throw SuiteError.unmatched(
-                try starts.check.message(about: starts.wrongGuesses, writingTo: folder) {
-                    "Import it in place of the videos: \($0)"
-                })
-        }
-        var match = try byName.get()
-        for index in pairs.indices { match.pairs[index].sample = starts.check.table.rows[index].sample.id }
-        let bySample = Dictionary(grouping: match.pairs, by: \.sample)
-        match.pairs = suite.samples.flatMap { bySample[$0.id] ?? [] }
-        return (match, starts)
-    }
-
-    private func take(_ pair: VideoMatch.Pair, below folder: String) throws -> ImportedSystem.Video {
-        let original = pair.file.standardizedPath
+    private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedSystem.Video {
+        let original = row.video.standardizedPath
         let hash = try SHA256.hex(ofFile: original)
         guard let comparison else {
             // A file that cannot be opened is no video of a sample.
             _ = try MediaDecoder().image(at: original)
-            return ImportedSystem.Video(sample: pair.sample, index: pair.index, file: original, sha256: hash)
+            return ImportedSystem.Video(sample: row.sample.id, index: row.seed, file: original, sha256: hash)
         }
         let frames = try comparison.frames(of: original)
         do {
@@ -115,13 +89,13 @@ package struct SystemImport: Sendable {
             throw SuiteError.unwritable(file: folder, reason: error.systemReason)
         }
         // Ids may hold slashes and more; a hash keeps apart what looks alike without them.
-        let plain = pair.sample.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" }
+        let plain = row.sample.id.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" }
         let stem =
             folder.standardizedPath
-            + "/\(String(plain.prefix(60)))-\(SHA256.hex(of: pair.sample.utf8).prefix(8))-\(pair.index)"
+            + "/\(String(plain.prefix(60)))-\(SHA256.hex(of: row.sample.id.utf8).prefix(8))-\(row.seed)"
         let file = try Self.write(frames, stem: stem, rate: FrameRate(comparison.framesPerSecond))
         return ImportedSystem.Video(
-            sample: pair.sample, index: pair.index, file: file, sha256: try SHA256.hex(ofFile: file),
+            sample: row.sample.id, index: row.seed, file: file, sha256: try SHA256.hex(ofFile: file),
             original: original, originalSHA256: hash)
     }
 

@@ -9,7 +9,7 @@ import Tensor
 /// Beyond what `TableCheck` finds, a video is reported if its first frame is much closer to another frame of the sample's source
 /// video, or if no view of the input resembles it at all.
 package struct InputImageCheck {
-    package struct Finding: Sendable, Hashable {
+    package struct Finding: Sendable {
         package enum Start: Sendable, Hashable, Codable {
             case otherSample(String)
             /// Frames of the source video, counted from 0.
@@ -19,15 +19,15 @@ package struct InputImageCheck {
             case unchecked(String)
         }
 
-        package var video: VideoMatch.Pair
+        package var row: VideoTable.Row
         package var start: Start
 
         package var reason: String {
             switch start {
-            case .otherSample(let id): "starts from the input image of “\(id)”, not of “\(video.sample)”"
+            case .otherSample(let id): "starts from the input image of “\(id)”, not of “\(row.sample.id)”"
             case .otherFrame(let found, let expected):
                 "starts from frame \(found) of the source video, but the input image is frame \(expected)"
-            case .unknownImage: "its first frame does not resemble the input image of “\(video.sample)”"
+            case .unknownImage: "its first frame does not resemble the input image of “\(row.sample.id)”"
             case .unchecked(let reason): "could not be compared with its input image: \(reason)"
             }
         }
@@ -64,6 +64,7 @@ package struct InputImageCheck {
         let positions = Dictionary(zip(suite.samples.map(\.id), suite.samples.indices)) { first, _ in first }
         check = TableCheck(VideoTable(rows), reader: reader)
         check.evidence = "the input images"
+        check.hasTestSet = true
 
         var reordered: [VideoTable.Row]?
         for own in check.table.models {
@@ -95,6 +96,17 @@ package struct InputImageCheck {
                 check.corrected.rows[index].sample = sample
             }
         }
+    }
+
+    /// - Parameter use: says what to do with the corrected table at a path.
+    /// - Throws: `SuiteError` if the first frames know better than the names, or if neither fit.
+    package func require(
+        _ match: VideoMatch, writingTo folder: @autoclosure () throws -> String?, use: (String) -> String
+    ) throws {
+        guard wrongGuesses.isEmpty else {
+            throw SuiteError.unmatched(try check.message(about: wrongGuesses, writingTo: folder(), use: use))
+        }
+        if let failure = match.failure { throw failure }
     }
 
     private mutating func compare(
@@ -130,9 +142,7 @@ package struct InputImageCheck {
             }
         }
         findings[rows[0].model] = zip(rows, found).compactMap { row, start in
-            start.map {
-                Finding(video: .init(sample: row.sample.id, index: row.seed, file: row.video), start: $0)
-            }
+            start.map { Finding(row: row, start: $0) }
         }
         return verdict
     }
@@ -191,7 +201,7 @@ package struct InputImageCheck {
         guard let first = wrong.first else { return nil }
         return "\(wrong.count) of \(CountText.text(videos, "video")) of \(model) "
             + "\(wrong.count == 1 ? "does not start from its input image" : "do not start from their input images"), "
-            + "so the scores are not comparable (\(first.video.file.fileName): \(first.reason)). Generate from the "
+            + "so the scores are not comparable (\(first.row.video.fileName): \(first.reason)). Generate from the "
             + "images that `i2vbench suite export` writes, and name each video after its image."
     }
 }

@@ -49,6 +49,7 @@ package struct TableCheck {
     package internal(set) var refutesSeeds = false
     /// What the first frames were compared with, such as `the input images`.
     var evidence: String?
+    var hasTestSet = false
     /// The files whose numbers the guessed prompts of a correction follow.
     var promptOrder = "videos"
     let reader: Reader

@@ -14,7 +14,7 @@ package struct TableSummary {
     /// - Parameter hasGrouped: whether equal first frames have joined samples.
     package init(_ check: TableCheck, matches: [String], seedNote: String? = nil, hasGrouped: Bool = false) {
         self.check = check
-        names = varyingNames(hasSeedNote: seedNote != nil && !hasGrouped, hasGuessed: !matches.isEmpty)
+        names = varyingNames(seedNote: hasGrouped ? nil : seedNote, hasGuessed: !matches.isEmpty)
         let guessed = rows.indices.filter { index in
             VideoRow.Link.allCases.contains { rows[index].origin($0) == .guessed }
         }
@@ -103,37 +103,64 @@ package struct TableSummary {
         return "example: \(name) → \(parts.compactMap(\.self).joined(separator: ", "))"
     }
 
-    /// - Parameter hasSeedNote: whether a pattern with `{seed}` is offered already.
+    /// - Parameter seedNote: says which numbers were taken for seeds.
     /// - Parameter hasGuessed: whether the seeds of a sample may be a guess.
-    private func varyingNames(hasSeedNote: Bool, hasGuessed: Bool) -> String? {
-        let models = check.table.models.map { $0.map { rows[$0] } }
+    private func varyingNames(seedNote: String?, hasGuessed: Bool) -> String? {
         var found: [VaryingNames] = []
         var areSeedsKnown = true
-        for (own, positions) in zip(models, check.table.models) {
+        for positions in rows.indices.filter({ rows[$0].hasSample }).grouped(by: { rows[$0].model }) {
+            let own = positions.map { rows[$0] }
             let samples = zip(own, positions).map { row, position -> String in
                 if let twin = check.twins[position] { return rows[twin].video }
+                if check.hasTestSet { return row.sample.id }
                 return row.sample.group ?? row.sample.image.map { "\($0) \(row.sample.prompt ?? "")" }
                     ?? row.sample.id
             }
             let ids = Set(own.map(\.sample.id)).count
             let isExplained = ids < own.count && ids == Set(samples).count
-            areSeedsKnown = areSeedsKnown && isExplained
             guard own[0].origin(.sample) != .stated, !isExplained || hasGuessed,
-                let names = VaryingNames(own.map(\.video), samples: samples)
-            else { return nil }
+                let names = VaryingNames(own, samples: samples)
+            else { continue }
+            areSeedsKnown = areSeedsKnown && isExplained
             found.append(names)
         }
-        let factor = found.first?.fields.first { $0.name != "seed" }
-        guard factor != nil || !hasSeedNote && !areSeedsKnown, let field = factor ?? found.first?.fields.first
-        else { return nil }
-
-        let values = field.values.prefix(3).joined(separator: ", ") + (field.values.count > 3 ? ", …" : "")
-        let words = zip(models, found).map { own, names in
-            let word = (models.count > 1 ? "\(own[0].model)=" : "") + names.pattern
-            return "'\(word.replacing("'", with: "'\\''"))'"
+        guard let first = found.first else {
+            return seedNote.map { "\($0); to state the seeds, use a pattern with {sample} and {seed}" }
         }
+
+        let advice = "use the pattern \(Self.arguments(for: found))"
+        let factor = first.fields.first { $0.name != "seed" }
+        if factor == nil, let seedNote {
+            return "\(seedNote); to state the seeds, \(advice)\(adviceForIndependentSamples(first.pattern))"
+        }
+        guard let field = factor ?? (areSeedsKnown ? nil : first.fields.first) else { return nil }
+        let values = field.values.prefix(3).joined(separator: ", ") + (field.values.count > 3 ? ", …" : "")
         return
             "names: a part (\(values)) varies among videos of the same input, and they are pooled; if it is the "
-            + "\(field.name), use the pattern \(words.joined(separator: " "))"
+            + "\(field.name), \(advice)"
+    }
+
+    private func adviceForIndependentSamples(_ pattern: String) -> String {
+        // A pattern has only one category.
+        guard !check.hasTestSet, !pattern.contains("{category}"),
+            let form = pattern.firstMatch(of: #/\{(?:sample|seed)\}.*\{(?:sample|seed)\}/#)?.output
+        else { return "" }
+        let independent = form.replacing("{sample}", with: "{category}").replacing("{seed}", with: "{sample}")
+        return "; for independent samples, write \(independent) in it"
+    }
+
+    /// `{model}` would also fit folders that the user has not named, so it replaces only a longer list.
+    private static let mostNamedModels = 3
+
+    private static func arguments(for models: [VaryingNames]) -> String {
+        var words = models.map(\.argument).uniqued()
+        let shared = models.map { names in
+            String(
+                "/\(names.pattern)".replacing(
+                    "/\(names.model ?? "{model}")/", with: "/{model}/", maxReplacements: 1
+                ).dropFirst())
+        }
+        if words.count > mostNamedModels, Set(shared).count == 1 { words = [shared[0]] }
+        return words.map { "'\($0.replacing("'", with: "'\\''"))'" }.joined(separator: " ")
     }
 }

@@ -341,7 +341,7 @@ struct VideoTableTests {
 
     @Test(arguments: [
         ("tune_e00000K_0N_202605041K1N07_42", 3), ("validation_step_K000_inference_steps_50_video_N", 3),
-        ("P_81K5N7_2026-05-04_1N-1K-NK", 1),
+        ("P_81K5N7_2026-05-04_1N-1K-NK", 1), ("my_lora_K50_N", 3),
     ])
     func theOfferedPatternExplainsTheNames(form: String, variants: Int) throws {
         for (sample, round) in animals.indices.flatMap({ [($0, 1), ($0, 2), ($0, 3)] }).prefix(18) {
@@ -356,6 +356,22 @@ struct VideoTableTests {
         #expect(stated.members.count == 6)
         #expect(stated.plan.systems.count == variants)
         #expect(stated.members.allSatisfy { $0.prompt?.contains("2026") != true })
+    }
+
+    @Test(arguments: [1, 4]) func bothAdvisedPatternsDoWhatTheySay(models: Int) throws {
+        for job in 0..<8 * models {
+            try outputs.video(
+                "m\(job / 8)/\(prompt(job % 4))/\(job / 4 % 2)", of: job % 4, showing: Outputs.picture(job))
+        }
+        let notes = try outputs.resolve((0..<models).map { "@m\($0)" }).plan.files?.notes.joined()
+        let advice = try #require(notes?.firstMatch(of: #/pattern '([^']*)'.* write (\S+) in it/#))
+        let seeded = try outputs.resolve([String(advice.1)])
+        outputs.expectTruth(in: seeded, hasPrompts: false)
+        #expect(seeded.members.count == 4)
+        let independent = try outputs.resolve([String(advice.1).replacing("{sample}/{seed}", with: advice.2)])
+        #expect(
+            independent.members.count == 8
+                && independent.videoTable.rows.allSatisfy { $0.sample.group == nil })
     }
 
     @Test(arguments: ["sample", "prompt"]) func aManifestStatesSeedsAndFactorsAndIsWrittenAgain(key: String)

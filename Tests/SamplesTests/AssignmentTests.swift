@@ -50,6 +50,15 @@ extension VideoSet {
     fileprivate var videoCounts: [Int] { systems.map(\.videos.count) }
 }
 
+extension VideoTable {
+    fileprivate var offeredPatterns: [String] {
+        let offers = rows.grouped(by: \.model).compactMap { own in
+            VaryingNames(own, samples: own.map { $0.sample.group ?? $0.sample.id })
+        }
+        return offers.map(\.argument).uniqued()
+    }
+}
+
 private let animals = ["bee", "cat", "dog", "eel", "elk", "fox", "hen", "owl"]
 
 /// Eight prompts with five videos each. `W` is the prompt's word, `N` its number, and `#` one of the five numbers.
@@ -101,14 +110,14 @@ struct SeedAssignmentTests {
 
     @Test(arguments: [
         names("W_sample#"), names("N-0000#"), names("W_v#"), names("#_W"), names("W_#_512x512"),
-        names("N_a_W_runs/00000#"),
+        names("N_a_W_runs/00000#"), names("W (#)"), names("W_0000#_"), names("run#/W"),
+        names("W_sample#").map { $0.replacing("cat", with: "2 cats in 4k") },
     ])
     func thePrintedPatternStatesTheSeeds(_ names: [String]) throws {
         try layout.writeModels(names)
         for words in Self.spellings.prefix(names[0].contains("/") ? 1 : 2) {
-            let note = try layout.read(words).counts.notes.joined()
-            let pattern = try #require(note.firstMatch(of: #/'([^']*\{seed\}[^']*)'/#)).1
-            let stated = try layout.read([String(pattern)])
+            let stated = try layout.read(layout.read(words).table.offeredPatterns)
+            #expect(stated.systems.map(\.name) == ["A", "B"] && stated.videoCounts == [40, 40])
             #expect(stated.samples.count == 8)
             #expect(stated.counts.notes.isEmpty)
         }
@@ -128,9 +137,22 @@ struct SeedAssignmentTests {
         #expect(set.counts.notes.isEmpty)
     }
 
+    @Test func thePrintedPatternKeepsCategoriesAndFactors() throws {
+        try layout.write(
+            [3, 5].flatMap { cfg in ["x", "y"].flatMap { names("cfg\(cfg)/\($0)/W_sample#.mp4", "0 1") } })
+        for words in [["@cfg3"], ["ours=@cfg{cfg}/{category}/{sample}.mp4"]] {
+            let guessed = try layout.read(words)
+            let stated = try layout.read(guessed.table.offeredPatterns)
+            #expect(stated.systems.map(\.name) == guessed.systems.map(\.name))
+            #expect(stated.systems.map { Set($0.videos) } == guessed.systems.map { Set($0.videos) })
+            #expect(stated.samples.map(\.category) == guessed.samples.map(\.category))
+        }
+    }
+
     @Test func aPatternMakesLongFolderNamesCategories() throws {
         try layout.writeModels(names("N_a_W_runs/#"))
-        #expect(try layout.read(["@out/A"]).counts.notes.joined().contains("write {category}/{sample}"))
+        #expect(
+            try layout.read(["@out/A"]).table.offeredPatterns == [layout.full("@out/A/{sample}/{seed}.mp4")])
         #expect(try layout.read(["@out/{model}/{category}/{sample}.mp4"]).independentUnits == 40)
     }
 
@@ -254,16 +276,16 @@ struct SeedAssignmentTests {
 struct TestSetAssignmentTests {
     private let layout = Layout()
 
-    private func read(_ words: [String], of ids: [String] = animals) throws -> SuiteVideos {
+    private func read(_ words: [String], of ids: [String] = animals) throws -> VideoMatch {
         let samples = ids.map { Sample(id: $0, category: "all") }
-        return try SuiteVideos(words.map(layout.full), of: samples, by: nil)
+        return try VideoMatch(words.map(layout.full), of: samples, by: nil)
     }
 
     /// By model: the file, sample and number of each video.
-    private func pairs(_ found: SuiteVideos) -> [Set<String>] {
-        found.variants.map {
+    private func pairs(_ found: VideoMatch) -> [Set<String>] {
+        found.table.systems.map {
             Set(
-                $0.system.videos.map {
+                $0.videos.map {
                     "\($0.file.dropFirst(layout.root.count + "out/A/".count)) \($0.sample) \($0.index)"
                 })
         }
@@ -279,8 +301,7 @@ struct TestSetAssignmentTests {
     @Test func thePrintedPatternGivesTheSameSeeds() throws {
         try layout.writeModels(names("run#/W", "3 4"))
         let guessed = try read(["@out/A", "@out/B"])
-        let pattern = try #require(guessed.notes.joined().firstMatch(of: #/'([^']*\{seed\}[^']*)'/#)).1
-        #expect(try pairs(read([String(pattern)])) == pairs(guessed))
+        #expect(try pairs(read(guessed.table.offeredPatterns)) == pairs(guessed))
     }
 
     @Test(arguments: ["run#/W", "W_v#", "W-#"])
@@ -294,7 +315,7 @@ struct TestSetAssignmentTests {
 
     @Test func randomSeedsArePaired() throws {
         try layout.write(names("out/A/W_seed1N#.mp4", "0 1") + names("out/B/W_seed2N#.mp4", "0 1"))
-        #expect(try read(["@out/A", "@out/B"]).variants.map(\.system.indices) == [[0, 1], [0, 1]])
+        #expect(try read(["@out/A", "@out/B"]).table.systems.map(\.indices) == [[0, 1], [0, 1]])
     }
 }
 

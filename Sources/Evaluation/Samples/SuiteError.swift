@@ -87,7 +87,7 @@ extension SuiteError: UserFacingError, ReasonedError {
         case .duplicateID(let file, let id, let lines):
             "\(file): the id “\(id)” occurs \(lines.count) times (lines "
                 + lines.prefix(5).map(String.init).joined(separator: ", ") + (lines.count > 5 ? ", …" : "")
-                + "); ids must be unique"
+                + "); ids must be unique; for several videos of one sample, add a column “seed” or “model”"
         case .missingFiles(let manifest, let files):
             "\(manifest): \(CountText.text(files.count, "listed file is", "listed files are")) "
                 + "missing (paths are relative to the manifest):\n"

@@ -154,7 +154,7 @@ func titled(_ title: String, _ names: [String], all: Bool) -> [String] {
 extension SystemImport.Outcome {
     private var rule: String { system.comparison ?? "native" }
     private var wrongFirstFrames: [VideoMatch.Stray] {
-        wrongStarts.map { VideoMatch.Stray(file: $0.video.file, reason: $0.reason) }
+        wrongStarts.map { VideoMatch.Stray(file: $0.row.video, reason: $0.reason) }
     }
 
     fileprivate var json: JSONObject {

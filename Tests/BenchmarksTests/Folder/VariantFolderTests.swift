@@ -41,7 +41,10 @@ struct VariantFolderTests {
             let expected = "cats/a#3 dogs/a#3 cats/a#7 dogs/a#7"
             #expect(videos(set) == ["cfg 1.5: \(expected)", "cfg 12: \(expected)"], "\(pattern)")
             #expect(set.samples.map(\.category) == ["cats", "dogs"])
-            #expect(set.labels["cfg 12"]?.settings == [VariantSetting("cfg", "12", origin: .path)])
+            #expect(
+                set.table.rows.first { $0.model == "cfg 12" }?.label?.settings == [
+                    VariantSetting("cfg", "12", origin: .path)
+                ])
             #expect(set.counts.summary.contains("8 videos used"))
             #expect(
                 set.counts.notes.contains {
@@ -133,7 +136,8 @@ struct VariantFolderTests {
         let set = try read("@m/0", "@m/1", "@m/2", "@m/3/videos", "@m/multirun.yaml")
         #expect(set.systems.map(\.name) == ["model.cfg 0", "model.cfg 1"])
         #expect(set.systems.map(\.indices) == [[5, 6], [5, 6]])
-        #expect(set.labels["model.cfg 1"]?.settings.map(\.value) == ["1", "25"])
+        #expect(
+            set.table.rows.first { $0.model == "model.cfg 1" }?.label?.settings.map(\.value) == ["1", "25"])
         #expect(set.counts.summary.contains("multirun.yaml"))
     }
 }

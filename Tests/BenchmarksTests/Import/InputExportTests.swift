@@ -39,9 +39,11 @@ struct InputExportTests {
             try folder.write(sample.id, to: "numbered/000\(row)_sample0.mp4")
         }
         for (videos, rule) in [("named", VideoMatch.Rule.automatic), ("numbered", .order)] {
-            let pairs = try VideoMatcher(suite.samples).match("\(folder.path)/\(videos)", by: rule).pairs
+            let match = try VideoMatch(
+                importing: "\(folder.path)/\(videos)", as: "mine", of: suite.samples, by: rule)
+            #expect(match.failure == nil)
             #expect(
-                try pairs.map { try String(contentsOfFile: $0.file, encoding: .utf8) }
+                try match.matched.map { try String(contentsOfFile: $0.video, encoding: .utf8) }
                     == suite.samples.map(\.id))
         }
     }

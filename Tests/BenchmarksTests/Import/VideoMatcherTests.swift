@@ -14,10 +14,20 @@ struct VideoMatcherTests {
     ) throws -> VideoMatch {
         let folder = try TemporaryFolder()
         for file in files { try folder.write("x", to: file) }
-        return try VideoMatcher(samples).match(folder.path, by: rule)
+        return try match(at: folder.path, rule, samples: samples)
     }
 
-    private func summary(_ match: VideoMatch) -> [String] { match.pairs.map { "\($0.sample) \($0.index)" } }
+    private func match(at path: String, _ rule: VideoMatch.Rule = .automatic, samples: [Sample] = samples)
+        throws -> VideoMatch
+    {
+        let found = try VideoMatch(importing: path, as: "mine", of: samples, by: rule)
+        if let failure = found.failure { throw failure }
+        return found
+    }
+
+    private func summary(_ match: VideoMatch) -> [String] {
+        match.matched.map { "\($0.sample.id) \($0.seed)" }
+    }
 
     @Test func filesAreMatchedByIDOrPrompt() throws {
         let found = try match(["Pet/cat.mp4", "dog-seed3.mp4", "soup-0.mp4", "soup-1.mp4"])
@@ -75,7 +85,7 @@ struct VideoMatcherTests {
         try folder.write("x", to: "b.mp4")
         func rows(_ text: String) throws -> VideoMatch {
             try folder.write("sample,video,index\n" + text, to: "manifest.csv")
-            return try VideoMatcher(Self.samples).match(folder.path)
+            return try match(at: folder.path)
         }
         #expect(summary(try rows("Food/soup,a.mp4,2\nPet/cat,b.mp4,\n")) == ["Pet/cat 0", "Food/soup 2"])
         let stray = try rows("Food/soup,a.mp4,\nPet/cta,b.mp4,\n").strays
@@ -88,7 +98,7 @@ struct VideoMatcherTests {
                 "expected a whole number from 0, found -1"))
         try folder.write("sampel,video\nPet/cat,a.mp4\n", to: "manifest.csv")
         #expect(
-            errorText { _ = try VideoMatcher(Self.samples).match(folder.path) }.contains(
+            errorText { _ = try match(at: folder.path) }.contains(
                 "(did you mean “sampel”?)"))
     }
 
@@ -96,10 +106,10 @@ struct VideoMatcherTests {
         let folder = try TemporaryFolder()
         try folder.write("x", to: "readme.txt")
         #expect(
-            errorText { _ = try VideoMatcher(Self.samples).match(folder.path) }.contains("at least one video")
+            errorText { _ = try match(at: folder.path) }.contains("at least one video")
         )
         #expect(
-            errorText { _ = try VideoMatcher(Self.samples).match(folder.path + "/gone") }.contains(
+            errorText { _ = try match(at: folder.path + "/gone") }.contains(
                 "no such file"))
         #expect(errorText { _ = try match(["x.mp4"]) }.contains("samples are called Food/soup, …"))
     }

@@ -25,7 +25,7 @@ extension Limits {
     }
 
     static func checkPrompts(of suite: any Suite) throws {
-        for sample in suite.samples + (suite.finished?.inputs.videos ?? []) {
+        for sample in suite.samples + (suite.finished?.table.rows.map(\.found) ?? []) {
             try require(
                 sample.prompt?.utf8.count ?? 0, atMost: promptBytes, "bytes",
                 of: "the prompt of “\(sample.id)”",

@@ -21,7 +21,9 @@ extension PlanResolver {
         guard let first = (named + plain).first else { return [] }
         // Among several models, a picture is compared with the video that it lies beside.
         var videosByPicture: [String: String] = [:]
-        for found in (suite.finished?.inputs.videos ?? []).sorted(by: { $0.video ?? "" > $1.video ?? "" }) {
+        for found in (suite.finished?.table.rows.map(\.found) ?? []).sorted(by: {
+            $0.video ?? "" > $1.video ?? ""
+        }) {
             if let image = found.image { videosByPicture[image] = found.video }
         }
         func video(of sample: Sample) -> String? {

@@ -123,18 +123,12 @@ extension PlanResolver {
     private func referenceBySystem(_ systems: [PlannedSystem], _ suite: any Suite, _ samples: [Sample])
         -> Reference?
     {
-        guard let found = suite.finished,
-            samples.contains(where: { found.inputs.differences[$0.id]?.contains(.realClip) == true })
-        else { return nil }
-        let byID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
+        let selected = Set(samples.map(\.id))
+        let rows = suite.finished?.table.rows.filter { selected.contains($0.sample.id) } ?? []
+        guard rows.contains(where: \.hasOwnReference) else { return nil }
         let paths = systems.map { planned -> [String] in
             let name = planned.system.generator?.settings[System.nameSetting]
-            guard let system = found.systems.first(where: { $0.name == name }) else { return [] }
-            return system.videos.uniqued(by: \.sample).compactMap { video in
-                byID[video.sample].flatMap {
-                    found.inputs.sample($0, system: system.name, number: video.index).reference
-                }
-            }
+            return rows.filter { $0.model == name }.uniqued(by: \.sample.id).compactMap(\.sample.reference)
         }
         let videos = paths.enumerated().flatMap { system, paths in
             paths.map { ReferenceVideo(path: $0, system: system) }

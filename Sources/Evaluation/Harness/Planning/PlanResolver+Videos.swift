@@ -20,41 +20,33 @@ extension PlanResolver {
         -> ([PlannedSystem], CheckedVideos)
     {
         guard !configuration.folders.isEmpty else { return ([], CheckedVideos()) }
-        let found = try SuiteVideos(configuration.folders, of: suite.samples, by: configuration.match)
+        let found = try VideoMatch(configuration.folders, of: suite.samples, by: configuration.match)
         // The guard creates the database, and a plan that cannot generate must leave no results folder.
         let hasStore = store.map { PathKind(at: $0) != nil } ?? false
         let reader = Self.reader(configuration, decoder: hasStore ? try guardedDecoder() : nil)
-        let all = found.variants.flatMap(\.rows)
+        let all = found.table.rows
         let selected = Set(samples.map(\.id))
-        let failure = found.variants.lazy.compactMap(\.failure).first
         let isByOrder = configuration.match == .order
 
         var starts = try InputImageCheck(
             all.filter { !isByOrder && selected.contains($0.sample.id) }, of: suite, reader: reader)
         // A correction needs the videos of all samples.
-        if isByOrder || failure != nil || !starts.wrongGuesses.isEmpty {
+        if isByOrder || found.failure != nil || !starts.wrongGuesses.isEmpty {
             starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)
         }
-        guard starts.wrongGuesses.isEmpty else {
-            let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
-            throw SuiteError.unmatched(
-                try starts.check.message(about: starts.wrongGuesses, writingTo: correctionFolder()) {
-                    "List it under “systems” in place of the folders\(limit): \($0)"
-                })
+        let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
+        try starts.require(found, writingTo: correctionFolder()) {
+            "List it under “systems” in place of the folders\(limit): \($0)"
         }
-        if let failure { throw failure }
 
         let rows = starts.check.table.rows
-        let ordered = Dictionary(rows.map { ($0.video, $0.sample.id) }) { first, _ in first }
-        let systems = found.variants.map { variant in
-            var system = variant.system
-            for (index, video) in system.videos.enumerated() where isByOrder {
-                system.videos[index].sample = ordered[video.file] ?? video.sample
-            }
+        let table = isByOrder ? starts.check.table : found.table
+        let systems = zip(table.systems, table.models).map { system, own in
+            var system = system
             system.warning = starts.warning(about: system.name)
-            return PlannedSystem(system, label: variant.label)
+            return PlannedSystem(system, label: table.rows[own[0]].label)
         }
-        let summary = TableSummary(starts.check, matches: found.notes).lines
+        let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
         return (
             systems,
             CheckedVideos(
@@ -155,12 +147,12 @@ extension PlanResolver {
     private static func table(
         of found: VideoSet, _ samples: [Sample], clips: ClipMatching?, hasSettledPictures: Bool
     ) -> VideoTable {
-        var table = VideoTable(found, samples: samples)
+        var table = found.table.completed(by: samples)
         for (index, row) in table.rows.enumerated() {
             if row.sample.imageGuess == .sameName, !hasSettledPictures {
                 table.rows[index].sample.image = nil
             }
-            let place = VideoPlace(sample: row.sample.id, system: row.model, seed: row.seed)
+            let place = VideoPlace(row)
             if let file = try? clips?.files[place]?.get() {
                 table.rows[index].sample.link(.reference, to: file, clips?.origins[place])
             }

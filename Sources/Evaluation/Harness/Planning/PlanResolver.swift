@@ -172,8 +172,8 @@ public struct PlanResolver: Sendable {
     private func finishedAnswers(_ found: VideoSet, _ configuration: RunConfiguration, _ suite: any Suite)
         throws -> Answers
     {
-        let systems = found.systems.map {
-            PlannedSystem($0, isPlain: found.isPlain, label: found.labels[$0.name])
+        let systems = zip(found.systems, found.table.models).map { system, rows in
+            PlannedSystem(system, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
         }
         let design = try PlannedDesign(systems, configuration)
         return Answers(

@@ -12,7 +12,7 @@ import Store
 struct PlannedInputs {
     private let resolved: ResolvedPlan
     private let members: [String: SampleRecord]
-    private let own: OwnInputs?
+    private let own: [VideoPlace: Sample]
     private let clips: RealClips?
 
     /// - Parameter clips: takes the place of the plan's, which has them only if one of its metrics reads them.
@@ -20,7 +20,7 @@ struct PlannedInputs {
         self.resolved = resolved
         self.clips = clips ?? resolved.realClips
         members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
-        own = resolved.suite.finished?.inputs
+        own = resolved.suite.finishedVideos(of: resolved.members.map(\.sample))
     }
 
     /// The sample that all systems share.
@@ -33,9 +33,7 @@ struct PlannedInputs {
 
     /// The sample as this video has it.
     func sample(of unit: RunUnit) -> Sample {
-        let shared = member(unit.sample).sample
-        return own?.sample(shared, system: resolved.plan.folderName(of: unit.system), number: unit.seed)
-            ?? shared
+        own[resolved.plan.place(of: unit)] ?? member(unit.sample).sample
     }
 
     func inputs(of unit: RunUnit) -> RecordedInputs {
@@ -80,7 +78,7 @@ struct PlannedInputs {
     func describeOwnInputs(in plan: inout RunPlan) {
         guard let found = resolved.suite.finished else { return }
         let readsMovement = plan.metrics.contains { $0.neededInputs.contains(.cameraMovement) }
-        guard readsMovement || !found.inputs.differences.isEmpty else { return }
+        guard readsMovement || found.table.rows.contains(where: \.hasOwnInputs) else { return }
         var lines: [String] = []
         var movements: [String: CameraMovement] = [:]
         for unit in finishedUnits {
@@ -110,6 +108,14 @@ struct PlannedInputs {
                 RunUnit(expected: $0.sample, system: system, seed: $0.index, video: -1)
             }
         }
+    }
+}
+
+extension Suite {
+    /// The samples as each of their finished videos has them; empty for a suite of inputs.
+    func finishedVideos(of samples: [Sample]) -> [VideoPlace: Sample] {
+        let rows = finished?.table.completed(by: samples).rows ?? []
+        return Dictionary(rows.map { (VideoPlace($0), $0.sample) }) { first, _ in first }
     }
 }
 

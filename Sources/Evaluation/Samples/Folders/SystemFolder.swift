@@ -1,6 +1,5 @@
 import Files
 import Foundation
-import Media
 
 /// The videos of one system.
 struct SystemFolder {
@@ -12,6 +11,8 @@ struct SystemFolder {
     var label = VariantLabel()
     /// The pattern with fields that names its videos, if any.
     var pattern: String?
+    /// The folder or manifest that holds all its videos, if any.
+    var path: String?
     var videos: [Sample] { given.samples }
 
     /// Whether the user has asked for a folder such as `seed_1` as a category.
@@ -27,19 +28,39 @@ struct SystemFolder {
 
     /// What a pattern says of one of its videos.
     func fields(of video: Sample) -> [String: String] { given.fields[video.video ?? ""] ?? [:] }
+
+    /// Its videos before they are matched.
+    var rows: [VideoTable.Row] {
+        videos.map { video in
+            var row = VideoTable.Row(unmatched: video.video ?? "", model: name)
+            row.label = label
+            row.found = video
+            let fields = fields(of: video)
+            if let sample = fields[FieldPattern.sample], fields[FieldPattern.seed] == nil {
+                row.pathWithFields = pattern?.replacing("{sample}", with: sample).replacing(
+                    "{category}", with: video.category)
+            }
+            return row
+        }
+    }
 }
 
 // Several systems.
 extension SystemFolder {
     /// The systems of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
     /// together.
-    static func named(_ words: [String], given: InputSamples) throws -> [SystemFolder]? {
-        guard let found = try VariantFolders(words, options: given.options) else { return nil }
+    ///
+    /// - Parameter isAlwaysModel: whether a single folder or a manifest is a model, too.
+    static func named(_ words: [String], given: InputSamples, isAlwaysModel: Bool = false) throws
+        -> [SystemFolder]?
+    {
+        guard let found = try VariantFolders(words, options: given.options, isAlwaysModel: isAlwaysModel)
+        else { return nil }
         let sets = try found.variants.map { try VideoSet($0, given: given) }
         let areFrames = zip(found.variants, sets).allSatisfy {
             $1.samples.map(\.video) == $0.parts.map(\.path)
         }
-        if areFrames, !found.isStated { return nil }
+        if areFrames, !found.isStated, !isAlwaysModel { return nil }
         try found.requireOneModel(forEachOf: sets.map(\.samples))
 
         let all = try models(of: found, sets)
@@ -57,11 +78,12 @@ extension SystemFolder {
     }
 
     /// - Parameter sets: the videos of each variant.
-    static func models(of found: VariantFolders, _ sets: [VideoSet]) throws -> [SystemFolder] {
+    private static func models(of found: VariantFolders, _ sets: [VideoSet]) throws -> [SystemFolder] {
         let models = zip(found.variants, sets).flatMap { variant, set -> [SystemFolder] in
             var model = SystemFolder(
                 name: variant.name, isNamed: variant.name != System.unnamed || sets.count > 1, given: set,
                 label: variant.label, pattern: FieldPattern(variant.source)?.text)
+            if variant.parts.count == 1 { model.path = variant.parts[0].path }
             if variant.foundName != nil, ManifestText.isTable(variant.source) {
                 model.name = set.samples.first?.system ?? variant.name.withoutEnding
             }
@@ -114,99 +136,28 @@ extension SystemFolder {
 extension VideoSet {
     /// Videos by sample. Where samples that several systems share cannot be told, every video is a sample of its own.
     mutating func gather(_ folders: [SystemFolder]) {
-        for folder in folders {
-            counts.add(folder.given.counts)
-            labels[folder.name] = folder.label
-        }
+        for folder in folders { counts.add(folder.given.counts) }
         counts.describeMatches()
 
         let assignment = SampleAssignment(folders, by: given.choice, references: options.references)
         seedNote = assignment.seedNote
         for note in assignment.notes { counts.explain(note) }
-        let first = assignment.videos[0]
-        isPlain =
-            folders.count == 1 && !folders[0].isNamed && Set(first.map(\.place.sample)).count == first.count
+        table = assignment.table
+        isPlain = folders.count == 1 && !folders[0].isNamed && table.rows.twins(by: \.sample.id).isEmpty
         if isPlain {
             samples = folders[0].videos
-            for index in samples.indices { samples[index].group = first[index].group }
-            add(system: System.unnamed, samples.map { ($0, $0.id, 0) })
+            for index in samples.indices {
+                samples[index].group = table.rows[index].found.group
+                table.rows[index].sample = samples[index]
+                table.rows[index].found = samples[index]
+            }
         } else {
-            collect(folders, assignment)
+            if let note = table.numberSeeds() { counts.explain(note) }
+            samples = table.gatherSamples(&counts)
         }
         PresumedGroup.removeSingles(from: &samples)
         divideByDimensions()
-    }
-
-    private mutating func collect(_ folders: [SystemFolder], _ assignment: SampleAssignment) {
-        var ids: [Int: String] = [:]
-        var members: [String: [Sample]] = [:]
-        for (folder, (assigned, numbers)) in zip(folders, zip(assignment.videos, assignment.numbers)) {
-            var videos: [(Sample, String, Int)] = []
-            for (sample, (video, index)) in zip(folder.videos, zip(assigned, numbers)) {
-                let place = video.place
-                var id = ids[place.sample] ?? video.id(of: sample)
-                if ids[place.sample] == nil {
-                    // Two samples may have one name in two systems.
-                    if members[id] != nil || !assignment.areMatched { id = "\(folder.name)/\(id)" }
-                    while members[id] != nil { id += "'" }
-                    ids[place.sample] = id
-                }
-                var member = sample
-                member.group = video.group
-                member.row.origins[.sample] = sample.row.origins[.sample] ?? video.origin
-                // The folder of one seed says nothing of its sample.
-                if place.seed != nil, sample.statedSample == nil, SeededName.isSeed(sample.category) {
-                    member.category = Manifest.defaultCategory
-                }
-                members[id, default: []].append(member)
-                videos.append((member, id, index))
-            }
-            add(system: folder.name, videos)
-        }
-        samples = members.keys.sorted(by: NaturalOrder.precedes).map { id in
-            var sample = Sample(id: id, category: Manifest.defaultCategory)
-            for video in members[id, default: []] { sample.complete(by: video) }
-            return sample
-        }
-        takePictures(of: members)
-        inputs.findDifferences(among: members)
-        if let note = inputs.note(among: samples) { counts.explain(note) }
-    }
-
-    private mutating func add(system name: String, _ videos: [(found: Sample, sample: String, index: Int)]) {
-        var system = ImportedSystem(name: name, suite: "", suiteHash: "", videos: [])
-        for (found, sample, index) in videos {
-            guard let path = found.video else { continue }
-            inputs.add(found, system: name, sample: sample, number: index)
-            // A file that cannot be read fails by itself, when it is scored.
-            system.videos.append(
-                .init(sample: sample, index: index, file: path, sha256: (try? FileHash.of(path)) ?? ""))
-        }
-        systems.append(system)
-    }
-
-    /// Pictures beside the videos of a sample are its input image where all of them are the same; others may be the first
-    /// frames of those videos. If only some of the videos have one, it remains a guess, as for a single video.
-    private mutating func takePictures(of members: [String: [Sample]]) {
-        var doubtful: String?
-        for index in samples.indices where samples[index].image == nil {
-            let group = members[samples[index].id] ?? []
-            let pictures = group.compactMap(\.image)
-            guard let first = group.first(where: { $0.image != nil }) else { continue }
-            if pictures.count > 1 {
-                let contents = Set(pictures.map { try? FileHash.of($0) })
-                guard contents.count == 1, !contents.contains(nil) else {
-                    doubtful = doubtful ?? samples[index].id
-                    continue
-                }
-            }
-            samples[index].image = first.image
-            let isConfirmed = group.count > 1 && pictures.count == group.count
-            samples[index].imageGuess = isConfirmed ? nil : first.imageGuess
-        }
-        guard let doubtful else { return }
-        counts.explain(
-            "the images next to the videos of one sample differ, for example for “\(doubtful)”, so "
-                + "they are not used; set the input images in a manifest or with --images FOLDER")
+        table = table.completed(by: samples)
+        systems = table.systems
     }
 }

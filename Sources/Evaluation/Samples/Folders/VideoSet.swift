@@ -13,16 +13,13 @@ public struct VideoSet: Sendable {
     package internal(set) var systems: [ImportedSystem] = []
     /// Whether there is one system without a name, whose videos are samples of their own.
     package internal(set) var isPlain = false
-    /// The prompt, image, labels and reference video that came with each video.
-    package internal(set) var inputs = OwnInputs()
+    package internal(set) var table = VideoTable([])
     /// With VBench's list of prompts: the dimensions that are computed on each category.
     package internal(set) var vbenchDimensions: [String: [String]] = [:]
     /// The note of `counts` about guessed seeds.
     package internal(set) var seedNote: String?
     /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
     package internal(set) var unmatchedImages: SuiteError?
-    /// What the paths of each system's videos say about it, by its name.
-    package internal(set) var labels: [String: VariantLabel] = [:]
     /// The fields of a pattern, by the path of each video.
     var fields: [String: [String: String]] = [:]
     /// What the videos are matched with.

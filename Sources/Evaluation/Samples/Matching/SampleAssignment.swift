@@ -6,23 +6,23 @@ import Media
 ///
 /// Each model's videos are first gathered by sample: by the field `{seed}`, by their names (``SeedReading``), and by the rows of
 /// a prompt table. Then the samples of the models are matched with each other. Where a test set names the samples,
-/// ``SuiteVideos`` matches with those instead, and reads and numbers the seeds in the same way.
+/// ``VideoMatch`` matches with those instead, and reads and numbers the seeds in the same way.
 struct SampleAssignment {
-    struct Video {
+    fileprivate struct Video {
         var place = SampleMatching.Place(sample: 0)
         /// The evidence that pairs it with the videos of other models.
         var origin = VideoRow.Origin.name
         /// Shared with the samples that may come from the same prompt.
         var group: String?
         /// Equal for the videos of one sample within a model.
-        fileprivate var sample: String
-        fileprivate var seed: Int?
+        var sample: String
+        var seed: Int?
         /// What is compared with the videos of other models.
-        fileprivate var name: SampleMatching.Name
+        var name: SampleMatching.Name
         /// nil if the sample is called like the video without its seed.
-        fileprivate var sampleID: String?
+        var sampleID: String?
         /// Whether a pattern or a manifest gives both its sample and its seed, so that nothing is left to decide.
-        fileprivate var isStated = false
+        var isStated = false
 
         /// The id of its sample, if this is the sample's first video.
         func id(of video: Sample) -> String {
@@ -31,7 +31,7 @@ struct SampleAssignment {
         }
 
         /// Spells the seed out, so that matching does not have to guess it again.
-        fileprivate mutating func assign(sample: String, seed: Int) {
+        mutating func assign(sample: String, seed: Int) {
             self.sample = sample
             self.seed = seed
             name.path = "\(sample)_seed\(seed)"
@@ -39,11 +39,9 @@ struct SampleAssignment {
     }
 
     /// By model, in the order of its videos.
-    private(set) var videos: [[Video]] = []
-    /// Which of its sample's videos each one is.
-    private(set) var numbers: [[Int]] = []
+    private var videos: [[Video]] = []
     /// false if the models have no samples in common.
-    private(set) var areMatched = true
+    private var areMatched = true
     /// What was guessed, and how names were matched.
     private(set) var notes: [String] = []
     /// The one of `notes` that is about guessed seeds.
@@ -58,7 +56,7 @@ struct SampleAssignment {
         videos = zip(models, readings).map(Self.videos)
         for model in models.indices where !models[model].areSeedsCategories { joinRows(of: model) }
         // Rows of prompts are better evidence than names, and their note replaces that about a guess.
-        if notes.isEmpty { seedNote = SeedNote(models, readings)?.text }
+        if notes.isEmpty { seedNote = zip(readings, models).compactMap { $0.note(on: $1) }.first }
         if let seedNote { notes.append(seedNote) }
         for model in models.indices { groupEqualPrompts(of: model, references: references) }
         if models.count == 1 || shareStatedSamples {
@@ -68,9 +66,32 @@ struct SampleAssignment {
             match(by: choice)
         }
         separateSeedsWithOwnInputs()
-        let seeds = SeedNumbers(videos.map { $0.map(\.place) })
-        numbers = seeds.numbers
-        notes += [seeds.note(on: models.map(\.name))].compactMap(\.self)
+    }
+
+    /// The videos with the ids of their samples.
+    var table: VideoTable {
+        var ids: [Int: String] = [:]
+        var taken: Set<String> = []
+        var rows = models.flatMap(\.rows)
+        for (index, video) in videos.joined().enumerated() {
+            let found = rows[index].found
+            var id = ids[video.place.sample] ?? video.id(of: found)
+            if ids[video.place.sample] == nil {
+                // Two samples may have one name in two systems.
+                if taken.contains(id) || !areMatched { id = "\(rows[index].model)/\(id)" }
+                while !taken.insert(id).inserted { id += "'" }
+                ids[video.place.sample] = id
+            }
+            rows[index].sample.id = id
+            rows[index].namedSeed = video.place.seed
+            rows[index].found.group = video.group
+            rows[index].found.row.origins[.sample] = found.row.origins[.sample] ?? video.origin
+            // The folder of one seed says nothing of its sample.
+            if video.place.seed != nil, found.statedSample == nil, SeededName.isSeed(found.category) {
+                rows[index].found.category = Manifest.defaultCategory
+            }
+        }
+        return VideoTable(rows)
     }
 }
 
@@ -122,11 +143,7 @@ extension SampleAssignment {
     }
 
     private static func haveDifferentInputs(_ videos: [Sample]) -> Bool {
-        guard videos.count > 1 else { return false }
-        // A picture beside a video may be its own first frame, which differs from seed to seed.
-        let images = videos.map { $0.imageGuess == nil ? $0.image : nil }
-        return Set(videos.map(\.prompt)).count > 1 || Set(videos.map(\.reference)).count > 1
-            || Set(images.map { $0.map { (try? FileHash.of($0)) ?? $0 } }).count > 1
+        videos.count > 1 && InputCell.identifying.contains { $0.values(in: videos).count > 1 }
     }
 
     private static func videos(of model: SystemFolder, _ reading: SeedReading) -> [Video] {

@@ -41,14 +41,10 @@ struct SeedReading {
 
     /// What was concluded from numbers that are not called seeds.
     struct Guess {
-        /// The names as a pattern, such as `{sample}_sample{seed}`.
-        var form: String
-        /// The position of a name of this form.
+        /// The position of such a name.
         var example: Int
         /// false if the videos only form groups.
         var areSeeds: Bool
-        /// The videos' folder as a pattern, such as `run{seed}`; nil if it is neither their seed nor their sample.
-        var folderForm: String?
     }
 
     /// By name; nil for one without a seed.
@@ -130,9 +126,7 @@ extension SeedReading {
         else { return }
 
         for index in counted { seeded[index] = Seeded(names[index], in: files[index].folders) }
-        let ending = files[example].stem.dropFirst(names[example].stem.count)
-        let form = "{sample}" + ending.replacing(names[example].seed ?? "", with: "{seed}")
-        guess = Guess(form: form, example: example, areSeeds: true)
+        guess = Guess(example: example, areSeeds: true)
     }
 
     /// `cat_01` and `cat_1` do not have it: the clips of a class are numbered like that.
@@ -186,7 +180,7 @@ extension SeedReading {
                 possible[division.index] = Seeded(
                     sample: path(division.index, named: division.withoutWord), number: division.number)
             }
-            guess = Guess(form: Self.form(of: families), example: families[0][0].index, areSeeds: false)
+            guess = Guess(example: families[0][0].index, areSeeds: false)
             return
         }
     }
@@ -226,22 +220,6 @@ extension SeedReading {
         return !areCategories && videos <= mostVideos * families.count && (numbersRepeat || wordsDiffer)
     }
 
-    private static func form(of families: [[Division]]) -> String {
-        let examples = families.map { $0[0] }
-        let first = examples[0]
-        func isSeparator(_ character: Character) -> Bool { !character.isLetter && !character.isNumber }
-        let following = first.after.prefix(while: isSeparator)
-        guard examples.contains(where: { $0.before != first.before }) else {
-            return "\(first.before){seed}\(following){sample}"
-        }
-        let reversed = first.before.reversed()
-        let letters = reversed.prefix(while: \.isLetter).count
-        let separator = first.before.suffix(
-            letters + reversed.dropFirst(letters).prefix(while: isSeparator).count)
-        let after = examples.allSatisfy { $0.after == first.after } ? first.after : "\(following)*"
-        return "{sample}\(separator){seed}\(after)"
-    }
-
     /// In `run0/cat` and `run1/cat`, or `42/cat` and `123/cat`, folders that differ only in a number have the same names.
     private mutating func readNumberedFolders() {
         func folderForm(_ index: Int) -> String? {
@@ -266,8 +244,7 @@ extension SeedReading {
                 sample: (folders.dropLast() + [files[index].stem]).joined(separator: "/"),
                 number: String(folders[folders.count - 1].reversed().prefix(while: \.isNumber).reversed()))
         }
-        let example = families[0][0]
-        guess = Guess(form: "{sample}", example: example, areSeeds: false, folderForm: folderForm(example))
+        guess = Guess(example: families[0][0], areSeeds: false)
     }
 
     /// Shorter names, such as `playing ice hockey`, are more likely those of classes.
@@ -296,7 +273,7 @@ extension SeedReading {
             possible[index] = Seeded(
                 sample: files[index].folders.joined(separator: "/"), number: files[index].stem)
         }
-        guess = Guess(form: "{seed}", example: families[0][0], areSeeds: false, folderForm: "{sample}")
+        guess = Guess(example: families[0][0], areSeeds: false)
     }
 
     /// In `seed1/cat_sample0`, a second number counts the videos of one prompt.
@@ -316,6 +293,15 @@ extension SeedReading {
             mayGuess: model.given.options.guessesSeeds && !model.areSeedsCategories
                 && model.videos.contains { $0.statedSample == nil },
             hasCategories: model.videos.contains { model.fields(of: $0)[FieldPattern.category] != nil })
+    }
+
+    /// - Parameter areSeeds: whether a test set has shown that the groups are samples.
+    func note(on model: SystemFolder, areSeeds: Bool = false) -> String? {
+        guard let guess else { return nil }
+        let names = "names such as \(model.videos[guess.example].id)"
+        return areSeeds || guess.areSeeds
+            ? "guessed that \(names) contain a seed"
+            : "\(names) may contain a seed, so they count as related samples"
     }
 }
 

@@ -69,7 +69,7 @@ struct PromptReading {
         "videoid",
         "vid", "clip", "clipid", "sample",
     ]
-    private static let settingWords: Set<String> = [
+    static let settingWords: Set<String> = [
         "seed", "seeds", "steps", "step", "fps", "duration", "length", "frames", "width", "height", "cfg",
         "guidance", "scale", "shift", "strength", "score", "rating", "count", "negative", "motion", "epoch",
     ]

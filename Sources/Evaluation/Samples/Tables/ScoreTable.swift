@@ -6,7 +6,7 @@ import Foundation
 ///
 /// Columns: `video` (a file, or a name that the sample goes by), `metric` and `value`, or one named like every metric;
 /// optionally `judge`, `system` (else the folder of the video, else the table's name) and `index`. Videos are matched to
-/// samples as in `VideoMatcher`.
+/// samples as in `VideoMatch`.
 package struct ScoreTable: Sendable {
     package struct Entry: Sendable, Hashable {
         package var system: String
@@ -55,7 +55,12 @@ package struct ScoreTable: Sendable {
             }
         }
         let numbers = WrittenNumbers(ratings.compactMap(\.text))
-        let places = Self.places(Set(ratings.map(\.video)), VideoMatcher(samples), file)
+        // The videos of one folder are one system's.
+        let matches = Set(ratings.map(\.video)).sorted().grouped(by: \.parentFolder).map {
+            VideoMatch(names: $0, in: file, of: samples)
+        }
+        let rows = Dictionary(uniqueKeysWithValues: matches.flatMap(\.matched).map { ($0.video, $0) })
+        var unmatched = Dictionary(grouping: matches.flatMap(\.strays), by: \.file)
         var (metrics, judges) = (Spellings(), Spellings())
         var lines: [Entry: Int] = [:]
         for rating in ratings {
@@ -70,13 +75,9 @@ package struct ScoreTable: Sendable {
             guard let value = numbers.value(of: text) else {
                 throw wrong(rating.column, "a number such as 4.5", text)
             }
-            let place: VideoMatcher.Place
-            switch places[rating.video] {
-            case .success(let found)?: place = found
-            case .failure(let stray)?:
-                if !strays.contains(stray) { strays.append(stray) }
+            guard let row = rows[rating.video] else {
+                strays += unmatched.removeValue(forKey: rating.video) ?? []
                 continue
-            case nil: preconditionFailure("the places of all videos were looked for")
             }
             let index = try record.text(Self.index).map { index in
                 guard let number = Double(index.text).flatMap(Int.init(exactly:)), number >= 0 else {
@@ -89,7 +90,7 @@ package struct ScoreTable: Sendable {
             var entry = Entry(
                 system: try record.text(ManifestColumns.system)?.text
                     ?? (folder.isEmpty ? file.fileName.withoutEnding : folder),
-                sample: place.sample, index: index ?? place.index ?? 0,
+                sample: row.sample.id, index: index ?? row.seed,
                 metric: metrics.first(of: rating.metric),
                 judge: try record.text(Self.judge).map { judges.first(of: $0.text) }, value: 0)
             if let other = lines.updateValue(record.line, forKey: entry) {
@@ -127,24 +128,6 @@ package struct ScoreTable: Sendable {
         }
         guard !columns.isEmpty else { throw record.lacks(metric) }
         return try columns.map { try rating([$0.column], $0.name) }
-    }
-
-    /// The samples of all videos. Those of one folder are one system's.
-    private static func places(
-        _ names: Set<String>, _ matcher: VideoMatcher, _ file: String
-    ) -> [String: Result<VideoMatcher.Place, VideoMatch.Stray>] {
-        var places: [String: Result<VideoMatcher.Place, VideoMatch.Stray>] = [:]
-        for videos in Dictionary(grouping: names, by: \.parentFolder).values.map({ $0.sorted() }) {
-            do {
-                for (name, place) in zip(videos, try matcher.places(of: videos, source: file).places) {
-                    places[name] = place
-                }
-            } catch {
-                // Others may be the suite's; a table of which none is fails.
-                for name in videos { places[name] = .failure(.init(file: name, reason: "\(error)")) }
-            }
-        }
-        return places
     }
 }
 

@@ -1,24 +1,38 @@
 import Files
 import Foundation
+import Media
 
 /// Which model, sample and seed each finished video has, and what it is scored with. Its text is a manifest.
 package struct VideoTable: Sendable {
     package struct Row: Sendable {
         /// The variant's name in reports.
         package var model: String
-        var label: VariantLabel?
+        package var label: VariantLabel?
+        /// The seed in its name or its manifest.
+        var namedSeed: Int?
+        /// Which of its sample's videos it is.
         package var seed = 0
         /// The sample as this video has it. Its id is empty if the video has none.
         package var sample: Sample
-        /// Whether it has another model's prompt, because the list of prompts did not fit its own model.
-        package var hasRejectedList = false
+        /// The video under its own name, with only what came with it.
+        package var found: Sample
+        /// The cells in which the videos of its sample disagree.
+        var ownCells: [InputCell] = []
+        /// The user's pattern with its sample filled in, such as `out/{model}/cat_0.mp4`.
+        var pathWithFields: String?
 
-        package init(unmatched video: String, model: String, label: VariantLabel? = nil) {
+        package init(unmatched video: String, model: String) {
             self.model = model
-            self.label = label
             sample = Sample(id: "", category: Manifest.defaultCategory, video: video)
+            found = sample
         }
 
+        /// Whether it has another model's prompt, because the list of prompts did not fit its own model.
+        package var hasRejectedList: Bool {
+            found.prompt == nil && found.promptIssue != nil && sample.prompt != nil
+        }
+        package var hasOwnInputs: Bool { !ownCells.isEmpty }
+        package var hasOwnReference: Bool { ownCells.contains { $0.value == \Sample.reference } }
         package var video: String { sample.video ?? "" }
         package var hasSample: Bool { !sample.id.isEmpty }
 
@@ -33,26 +47,28 @@ package struct VideoTable: Sendable {
 
     package init(_ rows: [Row]) { self.rows = rows }
 
-    /// The videos of some samples of a set.
-    package init(_ set: VideoSet, samples: [Sample]) {
-        let shared = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
-        rows = set.systems.flatMap { system in
-            system.videos.compactMap { video -> Row? in
-                guard let sample = shared[video.sample],
-                    let own = set.inputs.video(of: video.sample, system: system.name, number: video.index)
-                else { return nil }
-                var row = Row(unmatched: video.file, model: system.name, label: set.labels[system.name])
-                row.seed = video.index
-                row.sample = set.inputs.sample(sample, system: system.name, number: video.index)
-                row.sample.framesPerSecond = own.framesPerSecond
-                row.hasRejectedList = own.prompt == nil && own.promptIssue != nil && row.sample.prompt != nil
-                // What comes from another model's video is only as certain as the pair.
-                for link in VideoRow.Link.allCases {
-                    row.sample.row.origins[link] = own.row.origins[own[link] == nil ? .sample : link]
-                }
-                return row
+    /// The videos of each model that have a sample. A file that cannot be read fails by itself, when it is scored.
+    package var systems: [ImportedSystem] {
+        rows.grouped(by: \.model).map { own in
+            let videos = own.filter(\.hasSample).map { row in
+                ImportedSystem.Video(
+                    sample: row.sample.id, index: row.seed, file: row.video,
+                    sha256: (try? FileHash.of(row.video)) ?? "")
             }
+            return ImportedSystem(name: own[0].model, suite: "", suiteHash: "", videos: videos)
         }
+    }
+
+    /// Numbers the videos of each sample. Returns what becomes of models whose seeds differ.
+    mutating func numberSeeds() -> String? {
+        var samples = Numbering<String>()
+        let matched = models.map { own in own.filter { rows[$0].hasSample } }
+        let seeds = SeedNumbers(
+            matched.map { own in
+                own.map { .init(sample: samples.number(of: rows[$0].sample.id), seed: rows[$0].namedSeed) }
+            })
+        for (index, number) in zip(matched.joined(), seeds.numbers.joined()) { rows[index].seed = number }
+        return seeds.note(on: rows.map(\.model).uniqued())
     }
 
     /// The positions of each model's rows.

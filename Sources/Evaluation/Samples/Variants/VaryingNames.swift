@@ -1,10 +1,14 @@
 import Files
+import Foundation
 
 /// Describes how the paths of one sample's videos differ, as a pattern to offer to the user. It decides nothing.
 package struct VaryingNames {
     package private(set) var pattern = ""
-    /// The fields of the parts that vary, such as `epoch` or `seed`, with a few of their values.
+    /// The fields of the parts that vary, such as `epoch` or `seed`, with their values.
     package private(set) var fields: [Field] = []
+    /// What the pattern's videos are called; nil if it says so itself.
+    package private(set) var model: String?
+    package var argument: String { model.map { "\($0)=\(pattern)" } ?? pattern }
 
     package struct Field {
         package var name: String
@@ -13,63 +17,101 @@ package struct VaryingNames {
 
     /// Stands for the digits of a time, which differ from file to file.
     private static let time = "\0"
-    /// Words before a number that counts the videos of one sample.
-    private static let countingWords: Set = [
-        "", "s", "v", "sample", "rep", "repeat", "run", "take", "trial", "video", "clip", "out", "output",
-    ]
 
-    /// - Parameter samples: equal for the paths that are known to be of one sample.
+    /// - Parameter rows: of one model.
+    /// - Parameter samples: equal for the rows that are known to be of one sample.
     /// - Returns: nil unless one part of the paths tells the samples apart, and others the videos of each.
-    package init?(_ paths: [String], samples: [String]) {
+    package init?(_ rows: [VideoTable.Row], samples: [String]) {
+        let paths = rows.map { $0.pathWithFields ?? $0.video }
         var families = paths.indices.grouped { samples[$0] }
         guard paths.count > 1, families.count < paths.count || Self.parts(of: paths[0]).contains(Self.time)
         else { return nil }
-        let rows = paths.map(Self.parts)
-        guard rows.allSatisfy({ $0.count == rows[0].count }) else { return nil }
-        let columns = rows[0].indices.map { position in rows.map { $0[position] } }
-        let levels = columns.map { Set($0).count }
+        let stems = paths.map { FileKind(path: $0).isMedia ? $0.withoutEnding : $0 }
+        let parts = Self.columns(of: stems)
         if families.count == paths.count {
             // Without evidence from frames, only the times keep such names from repeating.
-            let repeating = columns.indices.filter { 2 * levels[$0] <= paths.count }
-            guard let richest = repeating.max(by: { levels[$0] < levels[$1] }) else { return nil }
-            families = paths.indices.grouped { columns[richest][$0] }
+            let repeating = parts.filter { 2 * Set($0).count <= paths.count }
+            guard let richest = repeating.max(by: { Set($0).count < Set($1).count }) else { return nil }
+            families = paths.indices.grouped { richest[$0] }
         }
 
-        let varying = columns.indices.filter { position in
-            families.contains { family in Set(family.map { columns[position][$0] }).count > 1 }
+        func varies(_ column: [String]) -> Bool {
+            families.contains { family in family.contains { column[$0] != column[family[0]] } }
         }
+        let columns = Self.joining(parts) { !varies($0) && $0[0] != "/" && $0[0] != Self.time }
+        let levels = columns.map { Set($0).count }
+        func combinations(_ positions: [Int]) -> Int {
+            Set(paths.indices.map { video in positions.map { columns[$0][video] } }).count
+        }
+        let varying = columns.indices.filter { varies(columns[$0]) }
         let largest = families.map(\.count).max() ?? 0
         var named = varying.filter { levels[$0] <= largest }
-        if named.isEmpty { named = Array(varying.filter { Int(columns[$0][0]) != nil }.prefix(1)) }
-        let areToldApart = families.allSatisfy { family in
-            Set(family.map { video in named.map { columns[$0][video] } }).count == family.count
+        if named.isEmpty { named = Array(varying.filter { UInt64(columns[$0][0]) != nil }.prefix(1)) }
+        let ofSamples = columns.indices.filter { !varying.contains($0) && levels[$0] > 1 }
+        guard let sample = ofSamples.first(where: { levels[$0] == families.count }) ?? ofSamples.last else {
+            return nil
         }
-        guard families.count > 1, areToldApart,
-            let sample = columns.indices.first(where: {
-                !varying.contains($0) && levels[$0] == families.count
-            })
-        else { return nil }
+        let category = ofSamples.last { $0 < sample && columns[$0 + 1][0] == "/" }
+        let key = [category ?? sample, sample]
+        guard combinations(key) == families.count, combinations(key + named) == paths.count else {
+            return nil
+        }
 
         for (position, column) in columns.enumerated() {
-            if position == sample {
-                append("{sample}", for: column)
-            } else if named.contains(position) {
+            var field = position == sample ? "{sample}" : position == category ? "{category}" : "*"
+            if named.contains(position) {
                 let name = levels[position] > largest ? FieldPattern.seed : fieldName(for: column)
                 fields.append(Field(name: name, values: column.uniqued()))
-                append("{\(name)}", for: column)
-            } else if levels[position] > 1 {
-                append("*", for: column)
-            } else {
-                pattern += column[0] == Self.time ? "*" : column[0]
+                field = "{\(name)}"
             }
+            let endsName = position + 1 == columns.count || columns[position + 1][0] == "/"
+            let isFixed = levels[position] == 1 && column[0] != Self.time
+            pattern +=
+                isFixed ? column[0] : start(of: column) + field + (endsName ? "" : Self.end(of: column))
         }
-        pattern += paths[0].dropFirst(paths[0].withoutEnding.count)
+        let endings = Set(zip(paths, stems).map { $0.dropFirst($1.count) })
+        pattern += endings.count == 1 ? endings.joined() : ".*"
         guard (try? FieldPattern(pattern)?.requireSeparators()) != nil else { return nil }
+
+        let name = rows[0].pathWithFields == nil ? rows[0].model : rows[0].label?.model ?? rows[0].model
+        model = name == System.unnamed || pattern.contains("{model}") ? nil : name
     }
 
-    /// Numbers, slashes, times and the texts between them.
-    private static func parts(of path: String) -> [String] {
-        var name = path.withoutEnding
+    /// The parts of the paths, aligned from both ends of each name. What lies between, such as a prompt, is one part.
+    private static func columns(of paths: [String]) -> [[String]] {
+        let names = paths.map { $0.split(separator: "/", omittingEmptySubsequences: false).map(String.init) }
+        guard names.allSatisfy({ $0.count == names[0].count }) else { return [] }
+        func isRegular(_ column: [String]) -> Bool {
+            Set(column).count == 1 || column.allSatisfy { $0.first?.isNumber == true }
+        }
+        let columns = names[0].indices.map { depth -> [[String]] in
+            let own = names.map { $0[depth] }
+            guard Set(own).count > 1 else { return [own] }
+            let rows = own.map(parts)
+            let fewest = rows.map(\.count).min() ?? 0
+            let fromStart = (0..<fewest).map { position in rows.map { $0[position] } }
+            guard rows.contains(where: { $0.count > fewest }) else { return fromStart }
+
+            let head = fromStart.prefix(while: isRegular)
+            let fromEnd = (0..<fewest - head.count).map { position in rows.map { $0[$0.count - 1 - position] }
+            }
+            let tail = fromEnd.prefix(while: isRegular)
+            let middle = rows.map { $0.dropFirst(head.count).dropLast(tail.count).joined() }
+            return Array(head) + [middle] + Array(tail.reversed())
+        }
+        return Array(columns.joined(separator: [paths.map { _ in "/" }]))
+    }
+
+    private static func joining(_ columns: [[String]], where mayJoin: ([String]) -> Bool) -> [[String]] {
+        columns.reduce(into: []) { joined, column in
+            guard let last = joined.last, mayJoin(last), mayJoin(column) else { return joined.append(column) }
+            joined[joined.count - 1] = zip(last, column).map(+)
+        }
+    }
+
+    /// Numbers, times and the texts between them.
+    private static func parts(of name: String) -> [String] {
+        var name = name
         if let stamp = TimeStamp.match(in: name)?.output, let first = stamp.firstIndex(where: \.isNumber),
             let last = stamp.lastIndex(where: \.isNumber)
         {
@@ -78,7 +120,7 @@ package struct VaryingNames {
         var parts: [String] = []
         var rest = name[...]
         while let first = rest.first {
-            var part = rest.prefix { !$0.isNumber && $0 != "/" && $0 != "\0" }
+            var part = rest.prefix { !$0.isNumber && $0 != "\0" }
             if part.isEmpty {
                 part = first.isNumber ? rest.prefix { $0.isNumber || $0 == "." } : rest.prefix(1)
             }
@@ -89,24 +131,37 @@ package struct VaryingNames {
         return parts
     }
 
-    /// Keeps the separator before a text, and the separator and word after it, if all paths have them.
-    private mutating func append(_ field: String, for column: [String]) {
-        func isSeparator(_ character: Character) -> Bool { "-_ ".contains(character) }
-        let before = column[0].prefix(while: isSeparator)
-        let rest = column[0][before.endIndex...]
-        let ends = rest.indices.filter { "-_".contains(rest[$0]) }.map { rest[$0...] }
-        if column.allSatisfy({ $0.hasPrefix(before) }) { pattern += before }
-        pattern += field + (ends.first { end in column.allSatisfy { $0.hasSuffix(end) } } ?? "")
+    /// The fixed text before a field: all of it before a number, and otherwise the user's own fields and a separator.
+    private func start(of column: [String]) -> String {
+        let common = column.reduce(column[0]) { $0.commonPrefix(with: $1) }
+        let followsField = pattern.hasSuffix("}") || pattern.hasSuffix("*")
+        let isNumber = column.allSatisfy { !$0.dropFirst(common.count).contains(where: \.isLetter) }
+        let syntax = followsField && isNumber ? #/.*[^0-9]/# : #/(?:.*[}*])?[-_ ]*/#
+        return String(common.prefixMatch(of: syntax)?.output ?? "")
     }
+
+    /// The separator and the word before the next field, if all names have them.
+    private static func end(of column: [String]) -> String {
+        let ends = [#/[-_.][A-Za-z]+[-_= ]*$/#, #/[-_ (.]+$/#].compactMap {
+            column[0].firstMatch(of: $0)?.output
+        }
+        return String(ends.first { end in column.allSatisfy { $0.hasSuffix(end) } } ?? "")
+    }
+
+    private static let factorWords = PromptReading.settingWords.union([
+        "iter", "checkpoint", "ckpt", "lr", "rank", "tau",
+    ])
 
     /// A number is named after the word before it.
     private func fieldName(for column: [String]) -> String {
         let reversed = pattern.reversed().drop { "-_= ".contains($0) }.prefix(while: \.isLetter)
         var name = String(reversed.reversed()).lowercased()
         if ["e", "ep"].contains(name) { name = "epoch" }
-        if Self.countingWords.contains(name) {
-            name = column.allSatisfy { SeededName.number($0) != nil } ? FieldPattern.seed : "variant"
+        if !Self.factorWords.contains(name), !pattern.hasSuffix("=") {
+            let numbers = column.compactMap(SeededName.number)
+            name = numbers.allSatisfy { $0.isMultiple(of: 50) } ? "step" : FieldPattern.seed
+            if numbers.count < column.count { name = "variant" }
         }
-        return fields.contains { $0.name == name } ? "factor\(fields.count)" : name
+        return pattern.contains("{\(name)}") ? "factor\(fields.count)" : name
     }
 }

@@ -42,7 +42,7 @@ struct FramePlanner: Sendable {
         let ids = members.map(\.id)
         videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, settings) }
         try check(configuration, systems.map(\.system), suite)
-        try takeRates(ofVideos: suite.finished?.inputs.videos ?? [], references: referenceClips)
+        try takeRates(ofVideos: suite.finished?.table.rows.map(\.found) ?? [], references: referenceClips)
         if frames.removesBars { try findBars(inImagesOf: members, suite) }
     }
 

@@ -29,14 +29,8 @@ struct ClipMatching {
         guard let found = suite.finished else {
             return [Group(places: suite.samples.map { VideoPlace(sample: $0.id) }, videos: suite.samples)]
         }
-        return found.systems.map { system in
-            let places = system.videos.map {
-                VideoPlace(sample: $0.sample, system: system.name, seed: $0.index)
-            }
-            let videos = places.compactMap {
-                found.inputs.video(of: $0.sample, system: system.name, number: $0.seed)
-            }
-            return Group(places: places, videos: videos)
+        return found.table.rows.grouped(by: \.model).map { rows in
+            Group(places: rows.map { VideoPlace($0) }, videos: rows.map(\.found))
         }
     }
 

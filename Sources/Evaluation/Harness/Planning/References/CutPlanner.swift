@@ -206,20 +206,15 @@ extension CutPlanner {
 
     private func pairs(in finished: VideoSet, given: [Sample], _ matching: ClipMatching) -> [Pair] {
         guard !given.isEmpty || suite.samples.contains(where: { $0.reference != nil }) else { return [] }
-        let samples = Dictionary(suite.samples.map { ($0.id, $0) }) { first, _ in first }
-        return finished.systems.flatMap { system in
-            let selection = configuration.frames.selection(for: [system.name])
-            return system.videos.compactMap { video -> Pair? in
-                guard let sample = samples[video.sample] else { return nil }
-                let place = VideoPlace(sample: video.sample, system: system.name, seed: video.index)
-                let listed = finished.inputs.sample(sample, system: system.name, number: video.index)
-                    .reference
-                guard let real = given.isEmpty ? listed : try? matching.files[place]?.get() else {
-                    return nil
+        return finished.table.rows.grouped(by: \.model).flatMap { rows in
+            let selection = configuration.frames.selection(for: [rows[0].model])
+            return rows.compactMap { row -> Pair? in
+                let real = given.isEmpty ? row.sample.reference : try? matching.files[VideoPlace(row)]?.get()
+                return real.map {
+                    Pair(
+                        sample: row.sample.id, system: row.model, video: row.video, real: $0,
+                        selection: selection)
                 }
-                return Pair(
-                    sample: sample.id, system: system.name, video: video.file, real: real,
-                    selection: selection)
             }
         }
     }

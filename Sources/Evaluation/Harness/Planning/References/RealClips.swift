@@ -29,6 +29,8 @@ struct VideoPlace: Hashable, Sendable {
 
     init(sample: String) { self.sample = sample }
 
+    init(_ row: VideoTable.Row) { self.init(sample: row.sample.id, system: row.model, seed: row.seed) }
+
     init(sample: String, system: String, seed: Int) {
         self.sample = sample
         self.system = system
@@ -80,11 +82,9 @@ struct RealClips: Sendable {
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         var reasons: [String: [(video: String, parts: [String]?)]] = [:]
-        let inputs = suite.finished?.inputs
+        let finished = suite.finishedVideos(of: samples)
         for place in matching.places {
-            guard let shared = chosen[place.sample] else { continue }
-            let sample =
-                place.system.flatMap { inputs?.sample(shared, system: $0, number: place.seed) } ?? shared
+            guard let sample = finished[place] ?? chosen[place.sample] else { continue }
             var reason: Reason?
             if let file = (try? matched[place]?.get()) ?? own?.files[sample.id] ?? sample.reference {
                 files[place] = file

@@ -1,0 +1,279 @@
+import Files
+import Foundation
+import Media
+
+/// Matches finished videos with the samples of a test set, for plans, `import` and tables of scores.
+///
+/// The test set settles what the names leave open: `run0/cat` and `run1/cat` are two samples if it has both, and seeds if it has
+/// `cat`.
+package struct VideoMatch: Sendable {
+    package enum Rule: String, Sendable, CaseIterable, Codable {
+        /// By the folder's manifest if there is one; otherwise by id, then by prompt.
+        case automatic = "auto"
+        /// By a manifest with columns for sample and video.
+        case manifest
+        /// By file names that equal the sample's id.
+        case id
+        /// By VBench's file names, `<prompt>-<index>.mp4`.
+        case prompt = "vbench"
+        /// By names of which the numbers mean what they say, whatever number the others begin with.
+        case name
+        /// The first video belongs to the first sample, whatever they are called.
+        case order
+    }
+
+    package struct Stray: Error, Hashable, Codable {
+        package var file: String
+        package var reason: String
+
+        package init(file: String, reason: String) { (self.file, self.reason) = (file, reason) }
+    }
+
+    /// All videos, also those without a sample.
+    package var table = VideoTable([])
+    /// With notes on what was guessed.
+    package private(set) var files = FileCounts(noun: "video")
+    package private(set) var seedNote: String?
+    /// Why the names of a model's videos cannot be used. Their first frames may still fit the samples.
+    package private(set) var failure: SuiteError?
+    private let samples: [Sample]
+    private var followsManifest = false
+    /// Where a manifest lists each video.
+    private var lines: [String: Int] = [:]
+
+    /// - Parameter words: folders, manifests and patterns, as `score` takes them.
+    package init(_ words: [String], of samples: [Sample], by choice: SampleMatching.Choice?) throws {
+        self.samples = samples
+        let rule = choice.flatMap { Rule(rawValue: $0.rawValue) } ?? .automatic
+        for model in try SystemFolder.named(words, given: InputSamples(by: choice), isAlwaysModel: true) ?? []
+        {
+            // How prompts were found beside the videos does not matter, because the test set has its own.
+            let counts = model.given.counts
+            let unused = Set(counts.explanations + model.videos.compactMap(\.promptIssue))
+            for note in counts.notes where !unused.contains(note) { files.note(note) }
+            add(model, by: rule)
+
+            let strays = table.rows.filter { $0.model == model.name && !$0.hasSample }
+            guard let example = strays.first?.video else { continue }
+            let count = CountText.text(strays.count, "video has", "videos have")
+            files.note("\(model.name): \(count) no sample in this test set, such as \(example)")
+        }
+        for case let note? in [seedNote, table.numberSeeds()] { files.note(note) }
+    }
+
+    /// Videos that need not exist.
+    init(names: [String], in file: String, of samples: [Sample]) {
+        self.samples = samples
+        var model = SystemFolder(name: file, given: VideoSet())
+        model.given.samples = names.map { Sample(id: $0, category: Manifest.defaultCategory, video: $0) }
+        add(model, by: .automatic)
+    }
+
+    /// - Parameter path: a folder, a manifest, or a video.
+    /// - Parameter name: also chooses among the models of a manifest.
+    package init(importing path: String, as name: String, of samples: [Sample], by rule: Rule) throws {
+        self.samples = samples
+        var model = SystemFolder(name: name, given: VideoSet(), path: path)
+        model.given.samples = try videos(at: path, of: name, by: rule)
+        add(model, by: rule)
+        for row in table.rows {
+            if row.hasSample { files.samples += 1 } else { files.leaveOut(shownName(of: row), .unmatched) }
+        }
+        guard let twins = matched.twins(by: { "\($0.sample.id)\n\($0.seed)" }).first else { return }
+        failure = .definition(
+            file: path,
+            reason: "\(twins.map(\.video).joined(separator: " and ")) are the same video of "
+                + "“\(twins[0].sample.id)”; keep one, or add an index (`-0`, `-1`, …)")
+    }
+
+    private mutating func videos(at path: String, of model: String, by rule: Rule) throws -> [Sample] {
+        guard let kind = PathKind(at: path) else {
+            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
+        }
+        let manifest = kind == .folder ? Manifest.file(in: path) : ManifestText.isTable(path) ? path : nil
+        if kind == .file || rule == .automatic || rule == .manifest, let manifest {
+            return try videos(listedIn: manifest, of: model)
+        }
+        guard rule != .manifest else {
+            throw SuiteError.unreadable(file: path, reason: "expected a manifest, or a folder with one")
+        }
+        guard kind == .folder else {
+            files.seen = 1
+            return [Sample(id: path.fileName, category: Manifest.defaultCategory, video: path)]
+        }
+        let tree = try FileTree(root: path)
+        let videos = FolderContents(tree.folders, of: tree, findsFrames: true, leavesOutReal: true).videos
+        guard !videos.isEmpty else { throw SuiteError.empty(file: path, expected: "at least one video") }
+        files.see(tree, using: Set(videos.flatMap(\.files)))
+        return videos.map { Sample(id: $0.path, category: $0.category, video: tree.absolute($0.path)) }
+    }
+
+    private mutating func videos(listedIn file: String, of name: String) throws -> [Sample] {
+        let manifest = try Manifest(file: file, listsResults: true)
+        try manifest.requireVideos()
+        if let first = try ManifestDocument(file: file).records().first,
+            first.field(ManifestColumns.id + ManifestColumns.prompt + ManifestColumns.image) == nil
+        {
+            throw first.lacks(ManifestColumns.sample)
+        }
+        var all = VideoSet()
+        all.samples = manifest.samples
+        let models = SystemFolder.listed(all, [file])
+        guard let chosen = models.first(where: { models.count == 1 || $0.name == name }) else {
+            throw SuiteError.definition(
+                file: file,
+                reason: "lists \(SuiteError.list(models.map(\.name))); import each under that name")
+        }
+        lines = manifest.lines
+        files.seen = chosen.videos.count
+        for note in manifest.notes { files.note(note) }
+        return chosen.videos
+    }
+}
+
+// MARK: - The match
+
+extension VideoMatch {
+    private mutating func add(_ model: SystemFolder, by rule: Rule) {
+        var rows = model.rows
+        let source = model.path ?? model.name
+        if let ids = statedSamples(of: model.videos) {
+            followsManifest = true
+            let ignoresSeeds = model.hasIncidentalSeeds
+            for (index, video) in model.videos.enumerated() where ids[index] != nil {
+                rows[index].sample.link(.sample, to: ids[index], .stated)
+                rows[index].namedSeed = ignoresSeeds ? nil : video.row.seed
+                rows[index].seed = video.row.seed ?? 0
+            }
+        } else if let error = match(&rows, by: rule, source: source) {
+            let reading = SeedReading(model)
+            if reading.guess != nil,
+                match(&rows, spelled: reading.spelledNames, by: rule, source: source) == nil
+            {
+                seedNote = seedNote ?? reading.note(on: model, areSeeds: true)
+            } else {
+                failure = failure ?? .unmatched(error.text(source, .import))
+            }
+        }
+        if !rows.contains(where: \.hasSample) {
+            let names = samples.prefix(3).map { rule == .prompt ? "\($0.prompt ?? $0.id)-0" : $0.id }
+            failure = failure ?? .nothingMatches(file: source, what: "video", names: names)
+        }
+        noteUnusedInputs(of: rows)
+        table.rows += rows
+    }
+
+    /// By video; nil if no manifest states them.
+    private func statedSamples(of videos: [Sample]) -> [String?]? {
+        let ids = Set(samples.map(\.id))
+        let known = videos.map { $0.statedSample ?? $0.id }.map { ids.contains($0) ? $0 : nil }
+        let areStated = videos.allSatisfy { $0.row.origins[.sample] == .stated }
+        if areStated, known.contains(where: { $0 != nil }) { return known }
+
+        // A row without a known sample still says which image or prompt it has, whatever its file is called.
+        for link in [VideoRow.Link.image, .prompt]
+        where videos.allSatisfy({ $0.row.origins[link] == .stated }) {
+            func key(_ sample: Sample) -> String? {
+                link == .image ? sample.image?.standardizedPath : sample.prompt
+            }
+            let holders = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
+            let found = videos.map { holders[key($0)]?[0].id }
+            let areToldApart = videos.indices.twins { [found[$0], videos[$0].row.seed?.description] }.isEmpty
+            if areToldApart, !found.contains(nil) { return found }
+        }
+        return areStated && videos.contains { $0.statedSample != nil } ? known : nil
+    }
+
+    /// Matches the names with the samples' ids, prompts or source videos. Returns why they do not fit.
+    ///
+    /// - Parameter spelled: by row, what is compared in place of its name.
+    private mutating func match(
+        _ rows: inout [VideoTable.Row], spelled: [String?]? = nil, by rule: Rule, source: String
+    ) -> SampleMatching.Failure? {
+        let names = rows.map { $0.found.matchingNames[0].text }
+        // VBench's names end in a number.
+        let candidates = names.indices.filter { rule != .prompt || PromptName(names[$0]) != nil }
+        let ids = samples.map { sample in
+            SampleMatching.Name(rule == .prompt ? nil : sample.id, prompt: rule == .id ? nil : sample.prompt)
+        }
+        let sources = samples.map { SampleMatching.Name($0.reference ?? $0.file ?? $0.id) }
+        let matching: SampleMatching
+        do {
+            matching = try SampleMatching(
+                trying: rule == .prompt ? [ids] : [ids, sources],
+                with: candidates.map { .init(spelled?[$0] ?? names[$0]) },
+                for: .import, by: SampleMatching.Choice(rawValue: rule.rawValue))
+        } catch {
+            return error
+        }
+        let compared = candidates.map { names[$0] }
+        let origins = matching.origins(of: compared, in: 1, by: rule == .name || rule == .id ? .name : nil)
+        for (sample, video) in matching.pairs {
+            let index = candidates[video]
+            rows[index].sample.link(.sample, to: samples[sample].id, origins[video])
+            rows[index].namedSeed = matching.places[1][video].seed
+            rows[index].seed = rows[index].namedSeed ?? 0
+        }
+        let report = MatchReport(
+            matching, place: source, use: .import, videos: samples.map(\.id), files: compared)
+        if matching.rule != .name, let text = report.text { files.note(text) }
+        return nil
+    }
+
+    /// Names a stated input that differs from the test set's.
+    private mutating func noteUnusedInputs(of rows: [VideoTable.Row]) {
+        let byID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
+        for row in rows {
+            guard let sample = byID[row.sample.id] else { continue }
+            for link in [VideoRow.Link.prompt, .image, .reference]
+            where row.found.row.origins[link] == .stated {
+                let used = link == .reference ? sample.reference ?? sample.video : sample[link]
+                guard let stated = row.found[link], stated != used else { continue }
+                if link != .prompt, (try? FileHash.of(stated)) == (try? used.map(FileHash.of)) { continue }
+                return files.note(
+                    "the manifest gives \(row.video) another \(link.rawValue) than the test set. All "
+                        + "videos are scored with the test set's; to use the manifest's, pass it to `i2vbench score`"
+                )
+            }
+        }
+    }
+}
+
+// MARK: - Results
+
+extension VideoMatch {
+    /// Sorted by sample, in the test set's order, then by seed.
+    package var matched: [VideoTable.Row] {
+        let bySample = Dictionary(grouping: table.rows.sorted { $0.seed < $1.seed }, by: \.sample.id)
+        return samples.flatMap { bySample[$0.id] ?? [] }
+    }
+
+    package var samplesWithout: [String] {
+        let taken = Set(table.rows.map(\.sample.id))
+        return samples.map(\.id).filter { !taken.contains($0) }
+    }
+
+    package var strays: [Stray] {
+        let known = followsManifest ? samples.map(\.id) : samplesWithout.map(\.fileName)
+        let strays = table.rows.filter { !$0.hasSample }.enumerated().map { number, row in
+            let file = shownName(of: row)
+            var name = FileName.withoutSeed(file.fileName.withoutEnding)
+            var reason = "no sample has this name"
+            if followsManifest {
+                name = row.found.statedSample ?? row.found.id
+                reason = "\(lines[file].map { "line \($0)" } ?? "its row") refers to unknown sample “\(name)”"
+            }
+            // The search for what somebody may have meant takes too long for thousands.
+            if number < 100, known.count <= 20_000, let near = NearestNames.nearest(to: name, in: known).first
+            {
+                reason += "; did you mean “\(near)”?"
+            }
+            return Stray(file: file, reason: failure?.description ?? reason)
+        }
+        return strays.sorted { NaturalOrder.precedes($0.file, $1.file) }
+    }
+
+    private func shownName(of row: VideoTable.Row) -> String {
+        followsManifest ? row.video : row.found.matchingNames[0].text
+    }
+}

@@ -1,0 +1,126 @@
+import Files
+import Media
+
+/// A cell that the videos of a sample share, unless they came with different ones.
+struct InputCell: Sendable {
+    let noun: String
+    let value: any WritableKeyPath<Sample, String?> & Sendable
+    var isFile = false
+
+    static let all = [
+        InputCell(noun: "prompts", value: \.prompt),
+        InputCell(noun: "input images", value: \.certainImage, isFile: true),
+        InputCell(noun: "reference videos", value: \.reference, isFile: true),
+        InputCell(noun: "object labels", value: \.joinedObjects),
+        InputCell(noun: "scene labels", value: \.scene),
+        InputCell(noun: "colour labels", value: \.anyLabels.color),
+        InputCell(noun: "relationship labels", value: \.anyLabels.relationship),
+        InputCell(noun: "style labels", value: \.anyLabels.style),
+        InputCell(noun: "action labels", value: \.anyLabels.action),
+    ]
+    /// Those that tell samples apart.
+    static let identifying = all.prefix(3)
+
+    /// The different values, including nil. Files are compared by their contents.
+    func values(in videos: [Sample]) -> Set<String?> {
+        let values = Set(videos.map { $0[keyPath: value] })
+        guard isFile, values.count > 1 else { return values }
+        return Set(values.map { path in (try? path.map(FileHash.of)) ?? path })
+    }
+}
+
+extension VideoTable {
+    /// Derives the samples from what came with their videos, and marks the cells in which these disagree.
+    mutating func gatherSamples(_ counts: inout FileCounts) -> [Sample] {
+        var samples: [Sample] = []
+        var doubtful: String?
+        for members in rows.indices.grouped(by: { rows[$0].sample.id }) {
+            let videos = members.map { rows[$0].found }
+            var sample = rows[members[0]].sample
+            sample.video = nil
+            for video in videos { sample.complete(by: video) }
+            let own = InputCell.all.filter { $0.values(in: videos).subtracting([nil]).count > 1 }
+            for index in members { rows[index].ownCells = own }
+
+            // Different pictures beside the videos may be their first frames. If all videos have the same, it is no guess.
+            let pictured = sample.image == nil ? videos.filter { $0.image != nil } : []
+            if Set(pictured.map { (try? $0.image.map(FileHash.of)) ?? $0.image }).count > 1 {
+                doubtful = doubtful ?? sample.id
+            } else if let first = pictured.first {
+                sample.image = first.image
+                sample.imageGuess =
+                    videos.count > 1 && pictured.count == videos.count ? nil : first.imageGuess
+            }
+            samples.append(sample)
+        }
+        if let doubtful {
+            counts.explain(
+                "the images next to the videos of one sample differ, for example for “\(doubtful)”, so "
+                    + "they are not used; set the input images in a manifest or with --images FOLDER")
+        }
+        let affected = rows.filter(\.hasOwnInputs).uniqued(by: \.sample.id)
+        if let example = affected.first?.sample.id {
+            let nouns = affected.flatMap(\.ownCells).map(\.noun).uniqued().joined(separator: " and ")
+            counts.explain(
+                "the \(nouns) differ between the videos of \(affected.count) of "
+                    + "\(CountText.text(samples.count, "sample")), such as “\(example)”; each video is scored with its own"
+            )
+        }
+        return samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
+    }
+
+    /// The videos of some samples, each with the whole row of its sample.
+    package func completed(by samples: [Sample]) -> VideoTable {
+        let shared = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
+        let completed = rows.compactMap { row -> Row? in
+            guard var sample = shared[row.sample.id] else { return nil }
+            sample.video = row.video
+            sample.framesPerSecond = row.found.framesPerSecond
+            for cell in row.ownCells { sample[keyPath: cell.value] = row.found[keyPath: cell.value] }
+            // What comes from another model's video is only as certain as the pair.
+            for link in VideoRow.Link.allCases {
+                sample.row.origins[link] = row.found.row.origins[row.found[link] == nil ? .sample : link]
+            }
+            var row = row
+            row.sample = sample
+            return row
+        }
+        return VideoTable(completed)
+    }
+}
+
+extension Sample {
+    /// A picture beside a video may be that video's own first frame.
+    fileprivate var certainImage: String? {
+        get { imageGuess == nil ? image : nil }
+        set { image = newValue }
+    }
+
+    fileprivate var joinedObjects: String? {
+        get { objects.isEmpty ? nil : objects.joined(separator: "\0") }
+        set { objects = newValue?.split(separator: "\0").map(String.init) ?? [] }
+    }
+
+    fileprivate var anyLabels: SemanticLabels {
+        get { labels ?? SemanticLabels() }
+        set { labels = newValue.nonEmpty }
+    }
+
+    /// Fills the empty cells from another row of the same sample.
+    mutating func complete(by other: Sample) {
+        if category == Manifest.defaultCategory { category = other.category }
+        if prompt == nil {
+            prompt = other.prompt
+            promptSource = other.promptSource
+            promptIssue = other.prompt == nil ? promptIssue ?? other.promptIssue : nil
+        }
+        if image == nil { image = other.certainImage }
+        reference = reference ?? other.reference
+        if objects.isEmpty { objects = other.objects }
+        scene = scene ?? other.scene
+        labels = labels?.completed(by: other.labels) ?? other.labels
+        row.dimensions = row.dimensions ?? other.row.dimensions
+        group = group ?? other.group
+        if motion.isEmpty { motion = other.motion }
+    }
+}
