@@ -198,7 +198,7 @@ class SlurmTests(unittest.TestCase):
 
         CLUSTER.wait("the time limit ends the task", has_ended, seconds=240)
         self.assertEqual(self.status(exit_code=2)["tasks"][0]["state"], "TIMEOUT", self.logs())
-        self.assertEqual(self.status(exit_code=2)["tasks"][0]["videos"], 2)
+        self.assertEqual(self.status(exit_code=2)["tasks"][0]["videos"], 2, self.logs())
 
         CLUSTER.cancel_all()
         shutil.rmtree("node")
