@@ -253,6 +253,24 @@ struct SeedAssignmentTests {
         }
     }
 
+    @Test func theRowsOfAListPairModelsWhoseNamesDoNot() throws {
+        try layout.write(names("out/A/idN_seed#.mp4", "0 1") + names("out/B/a W moves slowly-#.mp4", "0 1"))
+        try layout.write(["list.csv"], "id,prompt\n" + names("idN,a W moves slowly\n", "0").joined())
+        let set = try layout.read(["@out/A", "@out/B"], prompts: "@list.csv")
+        #expect(set.samples.map(\.prompt) == names("a W moves slowly", "0"))
+        #expect(set.systems.map(\.indices) == [[0, 1], [0, 1]])
+    }
+
+    @Test(arguments: [nil, SampleMatching.Choice.name])
+    func equalInputImagesOverruleACounter(choice: SampleMatching.Choice?) throws {
+        try layout.writeModels(animals.indices.map { "\($0)" })
+        for (index, word) in animals.enumerated() {
+            try layout.write(["out/A/\(index).png", "out/B/\(7 - index).png"], word)
+        }
+        let ids = try layout.read(["@out/A", "@out/B"], by: choice).systems.map { $0.videos.map(\.sample) }
+        #expect(ids[1] == (choice == nil ? ids[0].reversed() : ids[0]))
+    }
+
     @Test func rowsWithTheSamePromptStaySamples() throws {
         try layout.writeModels(animals)
         try layout.write(["list.txt"], animals.map { "\($0): it moves\n" }.joined())

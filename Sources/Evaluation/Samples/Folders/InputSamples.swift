@@ -12,6 +12,8 @@ package struct InputSamples: Sendable {
     package private(set) var samples: [Sample] = []
     /// Whether rows and images were joined by their positions or numbers, and not by equal names.
     private(set) var isJoinGuessed = false
+    /// Those of `images`, read once for all models.
+    private(set) var pictures: [VideoSet.InputPlace.Picture]?
     private var byRow: [[String?]: [Sample]] = [:]
     private var byImage: [String?: [Sample]] = [:]
 
@@ -26,11 +28,11 @@ package struct InputSamples: Sendable {
         self.options = options
         guard options.takesWholeRows, images != VideoSet.noImages else { return }
 
-        var paths: [String] = []
         if let images, let found = try? PathPattern.paths(FieldPattern(images)?.glob ?? images) {
             let place = VideoSet.InputPlace(path: images, found: found, members: [])
-            paths = (try? place.pictures())?.map(\.path) ?? []
+            pictures = try? place.pictures()
         }
+        let paths = pictures?.map(\.path) ?? []
         samples = listedSamples(among: paths)
         if samples.isEmpty { join(paths) }
 

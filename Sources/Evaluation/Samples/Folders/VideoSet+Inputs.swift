@@ -85,7 +85,7 @@ extension VideoSet {
         }
         if images == Self.noImages, PathKind(at: images) == nil { return }
         for place in try places(of: images) {
-            let pictures = try place.pictures()
+            let pictures = try (place.path == images ? given.pictures : nil) ?? place.pictures()
             if place.isOfOneSample, pictures.count == 1 {
                 for index in place.members { samples[index].link(.image, to: pictures[0].path, .name) }
             } else {

@@ -1,6 +1,5 @@
 import Files
 import Foundation
-import Media
 
 /// Decides which sample and seed each finished video has, for folders, patterns and plans alike.
 ///
@@ -275,14 +274,14 @@ extension SampleAssignment {
         let subject = models.map(\.name).joined(separator: ", ")
         do {
             let matching = try SampleMatching(videos.map { $0.map(\.name) }, for: .systems, by: choice)
-            if matching.rule == .order, placeByInputImages() { return }
             for (model, places) in matching.places.enumerated() {
                 for (index, place) in places.enumerated() { videos[model][index].place = place }
             }
             noteOrigins(of: matching, by: choice)
+            if placeByInputs(insteadOf: matching.rule) { return }
             if let text = note(on: matching) { notes.append("\(subject): \(text)") }
         } catch {
-            if placeByInputImages() { return }
+            if placeByInputs(insteadOf: nil) { return }
             notes.append("\(error.text(subject, .systems)). The models are listed without paired tests")
             areMatched = false
             var numbers = Numbering<String>()
@@ -303,31 +302,51 @@ extension SampleAssignment {
         }
     }
 
-    /// Makes one sample of the videos with equal input images and prompts. Returns false if that would not pair all models.
-    private mutating func placeByInputImages() -> Bool {
-        let arePrompted = models.allSatisfy { $0.videos.allSatisfy { $0.prompt != nil } }
+    /// Makes one sample of the videos with equal inputs, whatever they are called. Returns false if that would not pair all
+    /// models, or if the names have done as well: their match also gives the ids and seeds.
+    ///
+    /// - Parameter rule: by which the names were matched; nil if they were not.
+    private mutating func placeByInputs(insteadOf rule: SampleMatching.Rule?) -> Bool {
+        let found = models.flatMap(\.videos)
+        let links = [VideoRow.Link.image, .prompt].filter { link in found.allSatisfy { $0[link] != nil } }
+        guard let evidence = links.first else { return false }
         var numbers = Numbering<[String?]>()
-        var samples: [[Int]] = []
-        for model in models {
-            let images = model.videos.compactMap { try? $0.image.map(FileHash.of) }
-            guard images.count == model.videos.count, Set(images).count > 1 else { return false }
-            let own = zip(images, model.videos).map {
-                numbers.number(of: [$0, arePrompted ? $1.prompt : nil])
+        let samples = models.map { model in
+            model.videos.map { video in
+                numbers.number(of: links.map { $0 == .image ? video.imageContents : video[$0] })
             }
-            let families = own.indices.twins { own[$0] }.map { $0.map { model.videos[$0] } }
-            guard !families.contains(where: Self.haveDifferentInputs),
-                !Set(own).isDisjoint(with: samples.first ?? own)
-            else { return false }
-            samples.append(own)
         }
+        let areNamesVoid = evidence == .image && (rule == nil || rule == .order)
+        for (model, own) in samples.enumerated() {
+            let families = own.indices.grouped { own[$0] }
+            let joinsNames = families.contains { family in
+                Set(family.map { videos[model][$0].sample }).count > 1
+            }
+            guard families.count > 1, areNamesVoid || !joinsNames, !Set(own).isDisjoint(with: samples[0]),
+                !families.contains(where: { Self.haveDifferentInputs($0.map { models[model].videos[$0] }) })
+            else { return false }
+        }
+        guard areNamesVoid || rule == nil || improveOnNames(Array(samples.joined())) else { return false }
+
         for (model, own) in samples.enumerated() {
             for (index, sample) in own.enumerated() {
                 videos[model][index].place = .init(sample: sample, seed: videos[model][index].seed)
-                videos[model][index].origin = models[model].videos[index].row.origins[.image] ?? .name
+                videos[model][index].origin = models[model].videos[index].row.origins[evidence] ?? .name
             }
         }
-        notes.append("\(models.map(\.name).joined(separator: ", ")): matched by equal input images")
+        let inputs = evidence == .image ? "input images" : "prompts"
+        notes.append("\(models.map(\.name).joined(separator: ", ")): matched by equal \(inputs)")
         return true
+    }
+
+    /// Whether other samples add pairs or correct guessed ones, and lose none.
+    private func improveOnNames(_ samples: [Int]) -> Bool {
+        let named = Array(videos.joined())
+        let families = named.indices.grouped { named[$0].place.sample }
+        let divided = families.filter { family in Set(family.map { samples[$0] }).count > 1 }
+        guard divided.joined().allSatisfy({ named[$0].origin == .guessed }) else { return false }
+        let count = Set(samples).count
+        return count < families.count || count == families.count && !divided.isEmpty
     }
 
     /// How samples were matched, with an example; nil where equal names say it.

@@ -44,7 +44,7 @@ extension VideoTable {
 
             // Different pictures beside the videos may be their first frames. If all videos have the same, it is no guess.
             let pictured = sample.image == nil ? videos.filter { $0.image != nil } : []
-            if Set(pictured.map { (try? $0.image.map(FileHash.of)) ?? $0.image }).count > 1 {
+            if Set(pictured.map(\.imageContents)).count > 1 {
                 doubtful = doubtful ?? sample.id
             } else if let first = pictured.first {
                 sample.image = first.image
@@ -90,6 +90,9 @@ extension VideoTable {
 }
 
 extension Sample {
+    /// Equal for equal files.
+    var imageContents: String? { (try? image.map(FileHash.of)) ?? image }
+
     /// A picture beside a video may be that video's own first frame.
     fileprivate var certainImage: String? {
         get { imageGuess == nil ? image : nil }
