@@ -6,21 +6,15 @@ import Tensor
 /// the store.
 ///
 /// Models resize, crop and redraw their input, so a difference alone proves little. Only a much closer image contradicts a link.
-package final class FirstFrames {
+final class FirstFrames {
     /// An input image, or the first frame of a video.
-    package struct Source: Sendable {
+    struct Source: Sendable {
         var path: String
         /// Equal for equal pixels.
         var content: String
         var read: @Sendable () throws -> RGBImage
         /// Keeps the part that the user has chosen to score.
-        package var crop: @Sendable (RGBImage) throws -> RGBImage = { $0 }
-
-        package init(path: String, content: String, read: @escaping @Sendable () throws -> RGBImage) {
-            self.path = path
-            self.content = content
-            self.read = read
-        }
+        var crop: @Sendable (RGBImage) throws -> RGBImage = { $0 }
     }
 
     /// What the first frame of a video shows.
@@ -76,8 +70,6 @@ package final class FirstFrames {
 
     /// By content. A file that cannot be read has no picture; it fails with its reason when it is scored.
     private var known: [String: Picture?] = [:]
-
-    package init() {}
 
     private func pictures(_ sources: [Source]) -> [Picture?] {
         let new = sources.filter { known[$0.content] == nil }.uniqued(by: \.content)

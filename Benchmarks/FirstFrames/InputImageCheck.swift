@@ -117,7 +117,7 @@ package struct InputImageCheck {
         let rows = own.map { check.table.rows[$0] }
         let videos = check.videos(own)
         let frames = check.frames
-        let hasOffset = check.reader.hasOffset(rows[0].model)
+        let hasOffset = check.reader.offset(rows[0].model) != 0
         var found: [Finding.Start?] = []
         let verdict = try check.compare(own, .sample, claims: claims, with: candidates) { starts in
             let details = rows.map(\.sample.id).joined(separator: "\n") + " \(hasOffset)"

@@ -20,7 +20,7 @@ extension TableCheck {
         /// The candidate with a sample's image, and if possible with its prompt. It is added if there is none.
         func position(of sample: Sample, isListed: Bool) -> Int? {
             guard let image = sample.image else { return nil }
-            let source = reader.source(image, nil)
+            let source = reader.source(image)
             let known = positions[source.content] ?? []
             if let same = known.first(where: { candidates[$0].sample.prompt == sample.prompt }) {
                 return same
@@ -201,22 +201,24 @@ extension TableCheck {
     }
 
     private mutating func compareWithReferences(_ given: [String]) throws {
-        let sources = (given + table.rows.compactMap(\.sample.reference)).uniqued().map {
-            reader.source($0, nil)
-        }
-        guard !given.isEmpty, sources.count > 1 else { return }
-        let candidates = sources.map { Candidate(sample: Sample(id: $0.path, category: ""), source: $0) }
-        let positions = Dictionary(uniqueKeysWithValues: zip(sources.map(\.path), sources.indices))
+        let paths = (given + table.rows.compactMap(\.sample.reference)).uniqued()
+        guard !given.isEmpty, paths.count > 1 else { return }
+        let positions = Dictionary(uniqueKeysWithValues: zip(paths, paths.indices))
         evidence = evidence ?? "the reference videos"
-        // With an offset, a video may rightly start like the first frame of the next, overlapping reference.
-        for rows in table.models where !reader.hasOffset(table.rows[rows[0]].model) {
+        for rows in table.models {
+            let offset = reader.offset(table.rows[rows[0]].model)
+            // Such a video begins before its reference, which therefore lacks its first frame.
+            if offset < 0 { continue }
+            let candidates = paths.map {
+                Candidate(sample: Sample(id: $0, category: ""), source: reader.source($0, frame: offset))
+            }
             let claims = rows.map { table.rows[$0].sample.reference.flatMap { positions[$0] } }
             let verdict = try compare(rows, .reference, claims: claims, with: candidates)
             let doubted = Set(verdict.doubted)
             for index in rows where verdict.isRecognised {
                 let origin = doubted.contains(index) ? .frames : table.rows[index].origin(.reference)
                 corrected.rows[index].sample.link(
-                    .reference, to: verdict.owners[index].map { sources[$0].path }, origin)
+                    .reference, to: verdict.owners[index].map { paths[$0] }, origin)
             }
         }
     }

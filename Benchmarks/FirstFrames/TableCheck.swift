@@ -7,16 +7,36 @@ package struct TableCheck {
 
     /// How the files are read.
     package struct Reader {
-        /// - Parameter model: nil for a file that is no model's video.
-        package var source: (_ path: String, _ model: String?) -> FirstFrames.Source = { path, _ in
-            .init(path: path, content: (try? FileHash.of(path)) ?? path) {
-                try MediaDecoder().image(at: path)
-            }
-        }
-        /// Whether the user has said that a model's videos start at another frame than their input images.
-        package var hasOffset: (_ model: String) -> Bool = { _ in false }
+        /// The part of a model's frames that the user has chosen to score.
+        package var crop: (_ model: String) -> FrameCrop? = { _ in nil }
+        /// The frame of the reference video that a model's videos start with, according to the user.
+        package var offset: (_ model: String) -> Int = { _ in 0 }
+        /// Calls `read`, unless the file is known to crash the decoder.
+        package var decode:
+            @Sendable (_ path: String, _ content: String?, _ read: () throws -> RGBImage) throws -> RGBImage =
+                {
+                    _, _, read in try read()
+                }
 
         package init() {}
+
+        func source(_ path: String, frame: Int = 0, crop: FrameCrop? = nil) -> FirstFrames.Source {
+            let content = try? FileHash.of(path)
+            var source = FirstFrames.Source(
+                path: path, content: "\(content ?? path) \(frame) \(crop?.description ?? "")"
+            ) { [decode] in
+                try decode(path, content) {
+                    guard frame > 0 else { return try MediaDecoder().image(at: path) }
+                    let video = try VideoReader(path: path)
+                    while let image = try video.next() {
+                        if video.frameCount > frame { return image }
+                    }
+                    throw SuiteError.tooShort(file: path, expected: frame + 1, found: video.frameCount)
+                }
+            }
+            source.crop = { try $0.cropped(to: crop, of: path) }
+            return source
+        }
     }
 
     /// A video that starts from something else than its row says.
@@ -61,8 +81,10 @@ package struct TableCheck {
         self.reader = reader
     }
 
+    /// - Parameter rows: of one model.
     func videos(_ rows: [Int]) -> [FirstFrames.Source] {
-        rows.map { reader.source(table.rows[$0].video, table.rows[$0].model) }
+        let crop = rows.first.flatMap { reader.crop(table.rows[$0].model) }
+        return rows.map { reader.source(table.rows[$0].video, crop: crop) }
     }
 
     /// What the frames of one model say.
@@ -82,7 +104,7 @@ package struct TableCheck {
         review: (inout [FirstFrames.Start]) throws -> Void = { _ in }
     ) throws -> Verdict {
         let margin =
-            reader.hasOffset(table.rows[rows[0]].model) ? FirstFrames.unrelatedImage : FirstFrames.margin
+            reader.offset(table.rows[rows[0]].model) != 0 ? FirstFrames.unrelatedImage : FirstFrames.margin
         var found = try frames.starts(
             of: videos(rows), claims: claims, among: candidates.map(\.source), margin: margin)
         try review(&found)

@@ -35,12 +35,14 @@ private final class Outputs {
         try write(Array(lines.joined(separator: "\n").utf8), to: file)
     }
 
-    func video(_ name: String, of sample: Int, showing frame: RGBImage? = nil) throws {
+    func video(_ name: String, of sample: Int, showing frame: RGBImage? = nil, then next: RGBImage? = nil)
+        throws
+    {
         let first = frame ?? Self.picture(sample)
         let header =
             "{'descr': '|u1', 'fortran_order': False, 'shape': (2, \(first.height), \(first.width), 3), }\n"
         let start: [UInt8] = [0x93] + "NUMPY".utf8 + [1, 0, UInt8(header.utf8.count), 0]
-        let second = [UInt8](repeating: UInt8(truth.count), count: first.pixels.count)
+        let second = next?.pixels ?? [UInt8](repeating: UInt8(truth.count), count: first.pixels.count)
         try write(start + header.utf8 + first.pixels + second, to: name + ".npy")
         truth[root + name + ".npy"] = sample
     }
@@ -309,19 +311,19 @@ struct VideoTableTests {
         outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]), hasPrompts: false)
     }
 
-    @Test(arguments: [false, true]) func anOffsetAllowsOverlappingReferences(hasOffset: Bool) throws {
+    @Test(arguments: 0...1, 0...1) func referencesAreComparedAtTheOffset(offset: Int, start: Int) throws {
         var rows: [VideoTable.Row] = []
         for sample in animals.indices {
-            try outputs.video("out/\(sample)", of: sample + 1)
-            try outputs.video("real/\(sample)", of: sample)
+            try outputs.video("out/\(sample)", of: sample + start)
+            try outputs.video("real/\(sample)", of: sample, then: Outputs.picture(sample + 1))
             rows.append(.init(unmatched: outputs.full("@out/\(sample).npy"), model: "mine"))
             rows[sample].sample.link(.reference, to: outputs.full("@real/\(sample).npy"), .guessed)
         }
         var reader = TableCheck.Reader()
-        reader.hasOffset = { _ in hasOffset }
+        reader.offset = { _ in offset }
         var check = TableCheck(VideoTable(rows), reader: reader)
         try check.compare(inputs: [], references: rows.compactMap(\.sample.reference))
-        #expect(check.faults.isEmpty == hasOffset)
+        #expect(check.faults.isEmpty == (offset == start))
     }
 
     @Test func aMissingVideoDoesNotSeparateLinesFromTheirImages() throws {

@@ -88,7 +88,7 @@ struct InputImageCheckTests {
                 unmatched: try imported(startingWith: frame).system.videos[0].file, model: "Mine")
             row.sample.id = "boat"
             var reader = TableCheck.Reader()
-            reader.hasOffset = { _ in hasOffset }
+            reader.offset = { _ in hasOffset ? 3 : 0 }
             return try InputImageCheck([row], of: suite, reader: reader).findings["Mine"]?.map(\.start)
         }
         #expect(try starts(Self.frame(3, ofScene: 0), hasOffset: false) == [.otherFrame(3, expected: 0)])

@@ -169,24 +169,13 @@ extension PlanResolver {
         -> TableCheck.Reader
     {
         var reader = TableCheck.Reader()
-        var crops: [String: FrameCrop?] = [:]
-        reader.hasOffset = { configuration.frames.selection(for: [$0]).offset ?? 0 != 0 }
-        reader.source = { path, model in
-            if let model, crops[model] == nil {
-                crops[model] = .some(configuration.frames.selection(for: [model]).crop)
-            }
-            let crop = model.flatMap { crops[$0] ?? nil }
-            let content = try? FileHash.of(path)
-            var source = FirstFrames.Source(
-                path: path, content: "\(content ?? path) \(crop?.description ?? "")"
-            ) {
-                // Scoring tries such a file last and alone.
-                if let content, decoder?.hasKilled(content) == true { throw CancellationError() }
-                func read() throws -> RGBImage { try MediaDecoder().image(at: path) }
-                return try decoder?.decode(path, content: content, read) ?? read()
-            }
-            source.crop = { try $0.cropped(to: crop, of: path) }
-            return source
+        reader.crop = { configuration.frames.selection(for: [$0]).crop }
+        reader.offset = { configuration.frames.selection(for: [$0]).offset ?? 0 }
+        guard let decoder else { return reader }
+        reader.decode = { path, content, read in
+            // Scoring tries such a file last and alone.
+            if let content, decoder.hasKilled(content) { throw CancellationError() }
+            return try decoder.decode(path, content: content, read)
         }
         return reader
     }
