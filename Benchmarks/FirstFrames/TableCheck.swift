@@ -108,7 +108,10 @@ package struct TableCheck {
         var found = try frames.starts(
             of: videos(rows), claims: claims, among: candidates.map(\.source), margin: margin)
         try review(&found)
-        let isUnmatched = claims.allSatisfy { $0 == nil }
+        // If another model's seeds still count as samples, most videos fit several, and a table would be mostly undecided.
+        let areSeedsUnread =
+            link == .sample && !hasTestSet && 2 * found.count { $0.fits.count > 1 } > found.count
+        let isUnmatched = !areSeedsUnread && claims.allSatisfy { $0 == nil }
         func isGuess(_ index: Int) -> Bool { [nil, .guessed].contains(table.rows[index].origin(link)) }
 
         var verdict = Verdict(isRecognised: found.contains { !$0.fits.isEmpty })

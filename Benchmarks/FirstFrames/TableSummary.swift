@@ -121,14 +121,15 @@ package struct TableSummary {
             guard own[0].origin(.sample) != .stated, !isExplained || hasGuessed,
                 let names = VaryingNames(own, samples: samples)
             else { continue }
-            areSeedsKnown = areSeedsKnown && isExplained
+            areSeedsKnown = areSeedsKnown && isExplained && !names.hasUnreadSeeds
             found.append(names)
         }
         guard let first = found.first else {
             return seedNote.map { "\($0); to state the seeds, use a pattern with {sample} and {seed}" }
         }
 
-        let advice = "use the pattern \(Self.arguments(for: found))"
+        let words = found.map(\.argument).uniqued().map { "'\($0.replacing("'", with: "'\\''"))'" }
+        let advice = "use the pattern \(words.joined(separator: " "))"
         let factor = first.fields.first { $0.name != "seed" }
         if factor == nil, let seedNote {
             return "\(seedNote); to state the seeds, \(advice)\(adviceForIndependentSamples(first.pattern))"
@@ -147,20 +148,5 @@ package struct TableSummary {
         else { return "" }
         let independent = form.replacing("{sample}", with: "{category}").replacing("{seed}", with: "{sample}")
         return "; for independent samples, write \(independent) in it"
-    }
-
-    /// `{model}` would also fit folders that the user has not named, so it replaces only a longer list.
-    private static let mostNamedModels = 3
-
-    private static func arguments(for models: [VaryingNames]) -> String {
-        var words = models.map(\.argument).uniqued()
-        let shared = models.map { names in
-            String(
-                "/\(names.pattern)".replacing(
-                    "/\(names.model ?? "{model}")/", with: "/{model}/", maxReplacements: 1
-                ).dropFirst())
-        }
-        if words.count > mostNamedModels, Set(shared).count == 1 { words = [shared[0]] }
-        return words.map { "'\($0.replacing("'", with: "'\\''"))'" }.joined(separator: " ")
     }
 }

@@ -366,14 +366,28 @@ struct VideoTableTests {
                 "m\(job / 8)/\(prompt(job % 4))/\(job / 4 % 2)", of: job % 4, showing: Outputs.picture(job))
         }
         let notes = try outputs.resolve((0..<models).map { "@m\($0)" }).plan.files?.notes.joined()
-        let advice = try #require(notes?.firstMatch(of: #/pattern '([^']*)'.* write (\S+) in it/#))
-        let seeded = try outputs.resolve([String(advice.1)])
+        let words = try #require(notes).matches(of: #/'([^' ]*)'/#).map { String($0.1) }
+        let form = try #require(notes?.firstMatch(of: #/ write (\S+) in it/#)).1
+        let seeded = try outputs.resolve(words)
         outputs.expectTruth(in: seeded, hasPrompts: false)
         #expect(seeded.members.count == 4)
-        let independent = try outputs.resolve([String(advice.1).replacing("{sample}/{seed}", with: advice.2)])
+        let independent = try outputs.resolve(words.map { $0.replacing("{sample}/{seed}", with: form) })
         #expect(
             independent.members.count == 8
                 && independent.videoTable.rows.allSatisfy { $0.sample.group == nil })
+    }
+
+    @Test(arguments: [nil, "@list.txt"]) func aMissingVideoDoesNotHideThePattern(prompts: String?) throws {
+        try outputs.writeInputs()
+        for job in 1..<32 {
+            let name = "\(prompt(job / 2 % 8))_\(42 + job % 2)_2026-05-04_10-\(10 + job)-30"
+            try outputs.video("\(job < 16 ? "a" : "b")/\(name)", of: job / 2 % 8)
+        }
+        let notes = try #require(outputs.resolve(["@a", "@b"], prompts: prompts).plan.files).notes.joined()
+        let stated = try outputs.resolve(
+            notes.matches(of: #/'([^' ]*)'/#).map { String($0.1) }, prompts: "filenames")
+        outputs.expectTruth(in: stated)
+        #expect(stated.plan.systems.map(\.seeds) == [[42, 43], [42, 43]])
     }
 
     @Test(arguments: ["sample", "prompt"]) func aManifestStatesSeedsAndFactorsAndIsWrittenAgain(key: String)

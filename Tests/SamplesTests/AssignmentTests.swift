@@ -140,11 +140,12 @@ struct SeedAssignmentTests {
     @Test func thePrintedPatternKeepsCategoriesAndFactors() throws {
         try layout.write(
             [3, 5].flatMap { cfg in ["x", "y"].flatMap { names("cfg\(cfg)/\($0)/W_sample#.mp4", "0 1") } })
-        for words in [["@cfg3"], ["ours=@cfg{cfg}/{category}/{sample}.mp4"]] {
+        for words in [["@cfg3"], ["ours=@cfg{cfg}/{category}/{sample}.mp4"], ["@cfg{cfg}"]] {
             let guessed = try layout.read(words)
             let stated = try layout.read(guessed.table.offeredPatterns)
             #expect(stated.systems.map(\.name) == guessed.systems.map(\.name))
             #expect(stated.systems.map { Set($0.videos) } == guessed.systems.map { Set($0.videos) })
+            #expect(stated.table.rows.map(\.label?.settings) == guessed.table.rows.map(\.label?.settings))
             #expect(stated.samples.map(\.category) == guessed.samples.map(\.category))
         }
     }
@@ -269,6 +270,27 @@ struct SeedAssignmentTests {
         }
         let ids = try layout.read(["@out/A", "@out/B"], by: choice).systems.map { $0.videos.map(\.sample) }
         #expect(ids[1] == (choice == nil ? ids[0].reversed() : ids[0]))
+    }
+
+    @Test(arguments: [("wan_a_W_moves_#", "wan_{sample}_{seed}"), ("N_a W moves", "{sample}_*")])
+    func promptsInFileNamesLeaveOutOtherFields(form: String, pattern: String) throws {
+        try layout.write(names("out/\(form).mp4", "42"))
+        let set = try layout.read(["@out/\(pattern).mp4"], prompts: "filenames")
+        #expect(set.samples.map(\.prompt) == names("a W moves", "0"))
+    }
+
+    @Test func aRowsOnlyVideoKeepsItsSeed() throws {
+        try layout.writeModels(Array(names("W_#", "1 2").dropFirst()))
+        try layout.write(["list.txt"], names("W: a W moves\n", "0").joined())
+        let set = try layout.read(["@out/A"], prompts: "@list.txt")
+        #expect(set.samples.map(\.id) == animals && set.systems[0].indices == [1, 2])
+    }
+
+    @Test(arguments: [0, 1, 3]) func aGapInACounterIsNamed(missing: Int) throws {
+        try layout.writeModels((0...8).filter { $0 != missing }.map { "job_\($0)" })
+        try layout.write(["list.txt"], names("a W moves\n", "0").joined())
+        let notes = try layout.read(["@out/A"], prompts: "@list.txt").counts.notes.joined()
+        #expect(notes.contains("number \(missing) is missing") == (missing > 0))
     }
 
     @Test func rowsWithTheSamePromptStaySamples() throws {

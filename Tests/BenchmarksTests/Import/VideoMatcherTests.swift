@@ -49,6 +49,12 @@ struct VideoMatcherTests {
         #expect(throws: SuiteError.self) { _ = try match(["Pet/cat.mp4"], .prompt) }
     }
 
+    @Test func videosWithoutASeedAreCounted() throws {
+        let found = try match(
+            ["42_2026-03-01_10-00-00", "7_2026-03-01_10-01-37"].map { "a cat on a sofa_\($0).mp4" })
+        #expect(summary(found) == ["Pet/cat 0", "Pet/cat 1"])
+    }
+
     @Test func bothSidesAreReportedWithTheNearestName() throws {
         let found = try match(["cat.mp4", "dgo.mp4", "zzzzzzzz.mp4"])
         #expect(found.samplesWithout == ["Pet/dog", "Food/soup"])

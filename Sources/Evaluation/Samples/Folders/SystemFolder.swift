@@ -10,7 +10,7 @@ struct SystemFolder {
     var given: VideoSet
     var label = VariantLabel()
     /// The pattern with fields that names its videos, if any.
-    var pattern: String?
+    var pattern: FieldPattern?
     /// The folder or manifest that holds all its videos, if any.
     var path: String?
     var videos: [Sample] { given.samples }
@@ -27,7 +27,7 @@ struct SystemFolder {
     }
 
     /// What a pattern says of one of its videos.
-    func fields(of video: Sample) -> [String: String] { given.fields[video.video ?? ""] ?? [:] }
+    func fields(of video: Sample) -> [String: String] { given.fields(of: video) }
 
     /// Its videos before they are matched.
     var rows: [VideoTable.Row] {
@@ -35,11 +35,8 @@ struct SystemFolder {
             var row = VideoTable.Row(unmatched: video.video ?? "", model: name)
             row.label = label
             row.found = video
-            let fields = fields(of: video)
-            if let sample = fields[FieldPattern.sample], fields[FieldPattern.seed] == nil {
-                row.pathWithFields = pattern?.replacing("{sample}", with: sample).replacing(
-                    "{category}", with: video.category)
-            }
+            row.pattern = pattern
+            row.reading = given.readings[row.video]
             return row
         }
     }
@@ -82,7 +79,7 @@ extension SystemFolder {
         let models = zip(found.variants, sets).flatMap { variant, set -> [SystemFolder] in
             var model = SystemFolder(
                 name: variant.name, isNamed: variant.name != System.unnamed || sets.count > 1, given: set,
-                label: variant.label, pattern: FieldPattern(variant.source)?.text)
+                label: variant.label, pattern: FieldPattern(variant.source))
             if variant.parts.count == 1 { model.path = variant.parts[0].path }
             if variant.foundName != nil, ManifestText.isTable(variant.source) {
                 model.name = set.samples.first?.system ?? variant.name.withoutEnding

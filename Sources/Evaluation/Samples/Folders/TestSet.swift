@@ -36,8 +36,14 @@ package struct TestSet: Sendable {
         for note in options.unusedPatterns(among: samples + excluded) { counts.note(note) }
         if let file = options.prompts {
             let source = try PromptSource(named: file, by: options.match, options: options)
-            let report = try source.give(to: &samples, Array(samples.indices), besides: excluded)
-            if let text = report.text { counts.note(text) }
+            if source.meansFileNames {
+                for index in samples.indices {
+                    samples[index].prompt = PromptSource.prompt(inNameOf: samples[index])
+                }
+            } else if let text = try source.give(to: &samples, Array(samples.indices), besides: excluded).text
+            {
+                counts.note(text)
+            }
         }
         warnings = promptWarnings(at: path, unused: unusedTexts, options)
         for warning in warnings { counts.note(warning) }

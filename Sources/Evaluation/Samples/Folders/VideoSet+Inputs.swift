@@ -65,6 +65,11 @@ extension VideoSet {
             if place.isOfOneSample {
                 let prompt = try Caption.prompt(in: file)
                 for index in place.members { samples[index].prompt = prompt }
+            } else if source.meansFileNames {
+                for (index, video) in samples.enumerated() {
+                    samples[index].prompt = PromptSource.prompt(
+                        inNameOf: video, field: fields(of: video)[FieldPattern.sample] ?? "")
+                }
             } else {
                 counts.add(try source.give(to: &samples, place.members, besides: excluded), in: given.prompts)
             }

@@ -20,8 +20,8 @@ public struct VideoSet: Sendable {
     package internal(set) var seedNote: String?
     /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
     package internal(set) var unmatchedImages: SuiteError?
-    /// The fields of a pattern, by the path of each video.
-    var fields: [String: [String: String]] = [:]
+    /// How each video fits its pattern, by its path.
+    var readings: [String: FieldPattern.Reading] = [:]
     /// What the videos are matched with.
     package private(set) var given = InputSamples()
     var options: InputOptions { given.options }

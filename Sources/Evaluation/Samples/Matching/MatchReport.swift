@@ -17,16 +17,6 @@ package struct MatchReport: Sendable, Hashable {
     /// What the files belong to, such as `video`.
     var owner: String
 
-    /// For as many videos that each have what their name says.
-    init(byName videos: Int, place: String, use: SampleMatching.Use) {
-        self.place = place
-        self.use = use
-        self.videos = videos
-        rule = .name
-        unused = []
-        owner = use.owner
-    }
-
     package init(
         _ matching: SampleMatching, place: String, use: SampleMatching.Use, videos: [String], files: [String]
     ) {

@@ -212,8 +212,13 @@ extension SampleAssignment {
         let areStemsShared = divided.allSatisfy {
             haveOwnSeeds($0) && Set($0.map { names[$0].stem }).count == 1
         }
+        // A sample may have lost all its seeds but one.
+        let usualSeeds = Set(divided.joined().map { seeds[$0] })
+        let lone = rows.filter {
+            $0.count == 1 && own[$0[0]].seed == nil && usualSeeds.contains(seeds[$0[0]])
+        }
         var taken: Set<String> = []
-        for row in areStemsShared ? divided : rows {
+        for row in areStemsShared ? divided + lone : rows {
             let first = row[0]
             let prompt = found[first].prompt?.replacing("/", with: " ") ?? names[first].stem
             var sample = (files[first].folders + [areStemsShared ? names[first].stem : prompt])

@@ -76,6 +76,7 @@ package struct VideoMatch: Sendable {
         var model = SystemFolder(name: name, given: VideoSet(), path: path)
         model.given.samples = try videos(at: path, of: name, by: rule)
         add(model, by: rule)
+        if !followsManifest, table.rows.allSatisfy({ $0.namedSeed == nil }) { _ = table.numberSeeds() }
         for row in table.rows {
             if row.hasSample { files.samples += 1 } else { files.leaveOut(shownName(of: row), .unmatched) }
         }

@@ -24,6 +24,8 @@ struct PromptSource {
         self.init(file: file, by: choice, options: options)
     }
 
+    var meansFileNames: Bool { file == InputOptions.promptsInFileNames && PathKind(at: file) == nil }
+
     /// The list beside a text file that names the file of each line; nil if there is none.
     func nameList(for samples: [Sample]) -> String? {
         let areImages = samples.allSatisfy { $0.video == nil }
@@ -38,8 +40,12 @@ struct PromptSource {
     }
 
     /// `307_a box slides` and `a_box_slides` both give “a box slides”.
-    private static func prompt(inNameOf sample: Sample) -> String {
-        let name = (sample.file ?? sample.id).fileName.withoutEnding.replacing(#/^[0-9]+[_.-]+/#, with: "")
+    ///
+    /// - Parameter field: what a pattern calls the sample. It is the prompt, unless it is only a number or an id beside it.
+    static func prompt(inNameOf sample: Sample, field: String = "") -> String {
+        let whole = (sample.file ?? sample.id).fileName.withoutEnding
+        let isField = 2 * field.count(where: \.isLetter) > whole.count(where: \.isLetter)
+        let name = (isField ? field : whole).replacing(#/^[0-9]+[_.-]+/#, with: "")
         return (name.contains(" ") ? name : name.replacing("_", with: " ")).trimmed
     }
 
@@ -51,10 +57,6 @@ struct PromptSource {
         -> MatchReport
     {
         var videos = members.map { samples[$0] }
-        if file == InputOptions.promptsInFileNames, PathKind(at: file) == nil {
-            for index in members { samples[index].prompt = Self.prompt(inNameOf: samples[index]) }
-            return MatchReport(byName: videos.count, place: file, use: .prompts)
-        }
         let assignment: PromptAssignment
         do {
             assignment = try assign(to: videos)
@@ -190,9 +192,16 @@ struct PromptSource {
         return assignment
     }
 
-    /// Many loaders sort 10 before 2, and nothing but the list's author knows whether this one did.
+    /// Many loaders sort 10 before 2, and a job that is repeated gets a later number. Only the user knows whether that happened.
     private static func remark(onOrderOf names: [String]) -> String? {
         let sorted = SampleMatching.order(of: names).map { names[$0] }
+        let numbers = Set(names.compactMap { Int($0.filter(\.isNumber)) })
+        if numbers.count == names.count, numbers.allSatisfy({ $0 < 2 * names.count }),
+            let gap = (1..<names.count).first(where: { !numbers.contains($0) })
+        {
+            return
+                "number \(gap) is missing; if its job was repeated later, the prompts have moved, so write a name in each line"
+        }
         guard let (first, second) = zip(sorted, sorted.dropFirst()).first(where: >) else { return nil }
         return
             "\(first) comes before \(second); if your list has them the other way round, write a name in each line"

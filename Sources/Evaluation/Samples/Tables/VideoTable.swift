@@ -18,8 +18,9 @@ package struct VideoTable: Sendable {
         package var found: Sample
         /// The cells in which the videos of its sample disagree.
         var ownCells: [InputCell] = []
-        /// The user's pattern with its sample filled in, such as `out/{model}/cat_0.mp4`.
-        var pathWithFields: String?
+        /// The user's pattern, and how the video fits it.
+        var pattern: FieldPattern?
+        var reading: FieldPattern.Reading?
 
         package init(unmatched video: String, model: String) {
             self.model = model

@@ -98,6 +98,19 @@ package struct FieldPattern: Sendable {
         text.replacing(Self.fieldSyntax) { values[String($0.1)] ?? String($0.0) }
     }
 
+    /// The path of a reading, in which some fields stay fields.
+    func path(of reading: Reading, keeping kept: (String) -> Bool) -> String {
+        var wildcards = reading.wildcards[...]
+        return tokens.reduce(into: root + "/") { path, token in
+            switch token {
+            case .literal(let bytes): path += String(decoding: bytes, as: UTF8.self)
+            case .field(let name): path += kept(name) ? "{\(name)}" : reading.values[name] ?? ""
+            case .wildcard: path += wildcards.popFirst() ?? ""
+            case .folders: if let names = wildcards.popFirst(), !names.isEmpty { path += names + "/" }
+            }
+        }
+    }
+
     /// The files and folders that have these values, and any text for the wildcards.
     func existingPaths(with values: [String: String]) -> [String] {
         let path = filled(with: values)

@@ -6,9 +6,10 @@ package struct VaryingNames {
     package private(set) var pattern = ""
     /// The fields of the parts that vary, such as `epoch` or `seed`, with their values.
     package private(set) var fields: [Field] = []
-    /// What the pattern's videos are called; nil if it says so itself.
-    package private(set) var model: String?
-    package var argument: String { model.map { "\($0)=\(pattern)" } ?? pattern }
+    /// The pattern, with the name of its model if it needs one.
+    package private(set) var argument = ""
+    /// Whether the samples share some seeds that their rows do not have.
+    package private(set) var hasUnreadSeeds = false
 
     package struct Field {
         package var name: String
@@ -22,10 +23,10 @@ package struct VaryingNames {
     /// - Parameter samples: equal for the rows that are known to be of one sample.
     /// - Returns: nil unless one part of the paths tells the samples apart, and others the videos of each.
     package init?(_ rows: [VideoTable.Row], samples: [String]) {
-        let paths = rows.map { $0.pathWithFields ?? $0.video }
-        var families = paths.indices.grouped { samples[$0] }
-        guard paths.count > 1, families.count < paths.count || Self.parts(of: paths[0]).contains(Self.time)
+        var families = rows.indices.grouped { samples[$0] }
+        guard rows.count > 1, families.count < rows.count || Self.parts(of: rows[0].video).contains(Self.time)
         else { return nil }
+        let paths = rows.map { $0.pathWithFields ?? $0.video }
         let stems = paths.map { FileKind(path: $0).isMedia ? $0.withoutEnding : $0 }
         let parts = Self.columns(of: stems)
         if families.count == paths.count {
@@ -38,7 +39,9 @@ package struct VaryingNames {
         func varies(_ column: [String]) -> Bool {
             families.contains { family in family.contains { column[$0] != column[family[0]] } }
         }
-        let columns = Self.joining(parts) { !varies($0) && $0[0] != "/" && $0[0] != Self.time }
+        let columns = Self.joining(parts) {
+            !varies($0) && !["/", "{", Self.time].contains(String($0[0].prefix(1)))
+        }
         let levels = columns.map { Set($0).count }
         func combinations(_ positions: [Int]) -> Int {
             Set(paths.indices.map { video in positions.map { columns[$0][video] } }).count
@@ -53,14 +56,19 @@ package struct VaryingNames {
         }
         let category = ofSamples.last { $0 < sample && columns[$0 + 1][0] == "/" }
         let key = [category ?? sample, sample]
-        guard combinations(key) == families.count, combinations(key + named) == paths.count else {
+        guard !named.isEmpty, combinations(key) == families.count,
+            combinations(key + named) == Set(paths).count
+        else {
             return nil
         }
 
         for (position, column) in columns.enumerated() {
             var field = position == sample ? "{sample}" : position == category ? "{category}" : "*"
             if named.contains(position) {
-                let name = levels[position] > largest ? FieldPattern.seed : fieldName(for: column)
+                let isShared = levels[position] <= largest
+                var name = isShared ? fieldName(for: column) : FieldPattern.seed
+                if (pattern + paths[0]).contains("{\(name)}") { name = "factor\(fields.count + 1)" }
+                if isShared, column.map(SeededName.number) != rows.map(\.namedSeed) { hasUnreadSeeds = true }
                 fields.append(Field(name: name, values: column.uniqued()))
                 field = "{\(name)}"
             }
@@ -74,7 +82,7 @@ package struct VaryingNames {
         guard (try? FieldPattern(pattern)?.requireSeparators()) != nil else { return nil }
 
         let name = rows[0].pathWithFields == nil ? rows[0].model : rows[0].label?.model ?? rows[0].model
-        model = name == System.unnamed || pattern.contains("{model}") ? nil : name
+        argument = name == System.unnamed || pattern.contains("{model}") ? pattern : "\(name)=\(pattern)"
     }
 
     /// The parts of the paths, aligned from both ends of each name. What lies between, such as a prompt, is one part.
@@ -109,7 +117,7 @@ package struct VaryingNames {
         }
     }
 
-    /// Numbers, times and the texts between them.
+    /// Numbers, times, the user's fields and the texts between them.
     private static func parts(of name: String) -> [String] {
         var name = name
         if let stamp = TimeStamp.match(in: name)?.output, let first = stamp.firstIndex(where: \.isNumber),
@@ -120,7 +128,8 @@ package struct VaryingNames {
         var parts: [String] = []
         var rest = name[...]
         while let first = rest.first {
-            var part = rest.prefix { !$0.isNumber && $0 != "\0" }
+            var part = rest.prefix { !$0.isNumber && $0 != "\0" && $0 != "{" }
+            if first == "{", let end = rest.firstIndex(of: "}") { part = rest[...end] }
             if part.isEmpty {
                 part = first.isNumber ? rest.prefix { $0.isNumber || $0 == "." } : rest.prefix(1)
             }
@@ -131,12 +140,12 @@ package struct VaryingNames {
         return parts
     }
 
-    /// The fixed text before a field: all of it before a number, and otherwise the user's own fields and a separator.
+    /// The fixed text before a field: all of it before a number, and otherwise a separator.
     private func start(of column: [String]) -> String {
         let common = column.reduce(column[0]) { $0.commonPrefix(with: $1) }
         let followsField = pattern.hasSuffix("}") || pattern.hasSuffix("*")
         let isNumber = column.allSatisfy { !$0.dropFirst(common.count).contains(where: \.isLetter) }
-        let syntax = followsField && isNumber ? #/.*[^0-9]/# : #/(?:.*[}*])?[-_ ]*/#
+        let syntax = followsField && isNumber ? #/.*[^0-9]/# : #/[-_ .]*/#
         return String(common.prefixMatch(of: syntax)?.output ?? "")
     }
 
@@ -162,6 +171,20 @@ package struct VaryingNames {
             name = numbers.allSatisfy { $0.isMultiple(of: 50) } ? "step" : FieldPattern.seed
             if numbers.count < column.count { name = "variant" }
         }
-        return pattern.contains("{\(name)}") ? "factor\(fields.count)" : name
+        return name
+    }
+}
+
+extension VideoTable.Row {
+    /// Its path with the fields of the user's pattern that advice has to keep, such as `out/cfg{cfg}/cat_0.mp4`.
+    fileprivate var pathWithFields: String? {
+        guard let pattern, let reading else { return nil }
+        let matched = pattern.path(of: reading) { _ in false }
+        // Advice finds a category again only if it is a folder.
+        let isFolder = pattern.text.split(separator: "/").contains("{category}")
+        let kept = pattern.path(of: reading) {
+            $0 != FieldPattern.sample && !($0 == FieldPattern.category && isFolder)
+        }
+        return video.hasPrefix(matched) ? kept + video.dropFirst(matched.count) : nil
     }
 }

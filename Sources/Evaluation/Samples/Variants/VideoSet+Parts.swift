@@ -16,7 +16,7 @@ extension VideoSet {
                 found[index].id = ([seed, category].compactMap(\.self) + wildcards + [found[index].id])
                     .filter { !$0.isEmpty }.joined(separator: "/")
                 if let category { found[index].category = category }
-                fields[found[index].video ?? ""] = part.fields
+                readings[found[index].video ?? ""] = .init(values: part.fields, wildcards: part.wildcards)
             }
             samples += found
         }
@@ -25,6 +25,8 @@ extension VideoSet {
             "\(twins[0].video ?? "") and \(twins[1].video ?? "") are the same sample of one variant; add a field for "
                 + "what they differ in")
     }
+
+    func fields(of video: Sample) -> [String: String] { readings[video.video ?? ""]?.values ?? [:] }
 
     private func named(_ video: Sample, in part: VariantFolders.Part) -> Sample {
         var sample = video
@@ -117,7 +119,7 @@ extension VideoSet {
     /// Videos in plain folders have a sample and a category, too. `{sample}` is tried with and without the video's seed.
     private func place(ofVideo index: Int, in pattern: FieldPattern) throws -> InputPlace {
         let video = samples[index]
-        var values = fields[video.video ?? ""] ?? [:]
+        var values = fields(of: video)
         let names = values[FieldPattern.sample].map { [$0] } ?? [video.id, video.id.fileName]
         values[FieldPattern.sample] = names[0]
         values[FieldPattern.category] = values[FieldPattern.category] ?? video.category
