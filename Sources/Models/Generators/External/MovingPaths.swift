@@ -33,7 +33,7 @@ enum MovingPaths {
         }
 
         /// The paths of the folder's entries that differ only in their numbers, the highest first.
-        private var series: [String] {
+        fileprivate func series() -> [String] {
             FileDigests.current.see(folder)
             let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
             let sorted = names.filter { Self.pattern(of: $0) == pattern }.sorted {
@@ -42,13 +42,10 @@ enum MovingPaths {
             return sorted.map { "\(folder)/\($0)" }
         }
 
-        /// A program that has asked for the dates of all entries chooses by date.
-        func role(in usage: WorkerUsage) -> FileRole {
-            Set(usage.reads?.dated ?? []).isSuperset(of: series) ? .lastModified : .newest
-        }
-
         /// The path that has this role now; nil if none is left.
-        func current(_ role: FileRole) -> String? {
+        func current(_ role: FileRole) -> String? { path(with: role, in: series()) }
+
+        fileprivate func path(with role: FileRole, in series: [String]) -> String? {
             guard role == .lastModified else { return series.first.map { $0 + rest } }
             let last = series.max { Self.date(of: $0) < Self.date(of: $1) }
             return last.map { $0 + rest }
@@ -62,18 +59,26 @@ enum MovingPaths {
         }
     }
 
+    struct Choice {
+        let path: Numbered
+        let role: FileRole
+    }
+
     /// nil unless the program has listed a folder, and has read only the last entry by number or by date.
-    static func choice(of path: String, in usage: WorkerUsage) -> Numbered? {
+    static func choice(of path: String, in usage: WorkerUsage) -> Choice? {
+        guard let reads = usage.reads else { return nil }
         let splits = (0..<min(3, path.count { $0 == "/" } - 1)).map { Numbered(path, depth: $0) }
-        return splits.first { split in
-            guard usage.reads?.listed.contains(split.folder) == true, split.pattern != split.entry else {
-                return false
-            }
+        for split in splits where reads.listed.contains(split.folder) && split.pattern != split.entry {
             let readsOthers = usage.files.keys.contains { other in
                 other != path && Numbered.pattern(of: other) == Numbered.pattern(of: path)
             }
-            return !readsOthers && split.current(split.role(in: usage)) == path
+            if readsOthers { return nil }
+            let series = split.series()
+            // A program that has asked for the dates of all entries chooses by date.
+            let role: FileRole = Set(reads.dated ?? []).isSuperset(of: series) ? .lastModified : .newest
+            if split.path(with: role, in: series) == path { return Choice(path: split, role: role) }
         }
+        return nil
     }
 
     /// A path in the Hub's cache: `…/models--owner--name/snapshots/COMMIT/file`.

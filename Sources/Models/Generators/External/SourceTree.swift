@@ -125,9 +125,9 @@ struct SourceTree: Sendable {
             snapshot.newest == fullPath
         {
             file.name = FileRole.hub.name(snapshot.name)
-        } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice) {
-            file.name = choice.role(in: usage).name(
-                path(of: "\(choice.folder)/\(choice.pattern)\(choice.rest)"))
+        } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice.path) {
+            let split = choice.path
+            file.name = choice.role.name(path(of: "\(split.folder)/\(split.pattern)\(split.rest)"))
         }
         return file
     }
