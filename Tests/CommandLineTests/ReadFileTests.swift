@@ -134,19 +134,37 @@ import Testing
         #expect(try script.sweep("--limit 1").calls == 1)
     }
 
-    @Test func aVariantThatFindsACacheFilledDependsOnItsSource() throws {
+    @Test(arguments: [["x", "[x, other]"], ["[x, other]"]])
+    func aVariantThatFindsACacheFilledDependsOnItsSource(sweeps: [String]) throws {
         try project.write("1", to: "last.pt")
         try script.writeModel(
             """
             if not os.path.exists('cache.pt'): open('cache.pt', 'w').write(open('last.pt').read())
             net.VALUE = open('cache.pt').read()
-            """)
-        try script.sweep("--limit 1")
-        try script.plan("options: {level: other}")
-        try script.sweep("--limit 1")
+            """, fields: "restart=['ckpt', 'level']")
+        for levels in sweeps {
+            try script.plan("options: {level: \(levels)}")
+            try script.sweep("--limit 1")
+        }
         try remove("cache.pt")
         #expect(try script.sweep("--limit 1").calls == 0)
         try project.write("2", to: "last.pt")
+        #expect(try script.sweep("--limit 1").calls == 2)
+    }
+
+    @Test func aFileThatIsWrittenInOneFolderCountsInAnother() throws {
+        for file in ["raw/model.bin", "converted/model.pt"] { try project.write("1", to: file) }
+        try script.writeModel(
+            """
+            path = request['options']['folder'] + '/model.pt'
+            if not os.path.exists(path): open(path, 'w').write('1')
+            open(path).read()
+            """, options: "'folder': {}")
+        for folder in ["raw", "converted"] {
+            try script.plan("options: {folder: \(folder)}")
+            try script.sweep("--limit 1")
+        }
+        try project.write("2", to: "converted/model.pt")
         #expect(try script.sweep("--limit 1").calls == 1)
     }
 

@@ -61,6 +61,11 @@ extension SourceFile {
 extension ProgramRecord {
     func has(_ remark: Remark, about subject: String = "") -> Bool { files.contains(remark.about(subject)) }
 
+    func subjects(of remark: Remark) -> [String] {
+        let names = files.map(\.name).filter { $0.hasPrefix(remark.rawValue) }
+        return names.map { String($0.dropFirst(remark.rawValue.count)) }
+    }
+
     /// Every version of the files that it has read or looked for, and has not written.
     package var inputs: [SourceFile] { files.filter { !$0.isRemark && !has(.written, about: $0.name) } }
 

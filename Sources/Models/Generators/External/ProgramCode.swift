@@ -116,6 +116,7 @@ package final class ProgramCode: Sendable {
         state.withLock { state in
             addWrites(of: usage, to: &state)
             if let changed = addReads(of: usage, to: &state) { return changed }
+            if !state.handledWrites.isEmpty { history.addWriter(state.facts.record) }
             state.facts.packages.merge(usage.packages) { $1 }
             guard hasResult else { return nil }
             if let file = missingFile(thatIsOptionalIn: usage, state) {
@@ -146,13 +147,7 @@ package final class ProgramCode: Sendable {
             $0.key < $1.key
         }) {
             let isNew = !state.handled.contains(path)
-            if isNew, state.facts.record.has(.written, about: tree.name(of: path)) {
-                let isOnlyRead = state.written.insert(path).inserted
-                // A variant that finds a cache filled does not read what it was made from.
-                if isOnlyRead, !decision.hasResults, reported != SourceFile.absent {
-                    new += history.sources(ofCache: tree.name(of: path), tree)
-                }
-            }
+            if isNew { new += addIfCache(path, isFilled: reported != SourceFile.absent, to: &state) }
             // The worker itself watches the files that options name.
             guard !state.written.contains(path), tree.options.hashes[path] == nil else { continue }
             if reported == SourceFile.absent, missing.contains(where: { $0.fullPath == path }) { continue }
@@ -173,6 +168,21 @@ package final class ProgramCode: Sendable {
         state.handled.formUnion(usage.files.keys)
         state.facts.record.files.formUnion(new)
         return nil
+    }
+
+    /// Marks a file that any variant writes.
+    ///
+    /// - Returns: what it was made from, which a variant that finds it filled does not read.
+    private func addIfCache(_ path: String, isFilled: Bool, to state: inout State) -> [SourceFile] {
+        let name = tree.name(of: path)
+        let isKnown = state.facts.record.has(.written, about: name)
+        if !isKnown {
+            guard state.expected[path] == nil, !history.writers(of: name, tree).isEmpty else { return [] }
+            state.facts.record.files.insert(Remark.written.about(name))
+        }
+        let isOnlyRead = state.written.insert(path).inserted
+        let hasSources = isKnown && decision.hasResults
+        return isOnlyRead && isFilled && !hasSources ? history.sources(ofCache: name, tree) : []
     }
 
     /// A program that gives a result without a deleted file is another model than it was with it.

@@ -23,6 +23,8 @@ package final class ProgramHistory: Sendable {
 
     /// The latest first.
     private let records: [ProgramRecord]
+    /// The records of this command's variants that write files, by their keys.
+    private let runningWriters = Mutex<[String: ProgramRecord]>([:])
     private let edits: Mutex<Set<HarmlessEdit>>
     private let storedEdits: Set<HarmlessEdit>
     private let evidence: (any VideoEvidence)?
@@ -140,13 +142,19 @@ package final class ProgramHistory: Sendable {
         return []
     }
 
+    /// Lets the other variants of this command know the files that one writes.
+    func addWriter(_ record: ProgramRecord) { runningWriters.withLock { $0[record.key] = record } }
+
+    /// The variants of the script that are known to write a file. For the others, which find it filled, it is a cache.
+    func writers(of name: String, _ tree: SourceTree) -> [ProgramRecord] {
+        let known = records + runningWriters.withLock { Array($0.values) }
+        return known.filter { tree.isWritten(name, by: $0) }
+    }
+
     /// What a cache may have been made from: the unchanged inputs of the variants that are known to write it.
     func sources(ofCache name: String, _ tree: SourceTree) -> [SourceFile] {
         let comparison = ProgramComparison(tree: tree, edits: storedEdits)
-        let writers = records.filter { record in
-            record.files.contains(tree.script) && record.has(.written, about: name)
-                && comparison.sharedChanges(since: record).isEmpty
-        }
+        let writers = writers(of: name, tree).filter { comparison.sharedChanges(since: $0).isEmpty }
         return writers.flatMap(\.inputs).filter { file in
             if let option = file.option, tree.options.folders[option] == nil { return false }
             return !file.isAbsent && file != tree.script && tree.present(file) == file
@@ -212,8 +220,10 @@ package final class ProgramHistory: Sendable {
         var record = ProgramRecord(
             settings: settings.values, revision: revision, script: tree.script.fullPath)
         // A cache that one variant has written is only read by the next.
-        let sameScript = ofScript.filter { $0.files.contains(tree.script) }
-        record.files = Set(sameScript.flatMap(\.files).filter { $0.name.hasPrefix(Remark.written.rawValue) })
+        for other in ofScript {
+            let caches = other.subjects(of: .written).filter { tree.isWritten($0, by: other) }
+            record.files.formUnion(caches.map(Remark.written.about))
+        }
         return record
     }
 }

@@ -153,6 +153,13 @@ struct SourceTree: Sendable {
             && PathKind(at: value.fullPath) == nil
     }
 
+    /// Whether a record of this script writes the file of this name. Its namesake in another folder of an option is another file.
+    func isWritten(_ name: String, by record: ProgramRecord) -> Bool {
+        guard record.has(.written, about: name), record.files.contains(script) else { return false }
+        guard let value = optionValues.first(where: { Self.is(name, within: $0.name) }) else { return true }
+        return record.files.contains { $0.name == value.name && isAtSamePlace($0) }
+    }
+
     /// The top-level module to ask a program about, in order to find a recorded file.
     static func topLevelModule(of file: SourceFile) -> String? {
         FileRole.importedModule.subject(of: file).map { String($0.prefix { $0 != "." }) }
