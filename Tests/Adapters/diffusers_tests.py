@@ -282,7 +282,8 @@ class DescriptionTests(unittest.TestCase):
                 (description["name"], description["weights"], description.get("version")), (model, None, None)
             )
             with mock.patch.dict(os.environ, I2VBENCH_STORED_WEIGHTS=f"{model}\tfingerprint\n{model}\tother"):
-                self.assertEqual(describe(model)["weights_changes"], {"fingerprint": [], "other": [str(FOLDER / model)]})
+                stored = describe(model)["stored_remote_files"]
+            self.assertEqual(stored, {"fingerprint": {}, "other": {str(FOLDER / model): "other"}})
             defaults = {name: option["default"] for name, option in description["options"].items() if "default" in option}
             self.assertEqual(defaults, {"dtype": "auto"})
 
@@ -439,10 +440,11 @@ class GenerationTests(VideoTestCase):
 
     def test_commits_are_compared_by_the_files_that_are_loaded(self) -> None:
         repository = FOLDER / "commits/models--me--wan"
-        edits = {"a": "README.md", "b": "vae/diffusion_pytorch_model.fp16.safetensors", "c": "vae/config.json"}
+        edits = {"a": "vae/notes.txt", "b": "vae/diffusion_pytorch_model.fp16.safetensors", "c": "vae/config.json"}
         for letter, file in edits.items():
             shutil.copytree(FOLDER / "tiny-wan", repository / "snapshots" / (letter * 40))
             (repository / "snapshots" / (letter * 40) / file).write_text("{}")
+            (repository / "snapshots" / (letter * 40) / "README.md").write_text(letter)
         (repository / "refs").mkdir()
         (repository / "refs/v1").write_text("a" * 40)
         with (
@@ -450,7 +452,40 @@ class GenerationTests(VideoTestCase):
             mock.patch.dict(os.environ, I2VBENCH_STORED_WEIGHTS=f"wan\t{'b' * 40}\nwan\t{'c' * 40}"),
         ):
             description = Model({"model": "me/wan", "revision": "v1"}).description(str)
-        self.assertEqual(description["weights_changes"], {"b" * 40: [], "c" * 40: ["me/wan/vae/config.json"]})
+
+        def read(files: dict[str, str]) -> set[tuple[str, bytes]]:
+            return {(name, Path(path).read_bytes()) for name, path in files.items()}
+
+        own = read(description["remote_files"])
+        changes = {old: {name for name, _ in read(files) ^ own} for old, files in description["stored_remote_files"].items()}
+        self.assertEqual(changes, {"b" * 40: set(), "c" * 40: {"me/wan/vae/config.json"}})
+
+    def test_a_component_without_a_folder_has_the_files_at_the_top(self) -> None:
+        checkpoint = Model({"model": str(FOLDER / "tiny-wan")}).checkpoint
+        self.assertEqual(checkpoint.loaded_files(["README.md", "model.safetensors"]), {"model_index.json", "model.safetensors"})
+
+    def test_weights_on_the_hub_are_identified_without_reading_them(self) -> None:
+        repository, name = FOLDER / "large/models--me--wan", "vae/diffusion_pytorch_model.safetensors"
+        link = shutil.copytree(FOLDER / "tiny-wan", repository / "snapshots" / ("a" * 40)) / name
+        blob = repository / "blobs" / ("1" * 64)
+        blob.parent.mkdir()
+        link.symlink_to(link.rename(blob))
+
+        def files() -> Any:
+            return Model({"model": "me/wan", "revision": "a" * 40}).description(str)["remote_files"]
+
+        with mock.patch.multiple("huggingface_hub.constants", HF_HUB_CACHE=str(repository.parent), HF_HUB_OFFLINE=True):
+            self.assertEqual(files()[f"me/wan/{name}"], blob.name)
+            link.unlink()
+            self.assertIsNone(files())
+            for sha256, links in {blob.name: 1, "2" * 64: 0}.items():
+                listing = [mock.Mock(path=name, lfs=mock.Mock(sha256=sha256))]
+                with (
+                    mock.patch("huggingface_hub.list_repo_tree", return_value=listing),
+                    mock.patch("huggingface_hub.hf_hub_download") as download,
+                ):
+                    self.assertEqual(files(), {f"me/wan/{name}": sha256})
+                self.assertEqual(download.call_count, links)
 
     def test_loras_for_both_transformers(self) -> None:
         pipeline = pipeline_of("tiny-wan-ti2v", "WanImageToVideoPipeline")
@@ -498,6 +533,7 @@ class GenerationTests(VideoTestCase):
             self.assertEqual(Model({"model": "me/wan"}).description(str)["weights"], "a" * 40)
             model = Model({"model": "me/wan", "lora": "me/style/v1/style.safetensors"})
             self.assertEqual(model.description(str)["weights"], f"{'a' * 40} lora {'b' * 40}")
+            self.assertEqual(model.description(str)["remote_files"]["me/style/v1/style.safetensors"], str(file))
             self.assertEqual(Model({"model": "me/wan", "lora": "me/style"}).loras, model.loras)
             listing = [mock.Mock(path="transformer/diffusion_pytorch_model.fp16.safetensors")]
             with mock.patch("huggingface_hub.list_repo_tree", return_value=listing):

@@ -179,6 +179,88 @@ import Testing
         #expect(try script.sweep("--limit 1").calls == 1)
     }
 
+    /// Makes a commit the newest of a model that is described like one on the Hub. Its videos depend on the first letter of `hash`.
+    ///
+    /// - Parameter isListed: false for an earlier adapter, or one without internet access.
+    private func publish(_ commit: String, hash: String, file: String = "unet.bin", isListed: Bool = true)
+        throws
+    {
+        try project.write(#"{"me/net/\#(file)": "\#(hash)"}"#, to: "hub/\(commit)")
+        try project.write("\(commit) \(isListed)", to: "hub/main")
+        try project.write(
+            """
+            import json, os
+            from i2vbench_worker import given
+            newest, is_listed = open('hub/main').read().split()
+            commit = given.get('revision', newest)
+            files = lambda commit: json.load(open('hub/' + commit))
+            VALUE = min(files(commit).values())[0]
+            fields = dict(weights=commit, weights_options=['revision'], ignored_files=['hub'], restart=['ckpt'])
+            if is_listed == 'true':
+                stored = os.environ.get('I2VBENCH_STORED_WEIGHTS', '').split()[1::2]
+                fields.update(remote_files=files(commit), stored_remote_files={old: files(old) for old in stored})
+            """, to: "net.py")
+        try script.writeModel(fields: "net.fields", options: "'revision': {}")
+    }
+
+    @Test func remoteFilesAreTrackedLikeOthers() throws {
+        try publish("v1", hash: "a1", isListed: false)
+        try script.plan("options: {revision: v1}")
+        try script.sweep()
+        try script.plan()
+        for isListed in [true, false] {
+            try publish("card", hash: "a1", isListed: isListed)
+            #expect(try script.sweep().loads == 0)
+        }
+        #expect(try script.column("SELECT path FROM source_files").contains("me/net/unet.bin"))
+
+        try publish("saved", hash: "a2")
+        #expect(try script.sweep("--limit 1").messages.contains("me/net/unet.bin has changed"))
+        #expect(try script.sweep("--keep-videos").loads == 0)
+
+        try publish("trained", hash: "b1", file: "unet.safetensors")
+        #expect(try script.sweep("--limit 1").calls == 1)
+        #expect(try script.sweep("--keep-videos", status: 64).messages.contains("clearly differ"))
+    }
+
+    @Test func shardsAreComparedByTheirRemoteFiles() throws {
+        for shard in 1...2 {
+            try publish("v\(shard)", hash: "a\(shard)")
+            try script.sweep("--shard \(shard)/2", out: "\(shard)/shard")
+        }
+        let merge = "merge plan.yaml 1/shard 2/shard --out out"
+        let rejected = try script.run(merge, status: 65).messages
+        #expect(rejected.contains("1/shard was made with another version of me/net/unet.bin."))
+        try script.run("\(merge) --keep-videos")
+        #expect(try script.sweep().loads == 0)
+    }
+
+    @Test(arguments: [true, false]) func oneVariantsVideosDisproveAnEditForAll(isRemote: Bool) throws {
+        try publish("v1", hash: "a")
+        try script.plan("options: {level: [x, y]}")
+        try script.sweep("--limit 1")
+        if isRemote { try publish("v2", hash: "b") } else { try project.write("trained", to: "a.ckpt") }
+        try script.plan()
+        try script.sweep("--limit 1")
+        try script.plan("options: {level: [x, y]}")
+        #expect(try script.sweep("--limit 1 --keep-videos", status: 64).messages.contains("clearly differ"))
+    }
+
+    @Test func aDownloadFromTheHubDuringARequestCounts() throws {
+        let repository = "cache/models--me--net"
+        try project.write("v1", to: "\(repository)/refs/main")
+        try script.writeModel(
+            """
+            folder = '\(repository)/snapshots/' + open('\(repository)/refs/main').read()
+            if not os.path.isdir(folder): os.makedirs(folder); open(folder + '/unet.bin', 'w').write('1')
+            open(folder + '/unet.bin').read()
+            """)
+        try script.sweep("--limit 1")
+        try project.write("v2", to: "\(repository)/refs/main")
+        try project.write("2", to: "\(repository)/snapshots/v2/unet.bin")
+        #expect(try script.sweep("--limit 1").calls == 1)
+    }
+
     @Test func aDeletedCheckpointKeepsItsResults() throws {
         try project.write("1", to: "last.pt")
         try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")

@@ -15,6 +15,8 @@ enum FileRole: String {
     case lastModified = "last modified "
     /// A file of the newest commit that the cache of the Hugging Face Hub has.
     case hub = "hub "
+    /// One of the `RemoteFiles`.
+    case remote = "remote "
 
     func name(_ subject: some StringProtocol) -> String { rawValue + subject }
 
@@ -32,6 +34,8 @@ enum Remark: String {
     case optional = "(optional) "
     /// This value of the description's `weights` means the same as the one in the key.
     case weights = "(weights) "
+    /// These values of the options that choose `weights` have led to the same files as those in the key.
+    case weightsChoice = "(weights choice) "
     /// A process has reported its reads.
     case readsSeen = "(reads seen)"
 
@@ -51,6 +55,11 @@ extension SourceFile {
     /// Whether it is the very file or folder that an option names.
     package var isValueOfOption: Bool { option.map(FileRole.option.name) == name }
 
+    var isRemote: Bool { name.hasPrefix(FileRole.remote.rawValue) }
+
+    /// Whether all variants of a script mean the same file by its name.
+    var isShared: Bool { option == nil && !isRemote }
+
     var isCode: Bool { path.hasSuffix(".py") || path.hasSuffix(".so") }
 
     func with(sha256: String) -> SourceFile {
@@ -68,6 +77,13 @@ extension ProgramRecord {
 
     /// Every version of the files that it has read or looked for, and has not written.
     package var inputs: [SourceFile] { files.filter { !$0.isRemark && !has(.written, about: $0.name) } }
+
+    var hasRemoteFiles: Bool { files.contains(where: \.isRemote) }
+
+    /// Where `settings` has an option. One such as `weights` has a prefix there.
+    func key(ofOption option: String) -> String {
+        settings["option \(option)"] == nil ? option : "option \(option)"
+    }
 
     func values(ofOption option: String) -> [SourceFile] {
         let name = FileRole.option.name(option)

@@ -61,7 +61,7 @@ struct KeptVideos {
         let edited = ofScript.filter { !before.sharedChanges(since: $0).isEmpty }
         for var change in before.changes(since: origin) {
             let name = change.present.name
-            if !isTried, change.present.option == nil {
+            if !isTried, change.present.isShared {
                 let isDeclared = before.edits.contains {
                     $0.name == name && $0.after == change.present.sha256
                 }
@@ -76,12 +76,23 @@ struct KeptVideos {
         return after
     }
 
+    /// What all versions of a variant have in common.
+    private static func settingsWithoutContents(of record: ProgramRecord) -> [String: String] {
+        var settings = record.settings
+        if record.hasRemoteFiles { settings["weights"] = nil }
+        for file in record.files.sorted(by: { $0.path < $1.path })
+        where file.isValueOfOption && !file.isAbsent {
+            if let option = file.option { settings[record.key(ofOption: option)] = file.path }
+        }
+        return settings
+    }
+
     /// Compares the videos of the records that the new edits would equate.
     private static func differingSample(
         among records: [ProgramRecord], _ before: ProgramComparison, _ after: ProgramComparison,
         _ evidence: any VideoEvidence
     ) throws -> String? {
-        for group in records.grouped(by: \.settings) {
+        for group in records.grouped(by: settingsWithoutContents) {
             for (index, one) in group.enumerated() {
                 for other in group[..<index] where after.agree(one, other) && !before.agree(one, other) {
                     if let sample = try evidence.differingSample(one, other) { return sample }

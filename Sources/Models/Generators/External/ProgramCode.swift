@@ -252,7 +252,7 @@ package final class ProgramCode: Sendable {
 
     /// Makes the files behind results from another database count here too.
     package func addFiles(of other: ProgramRecord) {
-        let entries = comparison.entries(of: other)
+        let entries = comparison.entries(of: tree.remote.completing(other))
         state.withLock { state in
             state.facts.record.files.formUnion(other.files.filter(\.isRemark))
             for entry in entries {
@@ -272,7 +272,7 @@ package final class ProgramCode: Sendable {
 
     /// The files that were edited since this command began.
     package var changedFiles: [String] {
-        var files = files
+        var files = files.filter { !$0.isRemote }
         files[0].sha256 = tree.scriptContents
         return files.filter { !$0.isValueOfOption && !missingFiles.contains($0.path) && hasChanged($0) }.map(
             \.path)

@@ -24,6 +24,9 @@ struct ProgramComparison {
             let hashes = Set(versions.map(\.sha256))
             return versions.map(tree.present).uniqued().map { present in
                 let isGone = present.isAbsent && !hashes.contains(SourceFile.absent)
+                if isGone, present.isRemote, tree.remote.areAccepted(by: record), let hash = hashes.min() {
+                    return Entry(versions: hashes, present: present.with(sha256: hash), isMissing: false)
+                }
                 return Entry(versions: hashes, present: present, isMissing: isGone && needs(present, record))
             }
         }
@@ -38,14 +41,15 @@ struct ProgramComparison {
             }
             if !tree.seesReads { return false }
         }
-        return !file.isCode && !record.has(.optional, about: file.name)
+        return !file.isCode && !file.isRemote && !record.has(.optional, about: file.name)
     }
 
     /// The files that the program is known to read now and the record lacks, as the record would have them.
     func absentFiles(in record: ProgramRecord) -> [SourceFile] {
-        guard record.script != nil else { return [] }
+        var known = record.script == nil ? [] : tree.listed
+        if !tree.remote.areAccepted(by: record) { known += tree.remote.files ?? [] }
         let names = Set(record.files.map(\.name))
-        let new = tree.listed.filter { file in
+        let new = known.filter { file in
             let isOfEarlierVersion = file.option.map { !names.contains(FileRole.option.name($0)) } ?? false
             return !names.contains(file.name) && !isOfEarlierVersion
                 && !record.has(.written, about: file.name)
@@ -62,11 +66,11 @@ struct ProgramComparison {
         return changed.uniqued(by: \.present.name)
     }
 
-    /// The same without the files of options, which differ between the variants of a script.
+    /// The same without the files that differ between the variants of a script.
     func sharedChanges(since record: ProgramRecord) -> [Entry] {
         var shared = record
-        shared.files = record.files.filter { $0.option == nil }
-        return changes(since: shared)
+        shared.files = record.files.filter(\.isShared)
+        return changes(since: shared).filter(\.present.isShared)
     }
 
     /// The record that the present files go on with. One that has seen exactly these files comes first.

@@ -49,11 +49,11 @@ package final class ProgramHistory: Sendable {
     /// The stored ones, and those that this command has declared.
     package var harmlessEdits: Set<HarmlessEdit> { edits.withLock { $0 } }
 
-    /// What a program is asked when it describes itself: where the recorded modules are, and how the recorded `weights` differ
-    /// from its own.
+    /// What a program is asked when it describes itself: where the recorded modules are, and which files the `weights` of
+    /// earlier versions stand for.
     var questions: [String: String] {
         let modules = Set(records.flatMap(\.files).compactMap(SourceTree.topLevelModule))
-        let weights = records.compactMap { record in
+        let weights = records.filter { !$0.hasRemoteFiles }.compactMap { record in
             record.settings["weights"].map { "\(record.settings["name"] ?? "")\t\($0)" }
         }
         let values = records.flatMap(\.files).filter {
@@ -85,8 +85,10 @@ package final class ProgramHistory: Sendable {
         var comparison = ProgramComparison(tree: tree, edits: storedEdits)
         let ofScript = records(ofScript: tree, named: settings.values["name"])
         let candidates = variant.candidates(among: records, comparison).map(withKnownImports)
+            .map(tree.remote.completing)
+        let keysOfScript = Set(ofScript.map(\.key))
         let versions = candidates.filter {
-            ($0.script == nil || ofScript.contains($0)) && variant.hasSamePlaces(as: $0)
+            ($0.script == nil || keysOfScript.contains($0.key)) && variant.hasSamePlaces(as: $0)
         }
 
         var found = comparison.match(
@@ -104,15 +106,14 @@ package final class ProgramHistory: Sendable {
 
         var record = found ?? newRecord(for: settings, tree, ofScript: ofScript)
         // The database is left alone if the order stays the same.
-        let overtakesOthers = ofScript.prefix { $0 != found }.contains {
+        let overtakesOthers = ofScript.prefix { $0.key != found?.key }.contains {
             !comparison.sharedChanges(since: $0).isEmpty
         }
         if found == nil || overtakesOthers || versions.first != found { record.used = now }
         if found != nil { record.files = updatedFiles(of: record, comparison) }
         record.files.formUnion([tree.script] + tree.listed + tree.optionValues)
-        if record.settings["weights"] != settings.values["weights"] {
-            record.files.insert(Remark.weights.about(settings.values["weights"] ?? ""))
-        }
+        record.files.formUnion(tree.remote.files ?? [])
+        record.files.formUnion(variant.remarks(for: record))
         record.script = tree.script.fullPath
 
         decision.hasResults = found != nil
@@ -130,8 +131,9 @@ package final class ProgramHistory: Sendable {
     func changes(inShard record: ProgramRecord, joining own: ProgramRecord, _ tree: SourceTree) throws
         -> [SourceFile]
     {
-        var united = record
-        united.files.formUnion(own.files)
+        var united = tree.remote.completing(record)
+        // Each shard has all of its remote files, so one that it lacks is a change.
+        united.files.formUnion(own.files.filter { !$0.isRemote && $0 != tree.remote.remark })
         var comparison = ProgramComparison(tree: tree, edits: harmlessEdits)
         let changes = comparison.changes(since: united)
         guard !changes.isEmpty, let evidence, try evidence.differingSample(record, own) == nil else {
@@ -197,7 +199,7 @@ package final class ProgramHistory: Sendable {
             return record
         }
         var completed = record
-        completed.files.formUnion(first.inputs.filter { $0.option == nil })
+        completed.files.formUnion(first.inputs.filter(\.isShared))
         return completed
     }
 

@@ -30,7 +30,7 @@ struct ProgramVariant: Sendable {
         // Only an edit of the code adds an option.
         return differing.isEmpty
             || comparison.entries(of: record).contains {
-                $0.present.option == nil && $0.versions != [$0.present.sha256]
+                $0.present.isShared && $0.versions != [$0.present.sha256]
             }
     }
 
@@ -40,7 +40,10 @@ struct ProgramVariant: Sendable {
 
     /// Whether its options name the same folders and revisions. A record of others applies only if they hold the same files.
     func hasSamePlaces(as record: ProgramRecord) -> Bool {
-        guard weightsOptions.allSatisfy({ record.settings[$0] == settings.values[$0] }) else { return false }
+        let choice = weightsChoice(in: settings.values)
+        guard weightsChoice(in: record.settings) == choice || record.files.contains(choice) else {
+            return false
+        }
         return tree.options.folders.keys.allSatisfy {
             record.values(ofOption: $0).allSatisfy(tree.isAtSamePlace)
         }
@@ -48,20 +51,26 @@ struct ProgramVariant: Sendable {
 
     private var weightsOptions: [String] { description.weightsOptions ?? [] }
 
+    private func weightsChoice(in values: [String: String]) -> SourceFile {
+        Remark.weightsChoice.about(weightsOptions.map { values[$0] ?? "" }.joined(separator: " "))
+    }
+
+    /// What a record that the variant goes on with must remember, because its key names the weights differently.
+    func remarks(for record: ProgramRecord) -> [SourceFile] {
+        var remarks = tree.remote.areAccepted(by: record) ? [] : [tree.remote.remark]
+        let choice = weightsChoice(in: settings.values)
+        if weightsChoice(in: record.settings) != choice { remarks.append(choice) }
+        return remarks
+    }
+
     /// What the program describes differently than for the record; nil if the user's options differ too.
     func declaredChanges(since record: ProgramRecord) -> [String]? {
         guard hasSamePlaces(as: record) else { return nil }
-        var changes: [String] = []
-        for key in differingSettings(of: record).sorted() {
-            if key == "weights", let files = description.weightsChanges?[record.settings[key] ?? ""] {
-                changes += files
-            } else if key == "weights" || key == "version" || isAdded(key, since: record) {
-                changes.append("“\(key)”")
-            } else {
-                return nil
-            }
+        let keys = differingSettings(of: record).sorted()
+        let areDeclared = keys.allSatisfy {
+            ["weights", "version"].contains($0) || isAdded($0, since: record)
         }
-        return changes
+        return areDeclared ? keys.map { "“\($0)”" } : nil
     }
 
     private func isAdded(_ key: String, since record: ProgramRecord) -> Bool {
@@ -73,7 +82,7 @@ struct ProgramVariant: Sendable {
         var values = withWeights(of: record, settings.values)
         for option in weightsOptions { values[option] = record.settings[option] }
         for option in Array(tree.options.paths.keys) + tree.options.otherTexts.keys {
-            let key = record.settings["option \(option)"] == nil ? option : "option \(option)"
+            let key = record.key(ofOption: option)
             let recorded = record.values(ofOption: option)
             if recorded.isEmpty {
                 if tree.options.paths[option] != nil, !record.has(.readsSeen) {
@@ -97,11 +106,9 @@ struct ProgramVariant: Sendable {
         return !contents.isEmpty && contents.allSatisfy { $0.option == option && !$0.isValueOfOption }
     }
 
-    /// With the record's name for the weights, if the program says that they are its own.
+    /// With the record's name for the weights, if their files are compared instead.
     private func withWeights(of record: ProgramRecord, _ values: [String: String]) -> [String: String] {
-        guard let stored = record.settings["weights"],
-            description.weightsChanges?[stored] == [] || record.has(.weights, about: values["weights"] ?? "")
-        else { return values }
+        guard let stored = record.settings["weights"], tree.remote.decide(on: record) else { return values }
         return values.merging(["weights": stored]) { $1 }
     }
 }

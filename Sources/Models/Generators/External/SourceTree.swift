@@ -13,6 +13,7 @@ struct SourceTree: Sendable {
     private(set) var listed: [SourceFile] = []
     /// The modules that it may import later.
     private(set) var later: [SourceFile] = []
+    let remote: RemoteFiles
     let options: OptionFiles
     /// The files and folders that they name.
     private(set) var optionValues: [SourceFile] = []
@@ -29,6 +30,7 @@ struct SourceTree: Sendable {
 
     init(_ program: WorkerProgram, _ description: WorkerDescription, _ options: OptionFiles) {
         self.options = options
+        remote = RemoteFiles(description)
         seesReads = description.seesReads == true
         script = SourceFile(
             name: SourceFile.scriptName, path: program.path.fileName, fullPath: program.path,
@@ -38,6 +40,7 @@ struct SourceTree: Sendable {
         realScript = Self.resolved(program.path)
         folder = program.path.hasPrefix(WorkerProgram.adapters) ? program.folder : realScript.parentFolder
         byName[script.name] = script
+        for file in remote.files ?? [] { byName[file.name] = file }
 
         listed = add(modules: description.modules)
         for given in (description.files ?? []).map(OptionFiles.full) {
@@ -183,6 +186,7 @@ struct SourceTree: Sendable {
     /// What has become of a recorded file. A module is what its name leads to today, which may be another checkout.
     func present(_ recorded: SourceFile) -> SourceFile {
         if let known = byName[recorded.name] { return known }
+        if recorded.isRemote { return recorded.with(sha256: SourceFile.absent) }
         let fullPath = place(of: recorded)
         return SourceFile(
             name: recorded.name, path: path(of: fullPath), fullPath: fullPath, sha256: Self.hash(of: fullPath)

@@ -45,8 +45,10 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     /// What tells its weights from others: a hash, a commit, a release.
     package var weights: String?
     package var options: [String: Option]?
-    /// The files in which stored values of `weights` differ from this one; none if only the name differs.
-    var weightsChanges: [String: [String]]?
+    /// The files that `weights` stands for, by their names: a SHA-256, or the full path of a copy.
+    var remoteFiles: [String: String]?
+    /// The same for the stored values of `weights` that it was asked about.
+    var storedRemoteFiles: [String: [String: String]]?
     /// The options that only choose `weights`, such as a revision.
     var weightsOptions: [String]?
     /// Whether it reports the files that it reads.
@@ -117,7 +119,11 @@ extension WorkerDescription {
     func agrees(with other: WorkerDescription) -> Bool {
         var other = other
         other.files = files
-        other.weightsChanges = weightsChanges
+        if other.weights != weights, remoteFiles != nil, RemoteFiles(other).files == RemoteFiles(self).files {
+            other.weights = weights
+        }
+        other.remoteFiles = remoteFiles
+        other.storedRemoteFiles = storedRemoteFiles
         other.modules = modules
         other.locations = locations
         other.laterModules = laterModules

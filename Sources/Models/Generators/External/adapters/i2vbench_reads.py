@@ -47,6 +47,7 @@ _INSTALLED = re.compile(
 )
 _SYSTEM = re.compile(r"/(etc|run|var/cache)/|(/usr(/local)?)?/(lib\w*|s?bin|include|cuda[^/]*)/|/usr/share/")
 _COMPILED = re.compile(r"/(\.triton|\.nv|torchinductor_[^/]*|torch_extensions|(transformers|diffusers)_modules)/")
+_HUB_CACHE = re.compile(r"/models--[^/]+/")
 _COMPILER_VARIABLES = (
     "TORCHINDUCTOR_CACHE_DIR", "TRITON_CACHE_DIR", "TORCH_EXTENSIONS_DIR", "CUDA_CACHE_PATH", "NUMBA_CACHE_DIR",
     "CUPY_CACHE_DIR", "JAX_COMPILATION_CACHE_DIR", "PYTORCH_KERNEL_CACHE_PATH", "PYTHONPYCACHEPREFIX",
@@ -457,7 +458,7 @@ class Reads:
             return False
         if _is_within(path, self._options):
             return True
-        if re.search(r"/models--[^/]+/", path):  # The Hub's cache: the rest is its bookkeeping.
+        if _HUB_CACHE.search(path):  # The rest is its bookkeeping.
             return "/snapshots/" in path and state != ABSENT
         project = next((folder for folder in self._project if _is_within(path, [folder])), "")
         is_library = action == MAP and re.search(r"\.so(\.|$)", path) is not None
@@ -493,7 +494,9 @@ class Reads:
             self._doubts[action].setdefault(path, stamp)
         if state == _FOLDER or state == ABSENT and action != READ:
             return
-        if changed >= self._request_started and not self._files.get(path) and action != RUN:
+        # A download from the Hub is new as well, but the model has not made it.
+        is_new = changed >= self._request_started and not _HUB_CACHE.search(path)
+        if is_new and not self._files.get(path) and action != RUN:
             self._fresh[path] = state
             return
         if action == RUN:

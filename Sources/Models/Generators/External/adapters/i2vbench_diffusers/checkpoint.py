@@ -17,6 +17,7 @@ from .commits import Snapshot
 _INDEX = "model_index.json"
 _SCHEDULER = "scheduler/scheduler_config.json"
 PEFT_CONFIGURATION = "adapter_config.json"
+_COMPONENT_ENDINGS = (".safetensors", ".bin", ".json", ".txt", ".model", ".jinja")
 #: Such as `model.fp16-00001-of-00002.safetensors` or `model.safetensors.index.fp16.json`.
 _WEIGHTS = re.compile(r"[^.]+(?:\.(\w+)[-\w]*)?\.(safetensors|bin|msgpack|onnx|h5)(?:\.index(?:\.(\w+))?\.json)?")
 
@@ -38,6 +39,7 @@ class Checkpoint:
             self.commit = self.folder.name
         elif revision:
             raise Unusable(f"The model {location} is a folder, so it has no revisions. Remove the option “revision”.")
+        self.snapshot = Snapshot(location, self.folder) if self.commit else None
         self.index = self._read(_INDEX)
         if not isinstance(self.index.get("_class_name"), str):
             raise Unusable(
@@ -57,11 +59,9 @@ class Checkpoint:
 
     def _check_variant(self) -> None:
         if self.snapshot:
-            try:
-                names = list(self.snapshot.listed(self.snapshot.commit))
-            except Exception:  # noqa: BLE001 (offline; stored videos need no weights in the cache, and loading names missing ones)
+            if self.snapshot.listing is None:  # Stored videos need no weights in the cache, and loading names missing ones.
                 return
-            files = [Path(name) for name in names]
+            files = [Path(name) for name in self.snapshot.listing]
         else:
             files = [Path(name, path.name) for name in self.components for path in (self.folder / name).glob("*")]
         stored = {name: _variants(name, files) for name in self.components}
@@ -78,20 +78,30 @@ class Checkpoint:
         loaded = {_INDEX}
         for component in self.components:
             weights: dict[tuple[str | None, str], set[str]] = {}
+            others = set()
             for name in names:
                 if not name.startswith(f"{component}/") or name.endswith(".md"):
                     continue
                 if match := _WEIGHTS.fullmatch(Path(name).name):
                     weights.setdefault((match[1] or match[3], match[2]), set()).add(name)
                 else:
-                    loaded.add(name)
+                    others.add(name)
             forms = [(variant, ending) for variant in (self.variant, None) for ending in ("safetensors", "bin")]
             loaded |= next((weights[form] for form in forms if form in weights), set())
+            configuration = f"{component}/config.json"
+            loaded |= {configuration} if weights and configuration in others else others
+            if not weights and not others:  # A component without a folder is loaded from the top of the repository.
+                loaded |= {name for name in names if "/" not in name and name.endswith(_COMPONENT_ENDINGS)}
         return loaded
 
     @property
-    def snapshot(self) -> Snapshot | None:
-        return Snapshot(self.location, self.folder) if self.commit else None
+    def has_unknown_weights(self) -> bool:
+        """Whether the Hub does not answer, and the cache has only the configuration of a network."""
+        if not self.snapshot or self.snapshot.listing is not None:
+            return False
+        files = [Path(name) for name in self.snapshot.names]
+        networks = [name for name in self.components if Path(name, "config.json") in files and "tokenizer" not in name]
+        return not all(_variants(name, files) & {None, self.variant} for name in networks)
 
     def scheduler_configuration(self) -> dict[str, Any]:
         if self.commit:
@@ -116,7 +126,7 @@ class Checkpoint:
             raise Unusable(f"Cannot read {path}: {error}. Download or save the model again.") from error
 
     def _fetch(self, patterns: list[str]) -> Path:
-        with _hub(f"The model {self.location} is not a folder") as hub:
+        with hub_client(f"The model {self.location} is not a folder") as hub:
             return Path(hub.snapshot_download(self.location, revision=self.commit or self.revision, allow_patterns=patterns))
 
 
@@ -142,7 +152,7 @@ class Lora:
         if any(deleted.endswith(f"/{location.lstrip('./')}") for deleted in os.environ.get("I2VBENCH_DELETED", "").splitlines()):
             return Lora(path)
         repository, name = "/".join(location.split("/")[:2]), "/".join(location.split("/")[2:])
-        with _hub(f"The LoRA {location} is not a file or folder") as hub:
+        with hub_client(f"The LoRA {location} is not a file or folder") as hub:
             name = name or _only_weight_file(location, _repository_files(hub, repository))
             file = Path(hub.hf_hub_download(repository, name))
             snapshot = Snapshot(repository, file.parents[name.count("/")])
@@ -178,7 +188,7 @@ def _only_weight_file(location: str, names: list[str]) -> str:
 
 
 @contextmanager
-def _hub(problem: str) -> Iterator[Any]:
+def hub_client(problem: str) -> Iterator[Any]:
     import huggingface_hub
 
     try:

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from . import Unusable, packages, pipelines, schedule
-from .checkpoint import Checkpoint, Lora
+from .checkpoint import Checkpoint, Lora, hub_client
 from .options import Option, option_for
 from .source import SourceClass, class_names, find_class
 
@@ -57,6 +57,11 @@ class Model:
         packages.check_transformers(self.pipeline)
 
         self.loras = {name: Lora.find(place) for name, place in used.items()}
+        #: The commits of the model and of its LoRAs, as far as they are on the Hub.
+        self.weights = self.checkpoint.commit or ""
+        self.weights += "".join(f" {name} {lora.snapshot.commit}" for name, lora in self.loras.items() if lora.snapshot)
+        self._files = None if self.checkpoint.has_unknown_weights else self._remote_files(self.weights)
+        self._stored_files = {weights: self._remote_files(weights) for weights in self._stored_weights()}
         self._own_options = self._declare_own_options()
         #: The options that are passed on to the pipeline or one of its components.
         self.options = self._read_options()
@@ -80,15 +85,16 @@ class Model:
         for name, option in self.options.items():
             if option.target == "scheduler" and option.parameter in self.carried:
                 options[name]["default"] = self.carried[option.parameter]
-        weights = self.checkpoint.commit or ""
-        weights += "".join(f" {name} {lora.snapshot.commit}" for name, lora in self.loras.items() if lora.snapshot)
         snapshots = [self.checkpoint.snapshot, *(lora.snapshot for lora in self.loras.values())]
         description = {
             "name": self.name,
-            "weights": weights or None,
-            "weights_changes": self._weights_changes(fingerprint),
+            "weights": self.weights or None,
+            "remote_files": self._files,
+            "stored_remote_files": {
+                weights: files | self._edited_folder(weights, fingerprint) for weights, files in self._stored_files.items()
+            },
             "weights_options": ["revision"],
-            # The Hub has hashed these already.
+            # `remote_files` has these, under names that hold for every commit and machine.
             "ignored_files": [str(snapshot.folder.parents[1]) for snapshot in snapshots if snapshot],
             "fps": self.frame_rate.value,
             "guessed_fps": self.frame_rate.is_guess,
@@ -103,26 +109,28 @@ class Model:
     def name(self) -> str:
         return Path(self.checkpoint.location).name
 
-    def _weights_changes(self, fingerprint: Callable[[str], str]) -> dict[str, list[str]]:
-        """The loaded files that differ from those of stored videos, by their `weights`."""
-        found = {}
-        for line in os.environ.get("I2VBENCH_STORED_WEIGHTS", "").splitlines():
-            name, _, weights = line.partition("\t")
-            model, *rest = weights.split(" ")
-            commits = dict(zip(rest[::2], rest[1::2]))
-            if name != self.name or commits.keys() != {key for key, lora in self.loras.items() if lora.snapshot}:
-                continue
-            if model and self.checkpoint.snapshot:
-                changes = self.checkpoint.snapshot.changes_since(model, self.checkpoint.loaded_files)
-            elif self.checkpoint.snapshot or model and model != fingerprint(self.checkpoint.location):
-                changes = [self.checkpoint.location]  # Earlier versions identified a folder by a fingerprint of all files.
-            else:
-                changes = []
-            for key, lora in self.loras.items():
-                if lora.snapshot:
-                    changes += lora.snapshot.changes_since(commits[key], lora.loaded_files)
-            found[weights] = changes
-        return found
+    def _stored_weights(self) -> list[str]:
+        """The `weights` of stored videos whose files were not recorded."""
+        lines = (line.partition("\t") for line in os.environ.get("I2VBENCH_STORED_WEIGHTS", "").splitlines())
+        return [weights for name, _, weights in lines if name == self.name]
+
+    def _remote_files(self, weights: str) -> dict[str, str]:
+        """The files that are loaded from the commits in a value of `weights`."""
+        words = ["model", *weights.split(" ")]
+        parts: dict[str, Checkpoint | Lora] = {"model": self.checkpoint, **self.loras}
+        files: dict[str, str] = {}
+        for option, commit in zip(words[::2], words[1::2]):
+            part = parts.get(option)
+            if commit and part and part.snapshot:
+                with hub_client(f"A file of {part.snapshot.repository} is not in the cache"):
+                    files |= part.snapshot.at(commit).contents(part.loaded_files)
+        return files
+
+    def _edited_folder(self, weights: str, fingerprint: Callable[[str], str]) -> dict[str, str]:
+        """Earlier versions identified a folder by a fingerprint of all files. If that differs, it stands for them as one file."""
+        stored, location = weights.partition(" ")[0], self.checkpoint.location
+        is_edited = stored and not self.checkpoint.snapshot and stored != fingerprint(location)
+        return {location: stored} if is_edited else {}
 
     def _component(self, name: str) -> SourceClass | None:
         return find_class(self.checkpoint.components[name][1]) if name in self.checkpoint.components else None

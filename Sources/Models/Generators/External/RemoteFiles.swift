@@ -1,0 +1,51 @@
+import Records
+
+/// The files that a program's `weights` stand for, such as those that it loads from a commit on the Hugging Face Hub.
+///
+/// The program states their hashes, so they need not be downloaded. Records have them like any other file, and the `weights` in
+/// a key are then only a name.
+struct RemoteFiles: Sendable {
+    /// nil if the program has none, or cannot list them now.
+    let files: Set<SourceFile>?
+    private let weights: String
+    /// `WorkerDescription.storedRemoteFiles`
+    private let stored: [String: [String: String]]
+
+    init(_ description: WorkerDescription) {
+        files = description.remoteFiles.map(Self.files)
+        weights = description.weights ?? ""
+        stored = description.storedRemoteFiles ?? [:]
+    }
+
+    private static func files(_ stated: [String: String]) -> Set<SourceFile> {
+        let files = stated.map { path, contents in
+            let name = FileRole.remote.name(path)
+            let hash = contents.hasPrefix("/") ? SourceTree.hash(of: contents) : contents
+            return SourceFile(name: name, path: path, fullPath: name, sha256: hash)
+        }
+        return Set(files)
+    }
+
+    /// Says that a record with other `weights` in its key applies to the present ones.
+    var remark: SourceFile { Remark.weights.about(weights) }
+
+    /// Whether the record is known to apply to the present `weights`. A file that only one side lists is no change then: without
+    /// internet access, a program sees only what was downloaded.
+    func areAccepted(by record: ProgramRecord) -> Bool {
+        record.settings["weights", default: ""] == weights || record.files.contains(remark)
+    }
+
+    /// Whether files decide if the record applies, whatever `weights` its key has.
+    func decide(on record: ProgramRecord) -> Bool {
+        if areAccepted(by: record) { return true }
+        return files != nil && (record.hasRemoteFiles || stored[record.settings["weights"] ?? ""] != nil)
+    }
+
+    /// Adds the files to a record of an earlier version, which has only `weights`.
+    func completing(_ record: ProgramRecord) -> ProgramRecord {
+        guard !record.hasRemoteFiles, !areAccepted(by: record) else { return record }
+        var completed = record
+        completed.files.formUnion(Self.files(stored[record.settings["weights"] ?? ""] ?? [:]))
+        return completed
+    }
+}
