@@ -246,19 +246,34 @@ import Testing
         #expect(try script.sweep("--limit 1 --keep-videos", status: 64).messages.contains("clearly differ"))
     }
 
-    @Test func aDownloadFromTheHubDuringARequestCounts() throws {
-        let repository = "cache/models--me--net"
+    @Test(arguments: [false, true]) func aScriptFollowsTheHubsCache(isPinned: Bool) throws {
+        let repository = "../cache/models--me--net"
+        let commit = isPinned ? "'v1'" : "open('\(repository)/refs/main').read()"
         try project.write("v1", to: "\(repository)/refs/main")
         try script.writeModel(
             """
-            folder = '\(repository)/snapshots/' + open('\(repository)/refs/main').read()
-            if not os.path.isdir(folder): os.makedirs(folder); open(folder + '/unet.bin', 'w').write('1')
+            folder = '\(repository)/snapshots/' + \(commit)
+            if not os.path.isdir(folder):
+                os.makedirs(folder)
+                open(folder + '/../../blob', 'w').write('1')
+                os.symlink('../../blob', folder + '/unet.bin')
             open(folder + '/unet.bin').read()
             """)
         try script.sweep("--limit 1")
         try project.write("v2", to: "\(repository)/refs/main")
         try project.write("2", to: "\(repository)/snapshots/v2/unet.bin")
-        #expect(try script.sweep("--limit 1").calls == 1)
+        #expect(try script.sweep("--limit 1").calls == (isPinned ? 0 : 1))
+    }
+
+    @Test func aLinkAboveTheScriptStaysALink() throws {
+        for name in ["a", "b"] { try project.write(name, to: "../training/\(name).pt") }
+        let link = project.path("../training") + "/latest.pt"
+        try script.writeModel("open('../training/latest.pt').read()")
+        for (target, calls) in [("a.pt", 1), ("a.pt", 0), ("b.pt", 1)] {
+            unlink(link)
+            try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: target)
+            #expect(try script.sweep("--limit 1").calls == calls)
+        }
     }
 
     @Test func aDeletedCheckpointKeepsItsResults() throws {

@@ -95,8 +95,13 @@ enum MovingPaths {
 
         var name: String { repository.fileName + file }
 
+        private var branch: String { "\(repository)/refs/main" }
+
+        /// A program that names a revision does not follow the newest commit, even if that is the same one today.
+        func isPinned(in usage: WorkerUsage) -> Bool { usage.reads?.branches?.contains(branch) == false }
+
         var newest: String? {
-            let commit = try? String(contentsOfFile: "\(repository)/refs/main", encoding: .utf8)
+            let commit = try? String(contentsOfFile: branch, encoding: .utf8)
             return commit.map { "\(repository)/snapshots/\($0)\(file)" }
         }
     }

@@ -85,6 +85,14 @@ struct SourceTree: Sendable {
 
     func path(of fullPath: String) -> String { RelativePath.text(to: fullPath, from: folder) }
 
+    /// The reverse of `path(of:)`. Foundation would resolve the links in a path with `..`, and so lose track of them.
+    private func fullPath(of path: String) -> String {
+        let parts = path.split(separator: "/")
+        let levelsUp = parts.prefix { $0 == ".." }.count
+        let base = folder.split(separator: "/").dropLast(levelsUp)
+        return "/" + (base + parts.dropFirst(levelsUp)).joined(separator: "/")
+    }
+
     func name(of fullPath: String) -> String {
         if let known = byPath[fullPath] { return known.name }
         for value in optionValues.sorted(by: { $0.fullPath.count > $1.fullPath.count }) {
@@ -125,7 +133,7 @@ struct SourceTree: Sendable {
                 file.name = FileRole.loadedModule.name(module)
             }
         } else if file.option == nil, let snapshot = MovingPaths.Snapshot(fullPath),
-            snapshot.newest == fullPath
+            snapshot.newest == fullPath, !snapshot.isPinned(in: usage)
         {
             file.name = FileRole.hub.name(snapshot.name)
         } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice.path) {
@@ -204,7 +212,7 @@ struct SourceTree: Sendable {
         }
         var place = recorded.fullPath
         if !recorded.path.hasPrefix("/") {
-            let moved = OptionFiles.full("\(folder)/\(recorded.path)")
+            let moved = fullPath(of: recorded.path)
             if !recorded.path.hasPrefix("../") || PathKind(at: moved) != nil { place = moved }
         }
         for role in [FileRole.newest, .lastModified] {

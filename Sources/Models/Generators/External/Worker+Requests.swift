@@ -16,6 +16,8 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         var listed: [String]
         /// Their entries whose dates the user's code has asked for; nil from the `serve` of earlier versions.
         var dated: [String]?
+        /// The files such as `refs/main` that it has used in the Hub's cache; nil likewise.
+        var branches: [String]?
         /// The folders that it has given to programs whose reads cannot be seen.
         var passed: [String]
     }

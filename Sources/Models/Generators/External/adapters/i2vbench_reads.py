@@ -421,6 +421,7 @@ class Reads:
         self._options: list[str] = []
         self._files: dict[str, str] = {}
         self._fresh: dict[str, str] = {}
+        self._branches: set[str] = set()
         self._real_paths: dict[str, str] = {}
         #: Read while no option named them. The others belong only to the variants whose options do.
         self._shared: set[str] = set()
@@ -478,6 +479,8 @@ class Reads:
         return True
 
     def _take(self, action: str, path: str, state: str, stamp: str, changed: float) -> None:
+        if "/refs/" in path and _HUB_CACHE.search(path):
+            self._branches.add(path)
         if action == MAP:
             if path in self._former_inputs:
                 return
@@ -570,6 +573,7 @@ class Reads:
             "optional": sorted(self._paths[ASK] & files.keys()),
             "listed": sorted(self._paths[LIST]),
             "dated": sorted(path for path in self._paths[DATE] if os.path.dirname(path) in self._paths[LIST]),
+            "branches": sorted(self._branches),
             "passed": sorted(self._paths[PASS]),
         }
         return {"files": files, "reads": reads}
