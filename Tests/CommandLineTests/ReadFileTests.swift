@@ -265,10 +265,11 @@ import Testing
         #expect(try script.sweep("--limit 1").calls == (isPinned ? 0 : 1))
     }
 
-    @Test func aLinkAboveTheScriptStaysALink() throws {
+    @Test(arguments: ["link", "os.path.realpath(link)", "'../training/' + os.readlink(link)"])
+    func aLinkAboveTheScriptStaysALink(path: String) throws {
         for name in ["a", "b"] { try project.write(name, to: "../training/\(name).pt") }
         let link = project.path("../training") + "/latest.pt"
-        try script.writeModel("open('../training/latest.pt').read()")
+        try script.writeModel("link = '../training/latest.pt'; open(\(path)).read()")
         for (target, calls) in [("a.pt", 1), ("a.pt", 0), ("b.pt", 1)] {
             unlink(link)
             try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: target)

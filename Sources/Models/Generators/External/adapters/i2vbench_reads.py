@@ -32,6 +32,7 @@ ASK = "ask"  # The user's code has tested whether it exists.
 DATE = "date"  # The user's code has asked when it was changed.
 LIST = "list"
 FOLLOW = "follow"  # A symbolic link.
+RESOLVE = "resolve"  # The same, in the user's code.
 
 ABSENT = ""
 _FOLDER = "folder"
@@ -321,10 +322,13 @@ def _note_question(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
 
 def _note_links(arguments: "tuple[Any, ...]", _: "dict[str, Any]") -> None:
     if arguments and isinstance(arguments[0], (str, os.PathLike)):
+        action = RESOLVE if _is_called_by_user() else FOLLOW
         path = os.path.abspath(arguments[0])
+        if action == RESOLVE and _HUB_CACHE.search(path):  # Only the link has the file's name there.
+            note(READ, path)
         while path != os.path.dirname(path):
             if os.path.islink(path):
-                note(FOLLOW, path)
+                note(action, path)
             path = os.path.dirname(path)
 
 
@@ -348,13 +352,16 @@ class _Wrappers:
                 self.wanted[module][name] = functools.partial(_note_call, take, parameters)
         self.wanted["genericpath"] = {"exists": _note_question, "isfile": _note_question, "getmtime": _note_date}
         self.wanted["posixpath"] = {"realpath": _note_links}
-        self.wanted["pathlib"] = {"Path.exists": _note_question, "Path.is_file": _note_question, "Path.resolve": _note_links}
+        self.wanted["os"] = {"readlink": _note_links}
+        self.wanted["pathlib"] = {"Path.exists": _note_question, "Path.is_file": _note_question}
+        self.wanted["pathlib"].update({"Path.resolve": _note_links, "Path.readlink": _note_links})
         self.wanted["subprocess"] = {"Popen.__init__": _keep_watching}
         for name in self.wanted.keys() & sys.modules.keys():
             self.wrap(name, sys.modules[name])
         # pickle finds a function only if it is the same under both of its names.
         for name in self.wanted["genericpath"]:
             setattr(os.path, name, getattr(sys.modules["genericpath"], name))
+        vars(sys.modules["posix"])["readlink"] = os.readlink
 
     def wrap(self, name: str, module: Any) -> None:
         for function, before in self.wanted[name].items():
@@ -425,7 +432,7 @@ class Reads:
         self._real_paths: dict[str, str] = {}
         #: Read while no option named them. The others belong only to the variants whose options do.
         self._shared: set[str] = set()
-        self._paths: dict[str, set[str]] = {action: set() for action in (RUN, WRITE, ASK, DATE, LIST, FOLLOW, PASS)}
+        self._paths: dict[str, set[str]] = {action: set() for action in (RUN, WRITE, ASK, DATE, LIST, FOLLOW, RESOLVE, PASS)}
         #: The stamps of files that may be written without a further event.
         self._doubts: dict[str, dict[str, str]] = {UPDATE: {}, PASS: {}}
 
@@ -490,7 +497,7 @@ class Reads:
         # Python goes on with the code that it has run, whatever happens to the file.
         if path in self._paths[RUN] and action != RUN:
             return
-        if action in (WRITE, ASK, LIST, FOLLOW) or action == PASS and state == _FOLDER:
+        if action in (WRITE, ASK, LIST, FOLLOW, RESOLVE) or action == PASS and state == _FOLDER:
             self._paths[action].add(path)
             return
         if action == UPDATE or action == PASS and path not in self._files:
@@ -562,10 +569,12 @@ class Reads:
             if state != ABSENT or os.path.dirname(path) in places or _is_within(path, self._project + self._options)
         }
         # A script that resolves a link such as `latest` reads another file when the link is changed.
-        for link in self._paths[FOLLOW]:
+        for link in self._paths[FOLLOW] | self._paths[RESOLVE]:
             with unwatched():
                 target = os.path.realpath(link)
-            if _is_within(link, self._project):
+            # Outside the project, libraries resolve links to their caches, and scripts those to their own folder.
+            is_choice = link in self._paths[RESOLVE] and not _is_within(self._project[0], [target])
+            if is_choice or _is_within(link, self._project):
                 files.update({link + path[len(target):]: state for path, state in files.items() if _is_within(path, [target])})
         reads = {
             "fresh": self._fresh,
