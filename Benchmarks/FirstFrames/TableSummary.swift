@@ -129,7 +129,8 @@ package struct TableSummary {
         }
 
         let words = found.map(\.argument).uniqued().map { "'\($0.replacing("'", with: "'\\''"))'" }
-        let advice = "use the pattern \(words.joined(separator: " "))"
+        let others = found.count < check.table.models.count ? " beside the other models" : ""
+        let advice = "use the pattern \(words.joined(separator: " "))\(others)"
         let factor = first.fields.first { $0.name != "seed" }
         if factor == nil, let seedNote {
             return "\(seedNote); to state the seeds, \(advice)\(adviceForIndependentSamples(first.pattern))"

@@ -40,6 +40,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Running/Driver/EvaluationDriver+Inputs": [],
         "Sources/Evaluation/Harness/Results/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
+        "Sources/Evaluation/Samples/Tables/VideoTable+Samples": ["score"],
         "Reports/Analysis/Compare": ["compare"],
         "Reports/Pages/Compare": ["compare"],
         "Sources/Evaluation/Harness/Results/Experiment/ExperimentResults": ["show"],
