@@ -296,6 +296,22 @@ import Testing
         #expect(try script.sweep().calls == 3)
     }
 
+    @Test func aModelThatCannotStartWithoutItsCheckpointKeepsItsResults() throws {
+        try script.writeModel(fields: "restart=['ckpt'], version=open(given['ckpt']).read()")
+        try script.plan("options: {ckpt: [a.ckpt, b.ckpt]}")
+        try script.sweep()
+        try project.write("trained", to: "a.ckpt")
+        try script.sweep()
+        let before = try script.videos()
+        try remove("a.ckpt")
+        let again = try script.sweep()
+        #expect(again.calls == 0 && again.messages.contains("a.ckpt no longer exists"))
+        #expect(try script.videos() == before)
+
+        try script.plan("options: {ckpt: misspelt.ckpt}")
+        try script.sweep(status: 64)
+    }
+
     @Test func aTrialDecidesWhetherVideosCanBeKept() throws {
         try script.sweep()
         try script.append("# a comment", to: "net.py")

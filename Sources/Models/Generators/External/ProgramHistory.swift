@@ -67,6 +67,11 @@ package final class ProgramHistory: Sendable {
         ]
     }
 
+    /// How a program described itself before a file that one of its options names was deleted; nil if none was.
+    func description(beforeDeletion program: WorkerProgram) -> WorkerDescription? {
+        records.lazy.compactMap { $0.cachedDescription(of: program) }.first
+    }
+
     /// A variable of the environment holds 128 kB.
     private static let mostQuestions = 400
 
@@ -115,6 +120,7 @@ package final class ProgramHistory: Sendable {
         record.files.formUnion(tree.remote.files ?? [])
         record.files.formUnion(variant.remarks(for: record))
         record.script = tree.script.fullPath
+        try record.cacheDescription(of: worker)
 
         decision.hasResults = found != nil
         if let last = found == nil

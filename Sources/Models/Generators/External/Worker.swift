@@ -64,13 +64,21 @@ package final class Worker: @unchecked Sendable {
     /// - Throws: `WorkerError`.
     package init(_ program: WorkerProgram, timeLimit: Double, history: ProgramHistory) throws {
         let question = history.questions
-        let first = try Self.describe(program, within: timeLimit, environment: question)
+        func describe(_ program: WorkerProgram) throws -> WorkerDescription {
+            do {
+                return try Self.describe(program, within: timeLimit, environment: question)
+            } catch let error as WorkerError {
+                guard let earlier = history.description(beforeDeletion: program) else { throw error }
+                return earlier
+            }
+        }
+        let first = try describe(program)
         let typed = program.withSpellings(for: first)
         self.program = typed
         self.timeLimit = timeLimit
         // A description may depend on the options.
         description =
-            typed == program ? first : try Self.describe(typed, within: timeLimit, environment: question)
+            typed == program ? first : try describe(typed)
         options = try description.values(for: typed)
         optionFiles = try OptionFiles(options, of: typed, description)
         startOptions = StartOptions()
