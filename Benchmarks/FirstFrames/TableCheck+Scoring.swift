@@ -235,6 +235,14 @@ extension TableCheck {
         }?[0].model
     }
 
+    /// Whether the frames have only found inputs that the names did not, and leave all pairs as they are.
+    package var onlyAddsInputs: Bool {
+        func samples(in table: VideoTable) -> [[Int]] {
+            table.rows.indices.grouped { table.rows[$0].sample.id }
+        }
+        return faults.allSatisfy { $0.expected == nil } && samples(in: table) == samples(in: corrected)
+    }
+
     /// Whether wrong guesses have put unrelated videos into one sample, or given them one image. Intervals depend on that.
     package var hasWrongGroups: Bool {
         func unit(_ row: VideoTable.Row) -> String { row.sample.image ?? row.sample.id }

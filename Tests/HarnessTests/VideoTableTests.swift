@@ -203,6 +203,15 @@ struct VideoTableTests {
         #expect(try samples(outputs.advisedTable(error)) == (1..<8).map { "\($0).npy \(animals[$0])" })
     }
 
+    @Test func rightPairsAreScoredAlthoughAnUnneededListDoesNotFit() throws {
+        try outputs.writeInputs()
+        let rows = animals.indices.map { "\(animals[$0]),in/\(animals[$0]).png,\(prompt($0))" }
+        try outputs.lines(["id,image,prompt"] + rows, to: "ids.csv")
+        for job in 0..<16 { try outputs.video("\(job < 8 ? "a" : "b")/\(job % 8)", of: job % 8) }
+        outputs.expectTruth(in: try outputs.resolve(["@a", "@b"], prompts: "@ids.csv"), hasPrompts: false)
+        outputs.expectTruth(in: try outputs.resolve(["@runs/videos-corrected.csv"]))
+    }
+
     @Test func aStatedLinkGetsOnlyAWarning() throws {
         for sample in animals.indices {
             try outputs.video("a/\(sample)", of: sample)

@@ -87,8 +87,9 @@ extension PlanResolver {
             let text = try check.message(about: correctable, writingTo: correctionFolder()) {
                 Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
             }
+            let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
             let isNeeded =
-                found.systems.count > 1 || !read.isEmpty || found.unmatchedImages != nil
+                affectsPairs || !read.isEmpty || found.unmatchedImages != nil
                 || check.hasWrongGroups
             if isNeeded, correctable.contains(where: \.isGuess) { throw SuiteError.unmatched(text) }
             advice = [text]
