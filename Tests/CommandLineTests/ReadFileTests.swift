@@ -279,7 +279,7 @@ import Testing
 
     @Test func aDeletedCheckpointKeepsItsResults() throws {
         try project.write("1", to: "last.pt")
-        try script.writeModel("try: open('last.pt').read()\nexcept OSError: net.VALUE = 0")
+        try script.writeModel("try: open('last.pt').read()\nexcept Exception: net.VALUE = 0")
         try script.plan("options: {ckpt: [./a.ckpt, ./b.ckpt]}")
         try script.sweep("--limit 2")
         let before = try script.videos()
@@ -296,17 +296,35 @@ import Testing
         #expect(try script.sweep().calls == 3)
     }
 
-    @Test func aModelThatCannotStartWithoutItsCheckpointKeepsItsResults() throws {
-        try script.writeModel(fields: "restart=['ckpt'], version=open(given['ckpt']).read()")
-        try script.plan("options: {ckpt: [a.ckpt, b.ckpt]}")
+    @Test func deletingAFileThatTheCodeDoesWithoutIsAChange() throws {
+        for file in ["ema.pt", "last.pt"] { try project.write("1", to: file) }
+        try script.writeModel(
+            """
+            try: open('ema.pt').read()
+            except FileNotFoundError: net.VALUE = 0
+            try: open('last.pt').read()
+            except FileNotFoundError: raise RuntimeError('train first')
+            """)
         try script.sweep()
-        try project.write("trained", to: "a.ckpt")
+        try remove("ema.pt")
+        #expect(try script.sweep().calls == 3)
+        try remove("last.pt")
+        #expect(try script.sweep().calls == 0)
+    }
+
+    @Test func aModelThatCannotStartWithoutItsCheckpointKeepsItsResults() throws {
+        for file in ["train/a.ckpt", "train/b.ckpt"] { try project.write(file, to: file) }
+        try script.writeModel(fields: "restart=['ckpt'], version=open(given['ckpt']).read()")
+        try script.plan("options: {ckpt: [train/a.ckpt, train/b.ckpt]}")
+        try script.sweep()
+        try project.write("trained", to: "train/a.ckpt")
         try script.sweep()
         let before = try script.videos()
-        try remove("a.ckpt")
+        try remove("train/a.ckpt")
         let again = try script.sweep()
         #expect(again.calls == 0 && again.messages.contains("a.ckpt no longer exists"))
         #expect(try script.videos() == before)
+        #expect(try script.column("SELECT count(DISTINCT variant) FROM run_video") == [2])
 
         try script.plan("options: {ckpt: misspelt.ckpt}")
         try script.sweep(status: 64)

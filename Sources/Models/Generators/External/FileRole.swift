@@ -1,3 +1,4 @@
+import Files
 import Records
 
 /// The beginnings of the names in a `ProgramRecord`. A name says how a file is found again; one without a role is that of a
@@ -59,6 +60,12 @@ extension SourceFile {
 
     /// Whether all variants of a script mean the same file by its name.
     var isShared: Bool { option == nil && !isRemote }
+
+    /// Whether it is deleted, and the text is the end of its path. A plan's relative path is completed only if it exists.
+    func wasNamed(by text: String) -> Bool {
+        let tail = text.split(separator: "/").drop { $0 == "." || $0 == ".." }.joined(separator: "/")
+        return text.contains("/") && fullPath.hasSuffix("/" + tail) && PathKind(at: fullPath) == nil
+    }
 
     var isCode: Bool { path.hasSuffix(".py") || path.hasSuffix(".so") }
 

@@ -67,7 +67,7 @@ package final class ProgramHistory: Sendable {
         ]
     }
 
-    /// How a program described itself before a file that one of its options names was deleted; nil if none was.
+    /// How a program described itself before one of its files was deleted; nil if none was.
     func description(beforeDeletion program: WorkerProgram) -> WorkerDescription? {
         records.lazy.compactMap { $0.cachedDescription(of: program) }.first
     }

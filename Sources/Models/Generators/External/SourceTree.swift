@@ -158,10 +158,7 @@ struct SourceTree: Sendable {
         }
         let fullPath = OptionFiles.full(text)
         if fullPath == value.fullPath || path(of: fullPath) == value.path { return true }
-        // A plan's relative path is completed only if it exists.
-        let tail = text.split(separator: "/").drop { $0 == "." || $0 == ".." }.joined(separator: "/")
-        return options.paths[option] == nil && text.contains("/") && value.fullPath.hasSuffix("/" + tail)
-            && PathKind(at: value.fullPath) == nil
+        return options.paths[option] == nil && value.wasNamed(by: text)
     }
 
     /// Whether a record of this script writes the file of this name. Its namesake in another folder of an option is another file.

@@ -182,14 +182,18 @@ struct SettingLevels {
         levels = isKept ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
     }
 
-    /// A slash alone does not make a path: `1/2`, `w/o` and `org/model` are none.
+    /// A slash alone does not make a path: `1/2`, `w/o` and `org/model` are none. A deleted checkpoint is known by its
+    /// folder, so that the variants keep their names.
     private static func arePaths(_ texts: [String], of setting: GivenSetting) -> Bool {
         let withSlash = texts.filter { $0.contains("/") }
         guard setting.name != VariantSetting.negativePrompt, !withSlash.isEmpty else { return false }
-        return setting.name == VariantSetting.weights
-            || withSlash.allSatisfy { text in
-                ["/", "./", "../", "~/"].contains(where: text.hasPrefix) || PathKind(at: text) != nil
-            }
+        func isPath(_ text: String) -> Bool {
+            if ["/", "./", "../", "~/"].contains(where: text.hasPrefix) { return true }
+            let folder = String(text.prefix { $0 != "/" })
+            return PathKind(at: folder) == .folder
+                || withSlash.contains { $0.hasPrefix("/") && $0.contains("/\(folder)/") }
+        }
+        return setting.name == VariantSetting.weights || withSlash.allSatisfy(isPath)
     }
 
     /// Paths are called by the parts that tell them apart: `checkpoint-500` for `/runs/a/checkpoint-500/unet,official`.

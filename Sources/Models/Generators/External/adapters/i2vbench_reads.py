@@ -28,7 +28,7 @@ WRITE = "write"
 UPDATE = "update"  # Opened for both, as numpy.memmap and SQLite do by default.
 MAP = "map"
 PASS = "pass"  # To a program whose reads cannot be seen.
-ASK = "ask"  # The user's code has tested whether it exists.
+ASK = "ask"  # The user's code has tested whether it exists, or goes on if it cannot be opened.
 DATE = "date"  # The user's code has asked when it was changed.
 LIST = "list"
 FOLLOW = "follow"  # A symbolic link.
@@ -105,6 +105,33 @@ def _is_large(state: str) -> bool:
     return state.startswith(_STAMP) and int(state.split()[1]) >= _LARGE
 
 
+@functools.lru_cache(maxsize=256)
+def _tolerant_lines(source: str) -> "set[int]":
+    """The lines of the `try` blocks that catch a missing file, and neither raise nor exit then."""
+    import ast
+
+    lines: set[int] = set()
+    with contextlib.suppress(OSError, SyntaxError, ValueError), open(source, "rb") as file:
+        blocks = [node for node in ast.walk(ast.parse(file.read())) if isinstance(node, ast.Try)]
+        for block in blocks:
+            for handler in block.handlers:
+                catches = handler.type and re.search(r"'(FileNotFound|OS|IO)Error'", ast.dump(handler.type))
+                if catches and not re.search(r"\bRaise\(|'(exit|reject)'", ast.dump(handler)):
+                    lines.update(range(block.lineno, block.handlers[0].lineno))
+    return lines
+
+
+def _tolerates_absence() -> bool:
+    """Whether the user's code that is opening a file would go on without it."""
+    frame = sys._getframe().f_back
+    while frame:
+        source = frame.f_code.co_filename
+        if not _is_foreign(source) and frame.f_lineno in _tolerant_lines(source):
+            return True
+        frame = frame.f_back
+    return False
+
+
 def note(action: str, given: Any) -> None:
     """Appends to the journal. A small file is hashed right away, before an edit can change it."""
     if not _journal or getattr(_thread, "is_unwatched", False) or not isinstance(given, (str, bytes, os.PathLike)):
@@ -123,8 +150,11 @@ def note(action: str, given: Any) -> None:
         if action in (READ, RUN, PASS, DATE) and stamp.startswith(_STAMP) and not _is_large(stamp):
             with open(path, "rb") as file:
                 state = hashlib.sha256(file.read()).hexdigest()
+        is_optional = action == READ and stamp.startswith(_STAMP) and not path.endswith(".py") and _tolerates_absence()
+        actions = [action, ASK] if is_optional else [action]
+        lines = [json.dumps([noted, path, state, stamp, changed], ensure_ascii=False) + "\n" for noted in actions]
         with open(_journal, "ab", buffering=0) as journal:
-            journal.write(json.dumps([action, path, state, stamp, changed], ensure_ascii=False).encode() + b"\n")
+            journal.write("".join(lines).encode())
 
 
 def _audit(event: str, arguments: "tuple[Any, ...]") -> None:
