@@ -377,6 +377,7 @@ struct VideoTableTests {
         let notes = try outputs.resolve((0..<models).map { "@m\($0)" }).plan.files?.notes.joined()
         let words = try #require(notes).matches(of: #/'([^' ]*)'/#).map { String($0.1) }
         let form = try #require(notes?.firstMatch(of: #/ write (\S+) in it/#)).1
+        #expect(form == "{category}/{sample}")
         let seeded = try outputs.resolve(words)
         outputs.expectTruth(in: seeded, hasPrompts: false)
         #expect(seeded.members.count == 4)
@@ -384,6 +385,20 @@ struct VideoTableTests {
         #expect(
             independent.members.count == 8
                 && independent.videoTable.rows.allSatisfy { $0.sample.group == nil })
+    }
+
+    @Test func thePatternThatAPlanPrintsGivesTheSameSeeds() throws {
+        try outputs.writeInputs()
+        for folder in ["a/run3", "a/run4", "b/run3", "b/run4"] {
+            for sample in animals.indices { try outputs.video("\(folder)/\(animals[sample])", of: sample) }
+        }
+        let guessed = try outputs.resolve(["@a", "@b"], testSet: "@list.csv")
+        let words = guessed.plan.notices.joined().matches(of: #/'([^' ]*\{seed\}[^']*)'/#).map {
+            String($0.1)
+        }
+        let stated = try outputs.resolve(words, testSet: "@list.csv")
+        outputs.expectTruth(in: stated)
+        #expect(stated.videoTable.systems == guessed.videoTable.systems)
     }
 
     @Test(arguments: [nil, "@list.txt"]) func aMissingVideoDoesNotHideThePattern(prompts: String?) throws {
