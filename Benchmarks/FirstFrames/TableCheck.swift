@@ -27,11 +27,7 @@ package struct TableCheck {
             ) { [decode] in
                 try decode(path, content) {
                     guard frame > 0 else { return try MediaDecoder().image(at: path) }
-                    let video = try VideoReader(path: path)
-                    while let image = try video.next() {
-                        if video.frameCount > frame { return image }
-                    }
-                    throw SuiteError.tooShort(file: path, expected: frame + 1, found: video.frameCount)
+                    return try VideoReader(path: path).frame(frame)
                 }
             }
             source.crop = { try $0.cropped(to: crop, of: path) }
