@@ -31,8 +31,7 @@ final class FirstFrames {
     static let sameImage: Float = 0.08
     /// A video may have been generated from an image up to this distance, a correlation of 0.9.
     static let similarImage: Float = 0.45
-    /// Beyond this distance, a correlation of 0.6, images have nothing to do with each other.
-    static let unrelatedImage: Float = 0.9
+    static let unrelatedImage = ImagePattern.unrelatedDistance
     /// An image is ruled out if it is twice as far as another one, and this much more. That protects nearly equal scenes.
     static let margin: Float = 0.15
 

@@ -90,6 +90,12 @@ struct SeedReading {
         }
     }
 
+    /// The names that belong together, if that rests on a guess.
+    var guessedFamilies: [[Int]] {
+        let keys = zip(seeded, groups).map { $0?.sample ?? $1 }
+        return keys.indices.filter { guess != nil && keys[$0] != nil }.twins { keys[$0] }
+    }
+
     /// By name: the same with its seed spelled out, if every group is one sample; nil for a name without a seed.
     var spelledNames: [String?] { names.indices.map { (possible[$0] ?? seeded[$0])?.spelled } }
 

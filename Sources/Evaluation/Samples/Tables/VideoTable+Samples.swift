@@ -29,6 +29,12 @@ struct InputCell: Sendable {
     }
 }
 
+extension [Sample] {
+    var haveEqualInputs: Bool {
+        count < 2 || InputCell.identifying.allSatisfy { $0.values(in: self).count == 1 }
+    }
+}
+
 extension VideoTable {
     /// Derives the samples from what came with their videos, and marks the cells in which these disagree.
     mutating func gatherSamples(_ counts: inout FileCounts) -> [Sample] {

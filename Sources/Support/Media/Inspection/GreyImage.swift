@@ -168,6 +168,9 @@ package struct GreyImage: Sendable {
 
 /// The brightness of 32×32 cells of an image, without its mean and contrast.
 package struct ImagePattern: Sendable {
+    /// Beyond this distance, a correlation of 0.6, images have nothing to do with each other.
+    package static let unrelatedDistance: Float = 0.9
+
     fileprivate static let side = 32
     /// A nearly plain image is not scaled up further than one of this contrast, which would only amplify its noise.
     private static let lowestContrast: Float = 4

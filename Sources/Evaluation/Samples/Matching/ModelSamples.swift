@@ -1,0 +1,201 @@
+import Files
+
+/// Gathers the videos of each model by sample.
+///
+/// A pattern or a manifest may state a video's sample. Otherwise its inputs come first: the videos of one row are one sample,
+/// and those with different inputs never are. Names decide the rest (``SeedReading``), and give the ids and seeds.
+struct ModelSamples {
+    struct Video {
+        let model: Int
+        let found: Sample
+        /// Shared with the samples that may come from the same prompt.
+        var group: String?
+        /// Equal for the videos of one sample within a model.
+        var sample: String
+        var seed: Int?
+        /// What is compared with the videos of other models.
+        var name: SampleMatching.Name
+        /// nil if the sample is called like the video without its seed.
+        var sampleID: String?
+        /// Whether a pattern or a manifest gives both its sample and its seed, so that nothing is left to decide.
+        var isStated = false
+
+        /// Spells the seed out, so that matching does not have to guess it again.
+        fileprivate mutating func assign(sample: String, seed: Int) {
+            self.sample = sample
+            self.seed = seed
+            name.path = "\(sample)_seed\(seed)"
+        }
+    }
+
+    /// Model by model.
+    private(set) var videos: [Video] = []
+    /// Says that rows have joined videos.
+    private(set) var rowNote: String?
+    /// Says which seeds were guessed. Rows are better evidence, so it is nil if they have a note.
+    private(set) var seedNote: String?
+    private let references: [String]
+    /// Read only if a guess has to be checked. Reference videos that cannot be read are reported by the plan.
+    private lazy var referenceNames = Set(
+        (try? VideoSet(references: references))?.samples.map { FileName($0.id).leaf } ?? [])
+
+    /// - Parameter references: what `--reference` names.
+    init(_ models: [SystemFolder], references: [String]) {
+        self.references = references
+        let readings = readings(of: models)
+        for (number, model) in models.enumerated() {
+            var own = Self.videos(of: model, number: number, readings[number])
+            if !model.areSeedsCategories { nameRows(of: &own) }
+            groupEqualPrompts(of: &own)
+            videos += own
+        }
+        if rowNote == nil { seedNote = zip(readings, models).compactMap { $0.note(on: $1) }.first }
+    }
+
+    /// Whether some videos have no prompts, images or reference videos of their own.
+    private mutating func mayBeOneSample(_ videos: [Sample]) -> Bool {
+        videos.haveEqualInputs
+            && Set(videos.map { FileName($0.id).leaf }).intersection(referenceNames).count < 2
+    }
+
+    /// Seeds are guessed for all models or for none.
+    private mutating func readings(of models: [SystemFolder]) -> [SeedReading] {
+        var readings = models.map { SeedReading($0) }
+        let families = zip(models, readings).flatMap { model, reading in
+            reading.guessedFamilies.map { family in family.map { model.videos[$0] } }
+        }
+        guard families.allSatisfy({ mayBeOneSample($0) }) else {
+            return models.map { SeedReading($0.videos.map { $0.matchingNames[0].text }, mayGuess: false) }
+        }
+
+        let guessed = Set(readings.flatMap(\.seeded).compactMap { $0?.isGuessed == true ? $0?.sample : nil })
+        for index in readings.indices { readings[index].adoptSeeds(of: guessed) }
+        return readings
+    }
+
+    private static func videos(of model: SystemFolder, number: Int, _ reading: SeedReading) -> [Video] {
+        let ignoresSeeds = model.hasIncidentalSeeds
+        return model.videos.enumerated().map { index, found in
+            // Where the name is the prompt, it is compared as a name.
+            let isPrompt = PromptName(found.video ?? found.id).map { $0.prompt == found.prompt } ?? false
+            let name = SampleMatching.Name(found.matchingNames[0].path, prompt: isPrompt ? nil : found.prompt)
+            let group = found.group ?? reading.groups[index].map(PresumedGroup.label)
+            var video = Video(model: number, found: found, group: group, sample: found.id, name: name)
+
+            let fields = model.fields(of: found)
+            if let sample = fields[FieldPattern.sample], let seed = fields[FieldPattern.seed] {
+                video.sample = [fields[FieldPattern.category], sample].compactMap(\.self).joined(
+                    separator: "/")
+                video.sampleID = video.sample
+                video.seed = SeededName.number(seed)
+                video.isStated = true
+            } else if let sample = found.statedSample {
+                video.sample = sample
+                if let seed = found.row.seed, !ignoresSeeds { video.assign(sample: sample, seed: seed) }
+                video.group = found.group
+                video.isStated = true
+            } else if let seeded = reading.seeded[index], let seed = seeded.seed {
+                video.assign(sample: seeded.sample, seed: seed)
+                if !seeded.isGuessed { video.name = name }
+                if seeded.hadTimeStamp { video.sampleID = seeded.sample }
+            }
+            return video
+        }
+    }
+
+    /// A list may repeat each prompt for its seeds. One or two prompts for all videos say nothing about seeds.
+    private mutating func groupEqualPrompts(of own: inout [Video]) {
+        let prompted = own.indices.filter {
+            own[$0].group == nil && !own[$0].isStated && own[$0].found.prompt != nil
+        }
+        let families = prompted.twins { own[$0].found.prompt }.filter {
+            Set($0.map { own[$0].sample }).count > 1
+        }
+        guard families.count >= SeedReading.fewestGroups,
+            families.allSatisfy({ family in mayBeOneSample(family.map { own[$0].found }) })
+        else { return }
+        for index in families.joined() { own[index].group = own[index].found.prompt.map(PresumedGroup.label) }
+    }
+
+    /// Finds an id and seeds for the videos of one row, where their names have none in common. Those in different folders, or
+    /// with different input images, only stay a group.
+    private mutating func nameRows(of own: inout [Video]) {
+        let found = own.map(\.found)
+        let files = found.map { FileName($0.id) }
+        let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !own[$0].isStated }
+            .grouped { [found[$0].group ?? ""] + files[$0].folders }
+            .filter { row in row.map { found[$0] }.haveEqualInputs }
+        let divided = rows.filter { Set($0.map { own[$0].sample }).count > 1 }
+        guard let example = divided.first else { return }
+
+        let names = files.map { SeededName($0.stem) }
+        let seeds = zip(names, files).map { name, file in
+            let mayBeTime = !name.isCertain && TimeStamp.removed(from: file.leaf) != file.leaf
+            return mayBeTime ? nil : name.seed.flatMap(SeededName.number)
+        }
+        func haveOwnSeeds(_ row: [Int]) -> Bool { Set(row.compactMap { seeds[$0] }).count == row.count }
+        let areStemsShared = divided.allSatisfy {
+            haveOwnSeeds($0) && Set($0.map { names[$0].stem }).count == 1
+        }
+        // A sample may have lost all its seeds but one.
+        let usualSeeds = Set(divided.joined().map { seeds[$0] })
+        let lone = rows.filter {
+            $0.count == 1 && own[$0[0]].seed == nil && usualSeeds.contains(seeds[$0[0]])
+        }
+        var taken: Set<String> = []
+        for row in areStemsShared ? divided + lone : rows {
+            let first = row[0]
+            let prompt = found[first].prompt?.replacing("/", with: " ") ?? names[first].stem
+            var sample = (files[first].folders + [areStemsShared ? names[first].stem : prompt])
+                .joined(separator: "/")
+            if !taken.insert(sample).inserted { sample = found[first].id }
+            // Other numbers may be times of day, which would pair no videos of two models.
+            let keepsSeeds = areStemsShared || haveOwnSeeds(row) && row.allSatisfy { names[$0].isCertain }
+            for (position, index) in row.enumerated() {
+                own[index].assign(
+                    sample: sample, seed: keepsSeeds ? seeds[index] ?? position : position)
+                own[index].sampleID = sample
+                if !areStemsShared { own[index].name.prompt = nil }
+            }
+        }
+        guard rowNote == nil else { return }
+        rowNote =
+            "videos that match the same row of the prompts count as seeds of one sample, such as "
+            + "\(found[example[0]].id) and \(found[example[1]].id)"
+    }
+}
+
+/// A group of samples that no manifest declares: they match one row of a prompt table, or their names look like seeds.
+package enum PresumedGroup {
+    private static let prefix = "presumed: "
+    private static let framePrefix = prefix + "first frame of "
+
+    /// The value for `Sample.group`.
+    static func label(_ name: String) -> String { prefix + name }
+
+    /// The same for samples whose videos have equal first frames.
+    package static func frameLabel(_ sample: String) -> String { framePrefix + sample }
+
+    package static func isOfFirstFrame(_ group: String?) -> Bool { group?.hasPrefix(framePrefix) == true }
+
+    package static func isLabel(_ group: String?) -> Bool { group?.hasPrefix(prefix) == true }
+
+    private static let mostLikelySeeds = 5
+
+    /// Whether the groups count even if they are too few for a test. Four names with five numbers each are more likely four
+    /// prompts than four classes of clips; with ten numbers each, it is the other way round.
+    ///
+    /// - Parameter labels: one for each sample in a group.
+    package static func areLikelySeeds(_ labels: [String]) -> Bool {
+        labels.allSatisfy(isLabel)
+            && labels.count <= mostLikelySeeds * Set(labels).count
+    }
+
+    /// Removes the labels that only one sample has.
+    static func removeSingles(from samples: inout [Sample]) {
+        let labelled = samples.indices.filter { isLabel(samples[$0].group) }
+        for members in labelled.grouped(by: { samples[$0].group }) where members.count == 1 {
+            samples[members[0]].group = nil
+        }
+    }
+}

@@ -1,0 +1,97 @@
+import Files
+import Media
+
+/// The samples that several models have in common, according to the inputs of their videos.
+struct SharedInputs {
+    /// The strongest of the inputs that were compared.
+    let link: VideoRow.Link
+    /// By video; nil if its inputs are missing, fit several samples, or join it with nothing.
+    private(set) var samples: [Int?]
+    /// Whether different samples have equal inputs, as one image with two unknown prompts has.
+    private(set) var areRepeated = false
+    /// By sample, the models that have it.
+    private var holders: [Set<Int>] = []
+    /// The models most of whose videos have one of the samples.
+    private var sharingModels: Set<Int> = []
+    private let videos: [ModelSamples.Video]
+
+    /// A model may have rewritten all prompts or resized all images. Then the other input is compared alone.
+    ///
+    /// - Parameter samples: the videos of each sample within a model.
+    init?(_ videos: [ModelSamples.Video], samples: [[Int]], namedBy rule: SampleMatching.Rule?) {
+        let images = videos.map(\.found.imageContents)
+        let choices = [[VideoRow.Link.image, .prompt], [.image], [.prompt]].map { links in
+            let keys = zip(videos, images).map { video, image in
+                links.map { $0 == .image ? image : video.found.prompt }
+            }
+            return SharedInputs(
+                videos, samples: samples, keys: keys, link: links[0],
+                areNamesVoid: rule == nil || rule == .order)
+        }
+        guard let best = choices.max(by: { $0.pairedModels < $1.pairedModels }), best.pairedModels > 0 else {
+            return nil
+        }
+        self = best
+        for own in videos.indices.grouped(by: { videos[$0].model })
+        where 2 * own.count(where: { best.samples[$0] != nil }) > own.count {
+            sharingModels.insert(videos[own[0]].model)
+        }
+    }
+
+    private init(
+        _ videos: [ModelSamples.Video], samples own: [[Int]], keys: [[String?]], link: VideoRow.Link,
+        areNamesVoid: Bool
+    ) {
+        self.link = link
+        self.videos = videos
+        samples = videos.map { _ in nil }
+        // Pictures beside the seeds of a sample differ if they are previews.
+        let keyed = own.filter { members in
+            !keys[members[0]].contains(nil) && Set(members.map { keys[$0] }).count == 1
+        }
+        for alike in keyed.twins(by: { keys[$0[0]] }) {
+            let models = alike.grouped { videos[$0[0]].model }
+            // Several samples may have one image or prompt. Only without better names are their videos taken for seeds.
+            let isOneSample = models.filter { $0.count > 1 }.allSatisfy { repeated in
+                let found = repeated.joined().map { videos[$0].found }
+                let isOneRow = found[0].row.listedName != nil && Set(found.map(\.row.listedName)).count == 1
+                return areNamesVoid && found.haveEqualInputs && (link == .image || isOneRow)
+            }
+            guard isOneSample else {
+                areRepeated = true
+                continue
+            }
+            for index in alike.joined() { samples[index] = holders.count }
+            holders.append(Set(alike.map { videos[$0[0]].model }))
+        }
+    }
+
+    /// The number of models that share several samples. A single one may be an image or a prompt for all videos.
+    private var pairedModels: Int { holders.filter { $0.count > 1 }.joined().twins(by: \.self).count }
+
+    /// Whether some videos cannot be one sample.
+    func contradict(_ members: [Int]) -> Bool {
+        let found = Set(members.compactMap { samples[$0] })
+        let others = members.filter { samples[$0] == nil }
+        guard found.count < 2, !others.isEmpty else { return found.count > 1 }
+        if let sample = found.first, others.contains(where: { holders[sample].contains(videos[$0].model) }) {
+            return true
+        }
+
+        // If two models fail on neighbouring jobs, one number stands for two images that no other model has.
+        let pictured = members.map { videos[$0] }.filter {
+            link == .image && sharingModels.contains($0.model)
+        }
+        let images = pictured.map(\.found).uniqued(by: \.imageContents).compactMap(\.image)
+        return images.dropFirst().contains {
+            DuplicateVideos.compared(images[0], $0, "is unlike", Self.areUnrelated) == true
+        }
+    }
+
+    /// An image that was only resized or saved again is still its sample's.
+    private static func areUnrelated(_ path: String, _ other: String) throws -> Bool {
+        let image = GreyImage(try MediaDecoder().image(at: path))
+        let views = GreyImage(try MediaDecoder().image(at: other)).patterns(fittedTo: image.aspectRatio)
+        return image.pattern.distance(toNearestOf: views) > ImagePattern.unrelatedDistance
+    }
+}
