@@ -203,6 +203,17 @@ struct VideoTableTests {
         #expect(try samples(outputs.advisedTable(error)) == (1..<8).map { "\($0).npy \(animals[$0])" })
     }
 
+    @Test func aVideoWithoutARowLeavesTheOthersTheirReferences() throws {
+        try outputs.writeInputs()
+        try outputs.video("out/warmup", of: 99)
+        for sample in animals.indices {
+            try outputs.video("out/\(sample)_\(prompt(sample))", of: sample)
+            try outputs.video("real/\(animals[sample])", of: sample)
+        }
+        let rows = try outputs.resolve(["@out"], prompts: "@list.csv", reference: "@real").videoTable.rows
+        #expect(rows.compactMap(\.sample.reference?.fileName) == animals.map { "\($0).npy" })
+    }
+
     @Test func rightPairsAreScoredAlthoughAnUnneededListDoesNotFit() throws {
         try outputs.writeInputs()
         let rows = animals.indices.map { "\(animals[$0]),in/\(animals[$0]).png,\(prompt($0))" }

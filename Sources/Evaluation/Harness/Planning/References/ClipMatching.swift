@@ -49,10 +49,12 @@ struct ClipMatching {
             let byName = Result { () throws(SampleMatching.Failure) in
                 try SampleMatching(group.videos, with: names, for: .clips, by: configuration.match)
             }
-            if (try? byName.get())?.rule?.isExact != true,
-                let partners = Self.partners(ofSamplesIn: group, among: names)
+            let named = try? byName.get()
+            if named?.rule?.isExact != true,
+                let partners = Self.partners(ofSamplesIn: group, among: names),
+                partners.count(where: { $0 != nil }) >= named?.partners.count(where: { !$0.isEmpty }) ?? 0
             {
-                for (place, partner) in zip(group.places, partners) {
+                for case (let place, let partner?) in zip(group.places, partners) {
                     matched[place] = .success(files[partner.file])
                     origins[place] = partner.origin
                 }
@@ -92,18 +94,21 @@ struct ClipMatching {
         var origin: VideoRow.Origin
     }
 
-    /// By video, the file that has exactly the name of its row or its input image; nil unless each has one.
-    private static func partners(ofSamplesIn group: Group, among files: [SampleMatching.Name]) -> [Partner]? {
+    /// By video, the file that has exactly the name of its row or its input image; nil unless most have one.
+    private static func partners(ofSamplesIn group: Group, among files: [SampleMatching.Name]) -> [Partner?]?
+    {
         for link in [VideoRow.Link.prompt, .image] {
-            let origins = group.videos.compactMap { $0.row.origins[link] }
-            let names = group.videos.compactMap { link == .prompt ? $0.row.listedName : $0.image }
-            let samples = names.uniqued()
-            guard origins.count == group.videos.count, names.count == origins.count,
-                let matching = try? SampleMatching([samples.map { .init($0) }, files], for: .clips),
-                matching.rule?.isExact == true, matching.partners.allSatisfy({ $0.count == 1 })
+            let names = group.videos.map { link == .prompt ? $0.row.listedName : $0.image }
+            let samples = names.compactMap(\.self).uniqued()
+            guard let matching = try? SampleMatching([samples.map { .init($0) }, files], for: .clips),
+                matching.rule?.isExact == true
             else { continue }
-            let partners = Dictionary(uniqueKeysWithValues: zip(samples, matching.partners.joined()))
-            return zip(names.compactMap { partners[$0] }, origins).map(Partner.init)
+            let bySample = Dictionary(uniqueKeysWithValues: zip(samples, matching.partners))
+            let partners = zip(names, group.videos).map { name, video -> Partner? in
+                guard let name, let found = bySample[name], found.count == 1 else { return nil }
+                return video.row.origins[link].map { Partner(file: found[0], origin: $0) }
+            }
+            if 2 * partners.count(where: { $0 != nil }) > partners.count { return partners }
         }
         return nil
     }
