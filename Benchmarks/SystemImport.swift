@@ -14,6 +14,8 @@ package struct SystemImport: Sendable {
         package var unusable: [VideoMatch.Stray]
         /// Videos that do not start from their input image. They are imported all the same.
         package var wrongStarts: [InputImageCheck.Finding]
+        /// How to add the videos that only their first frames match.
+        package var advice: String?
 
         /// Whether every sample has a video and every matched video is usable.
         package var isComplete: Bool { match.samplesWithout.isEmpty && unusable.isEmpty }
@@ -49,7 +51,9 @@ package struct SystemImport: Sendable {
         }
         var match = try VideoMatch(importing: videos, as: name, of: suite.samples, by: rule)
         let starts = try InputImageCheck(match.table.rows, of: suite, isByOrder: rule == .order)
-        try starts.require(match, writingTo: folder) { "Import it in place of the videos: \($0)" }
+        let advice = try starts.require(match, writingTo: folder) {
+            "Import it in place of the videos: \($0)"
+        }
         match.table = starts.check.table
 
         let rows = match.matched
@@ -71,7 +75,9 @@ package struct SystemImport: Sendable {
         let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
         system.warning = starts.warning(about: name)
         try system.write(to: file)
-        return Outcome(system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts)
+        return Outcome(
+            system: system, file: file, match: match, unusable: unusable, wrongStarts: wrongStarts,
+            advice: advice)
     }
 
     private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedSystem.Video {

@@ -39,8 +39,6 @@ package struct InputImageCheck {
     package private(set) var check: TableCheck
     /// By model, in the order of its videos.
     package private(set) var findings: [String: [Finding]] = [:]
-    /// The guesses that the frames contradict, and the videos that only their frames match.
-    package var wrongGuesses: [TableCheck.Fault] { check.faults.filter(\.isGuess) }
 
     /// - Parameter rows: they need only the ids of their samples.
     /// - Parameter isByOrder: whether the user has asked to match by position. If the frames show the test set's own order
@@ -55,11 +53,7 @@ package struct InputImageCheck {
             {
                 try suite.firstFrame(of: sample)
             }
-            var inputs = sample
-            inputs.reference = sample.reference ?? sample.video
-            inputs.framesPerSecond = nil
-            inputs.row.origins = [.prompt: .stated, .image: .stated, .reference: .stated]
-            return TableCheck.Candidate(sample: inputs, source: source)
+            return TableCheck.Candidate(sample: sample.asStatedInputs, source: source)
         }
         let positions = Dictionary(zip(suite.samples.map(\.id), suite.samples.indices)) { first, _ in first }
         check = TableCheck(VideoTable(rows), reader: reader)
@@ -99,14 +93,15 @@ package struct InputImageCheck {
     }
 
     /// - Parameter use: says what to do with the corrected table at a path.
+    /// - Returns: how to add the videos that only their frames match, if there are any.
     /// - Throws: `SuiteError` if the first frames know better than the names, or if neither fit.
     package func require(
         _ match: VideoMatch, writingTo folder: @autoclosure () throws -> String?, use: (String) -> String
-    ) throws {
-        guard wrongGuesses.isEmpty else {
-            throw SuiteError.unmatched(try check.message(about: wrongGuesses, writingTo: folder(), use: use))
-        }
+    ) throws -> String? {
+        let advice = try check.advice(writingTo: folder(), use: use)
+        if let advice, check.faults.contains(where: \.isGuess) { throw SuiteError.unmatched(advice) }
         if let failure = match.failure { throw failure }
+        return advice
     }
 
     private mutating func compare(

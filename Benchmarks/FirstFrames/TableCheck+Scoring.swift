@@ -9,7 +9,8 @@ extension TableCheck {
     /// - Parameter references: the files that the rows' reference videos were chosen from.
     package mutating func compare(inputs: [Sample], references: [String] = []) throws {
         let arePaired = try compareWithImages(inputs)
-        if faults.isEmpty, !arePaired { try compareModels() }
+        let areLinksSound = faults.allSatisfy { !$0.isGuess && $0.expected == nil }
+        if areLinksSound, !arePaired { try compareModels() }
         try compareWithReferences(references)
     }
 

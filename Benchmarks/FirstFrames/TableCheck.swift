@@ -57,6 +57,8 @@ package struct TableCheck {
     package internal(set) var table: VideoTable
     var corrected: VideoTable
     package private(set) var faults: [Fault] = []
+    /// The contradicted guesses, and the videos that only their frames match.
+    package var correctable: [Fault] { faults.filter { $0.isGuess || $0.expected == nil } }
     /// By row: the first comparison that recognised its video, or else the first at all.
     var starts: [Int: FirstFrames.Start] = [:]
     /// By row: the first video of its model that has the same first frame.
@@ -113,6 +115,8 @@ package struct TableCheck {
         var verdict = Verdict(isRecognised: found.contains { !$0.fits.isEmpty })
         var owners: [Int?] = []
         var isFaulty = false
+        var strays: Set<Int> = []
+        let claimed = Set(claims)
         for (index, (start, claim)) in zip(rows, zip(found, claims)) {
             let row = table.rows[index]
             // One image may have several prompts.
@@ -121,17 +125,24 @@ package struct TableCheck {
             owners.append(fits.count == 1 ? fits[0] : nil)
             if starts[index] == nil || starts[index]?.fits == [] && !fits.isEmpty { starts[index] = start }
 
-            let isFound = isUnmatched && fits.count == 1 && row.origin(link) != .stated
-            guard start.rivalDistance != nil || isFound else { continue }
-            isFaulty = isFaulty || isFound || isGuess(index)
+            let isFound = claim == nil && fits.count == 1 && row.origin(link) != .stated
+            // The other names fit, so this video may be left out on purpose. It is offered for an image that lacks one.
+            let isStray =
+                isFound && !isUnmatched && (hasTestSet || link == .image) && !claimed.contains(fits[0])
+            guard start.rivalDistance != nil || isFound && isUnmatched || isStray else { continue }
+            if isStray {
+                strays.insert(index)
+            } else if isFound || isGuess(index) {
+                isFaulty = true
+            }
             faults.append(
                 Fault(
-                    row: row, link: link, isGuess: isGuess(index),
+                    row: row, link: link, isGuess: isGuess(index) && !isStray,
                     found: candidates[start.fits[0]].source.path,
                     expected: claim.map { candidates[$0].source.path }))
         }
         for (index, (owner, claim)) in zip(rows, zip(owners, claims)) {
-            let isDoubted = isFaulty && (isUnmatched || isGuess(index))
+            let isDoubted = strays.contains(index) || isFaulty && (isUnmatched || isGuess(index))
             verdict.owners[index] = isDoubted ? owner : claim
             if isDoubted { verdict.doubted.append(index) }
             if !isDoubted, owner != nil, owner == claim { confirm(link, of: index) }
@@ -166,9 +177,13 @@ package struct TableCheck {
     /// The table according to the first frames. Videos that now share a sample are its seeds.
     package var correction: VideoTable {
         var rows = corrected.rows.filter(\.hasSample)
-        for videos in rows.indices.twins(by: { [rows[$0].model, rows[$0].sample.id] })
-        where Set(videos.map { rows[$0].seed }).count < videos.count {
-            for (seed, index) in videos.enumerated() { rows[index].seed = seed }
+        for model in VideoTable(rows).models {
+            let samples = model.grouped { rows[$0].sample.id }
+            let seeds = samples.map { videos in Set(videos.map { rows[$0].seed }) }
+            for (videos, own) in zip(samples, seeds) where own.count < videos.count {
+                let usual = seeds.first { $0.count == videos.count }?.sorted() ?? Array(videos.indices)
+                for (index, seed) in zip(videos, usual) { rows[index].seed = seed }
+            }
         }
         return VideoTable(rows)
     }
@@ -185,13 +200,15 @@ package struct TableCheck {
         return VideoTable(rows)
     }
 
-    /// Says what is wrong with some guesses, and how to go on.
+    /// Says what is wrong with some guesses, and how to go on; nil if there is nothing to correct.
     ///
     /// - Parameter folder: where the corrected table is written; nil in a dry run.
     /// - Parameter use: says what to do with the table at a path.
-    package func message(about faults: [Fault], writingTo folder: String?, use: (String) -> String) throws
-        -> String
+    package func advice(writingTo folder: @autoclosure () throws -> String?, use: (String) -> String) throws
+        -> String?
     {
+        let faults = correctable
+        guard !faults.isEmpty else { return nil }
         let example = faults[faults.count / 2]
         let count = "\(Set(faults.map(\.row.video)).count) of \(CountText.text(table.rows.count, "video"))"
         let problem =
@@ -199,7 +216,7 @@ package struct TableCheck {
             ? "\(count) can be matched by their first frames, but not by their names"
             : "the first frames of \(count) contradict what was guessed from their names"
         let text = "\(problem): \(example.text). "
-        guard let folder else {
+        guard let folder = try folder() else {
             return text + "Without --dry-run, a corrected table of the videos is written"
         }
 

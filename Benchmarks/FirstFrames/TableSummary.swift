@@ -92,7 +92,8 @@ package struct TableSummary {
         let last = all.filter { rows[$0].model == rows[all[all.count - 1]].model }
         guard let furthest = all.max(by: { distance($0) < distance($1) }) else { return nil }
         let row = rows[distance(furthest) > FirstFrames.sameImage ? furthest : last[last.count / 2]]
-        let partner = rows.first { $0.sample.id == row.sample.id && $0.model != row.model }
+        let others = rows.filter { $0.sample.id == row.sample.id && $0.model != row.model }
+        let partner = others.first { $0.seed == row.seed } ?? (others.count == 1 ? others[0] : nil)
         let prompt = row.sample.prompt.map { "“\($0.prefix { !$0.isNewline }.prefix(60))”" }
         let parts = [
             "sample \(row.sample.id)", row.sample.image?.fileName, prompt, row.sample.reference?.fileName,

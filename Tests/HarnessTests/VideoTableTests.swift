@@ -62,13 +62,15 @@ private final class Outputs {
     /// - Parameter testSet: makes it a plan of these models instead of `score`.
     func resolve(
         _ words: [String], prompts: String? = nil, images: String? = nil, testSet: String? = nil,
-        by choice: SampleMatching.Choice? = nil, command: String? = nil, reference: String? = nil
+        by choice: SampleMatching.Choice? = nil, command: String? = nil, reference: String? = nil,
+        imported: [String] = []
     ) throws -> ResolvedPlan {
         var configuration = RunConfiguration(
             .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
         if let testSet {
             configuration = RunConfiguration(.generate(suite: "folder", files: full(testSet)))
             configuration.generators = []
+            configuration.systems = imported
             configuration.folders = words.map(full)
         }
         configuration.metrics = [reference == nil ? "temporal_flickering" : "psnr"]
@@ -201,6 +203,45 @@ struct VideoTableTests {
         }
         let error = #expect(throws: SuiteError.self) { try samples(outputs.full("@out")) }
         #expect(try samples(outputs.advisedTable(error)) == (1..<8).map { "\($0).npy \(animals[$0])" })
+    }
+
+    @Test(arguments: [nil, "@list.csv"]) func misnamedVideosAreOfferedForTheSampleThatLacksThem(
+        testSet: String?
+    ) throws {
+        try outputs.writeInputs()
+        for job in 0..<16 {
+            try outputs.video("out/\(job < 2 ? "retry" : animals[job / 2])_seed\(42 + job % 2)", of: job / 2)
+        }
+        let partial = try outputs.resolve(["@out"], prompts: "@list.csv", testSet: testSet)
+        #expect(partial.videoTable.rows.count { $0.sample.image != nil } == 14)
+        let whole = try outputs.resolve(["@runs/videos-corrected.csv"], testSet: testSet)
+        outputs.expectTruth(in: whole)
+        #expect(whole.plan.systems.map(\.seeds) == [[42, 43]])
+    }
+
+    @Test func aStrayVideoDoesNotHideAMovedCounter() throws {
+        try outputs.writeInputs { "\($0)" }
+        for sample in animals.indices {
+            try outputs.video(sample == 0 ? "a/retry" : "a/\(sample)", of: sample)
+            try outputs.video("b/\(7 - sample)", of: sample)
+        }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@a", "@b"], prompts: "@list.csv")
+        }
+        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+    }
+
+    @Test func anImportedModelHasATable() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices { try outputs.video("out/\(animals[sample])_seed7", of: sample) }
+        let imported = try SystemImport(
+            suite: SuiteRegistry().suite("folder", files: outputs.full("@list.csv"))
+        )
+        .run(name: "mine", videos: outputs.full("@out"), folder: outputs.full("@systems"))
+        let plan = try outputs.resolve([], testSet: "@list.csv", imported: [imported.file])
+        try outputs.lines([plan.videoTable.text(in: outputs.root)], to: "videos.csv")
+        outputs.expectTruth(in: try outputs.resolve(["@videos.csv"]))
+        #expect(plan.videoTable.rows.allSatisfy { $0.seed == 7 })
     }
 
     @Test func aVideoWithoutARowLeavesTheOthersTheirReferences() throws {

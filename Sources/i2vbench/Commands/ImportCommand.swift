@@ -72,7 +72,9 @@ struct ImportCommand: ExampleCommand {
         ) { progress.update(done: $0, of: $1) }
         progress.finish("\(outcome.system.videos.count) imported")
         try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))
-        if let warning = outcome.system.warning { printToStandardError("warning: \(warning)") }
+        for case let warning? in [outcome.system.warning, outcome.advice] {
+            printToStandardError("warning: \(warning)")
+        }
         if !outcome.isComplete { throw ExitStatus.partial.exit }
     }
 }

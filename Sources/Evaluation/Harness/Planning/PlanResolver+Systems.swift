@@ -14,8 +14,11 @@ extension PlanResolver {
     {
         let variants = try VariantPlanner(configuration, suite: suite, weights: weights, self)
         let (finished, videos) = try folders(configuration, of: samples, in: suite)
+        let imported = try importedSystems(configuration.systems, suite: suite)
         let design = try PlannedDesign(
-            suiteSystems(variants.systems, finished, configuration, suite), configuration)
+            suiteSystems(
+                variants.systems, imported.map { PlannedSystem($0) } + finished, configuration, suite),
+            configuration)
         let all = design.systems
         let systems = try Self.narrowed(all, to: configuration.onlySystems)
         let firstFrame = try firstFrames(of: samples, in: suite)
@@ -26,7 +29,8 @@ extension PlanResolver {
         }
         return Answers(
             systems: systems, allSystems: all, settings: settings, firstFrame: firstFrame, variants: variants,
-            designNotes: videos.summary + design.notes, table: videos.table)
+            designNotes: videos.summary + design.notes,
+            table: VideoTable(imported.flatMap { $0.rows(of: samples) } + videos.table.rows))
     }
 
     /// Reads first frames while the plan is made.
@@ -39,12 +43,11 @@ extension PlanResolver {
 
     /// The systems of a suite's samples: generators, other models' videos, and the suite's real clips.
     private func suiteSystems(
-        _ generated: [PlannedSystem], _ finished: [PlannedSystem], _ configuration: RunConfiguration,
+        _ generated: [PlannedSystem], _ imported: [PlannedSystem], _ configuration: RunConfiguration,
         _ suite: any Suite
     ) throws
         -> [PlannedSystem]
     {
-        let imported = try importedSystems(configuration.systems, suite: suite) + finished
         var systems = generated
         guard !(systems + imported).isEmpty else { throw RunnerError.noSystems(suite: suite.id) }
         if suite.definition.source == .procedural {
@@ -83,7 +86,7 @@ extension PlanResolver {
 
     /// Throws: `SuiteError` for a system of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that
     /// is gone or is not the one that was imported.
-    private func importedSystems(_ files: [String], suite: any Suite) throws -> [PlannedSystem] {
+    private func importedSystems(_ files: [String], suite: any Suite) throws -> [ImportedSystem] {
         guard !files.isEmpty else { return [] }
         let hash = try suite.hash
         return try files.map { file in
@@ -103,7 +106,7 @@ extension PlanResolver {
                     ? nil : DatasetFinding(.changed, video.file)
             }
             guard odd.isEmpty else { throw RunnerError.changedSystem(name: system.name, videos: odd) }
-            return PlannedSystem(system)
+            return system
         }
     }
 }

@@ -31,11 +31,14 @@ extension PlanResolver {
         var starts = try InputImageCheck(
             all.filter { !isByOrder && selected.contains($0.sample.id) }, of: suite, reader: reader)
         // A correction needs the videos of all samples.
-        if isByOrder || found.failure != nil || !starts.wrongGuesses.isEmpty {
+        let mayFillGap = all.grouped(by: \.model).contains { own in
+            !own.allSatisfy(\.hasSample) && !selected.isSubset(of: own.map(\.sample.id))
+        }
+        if isByOrder || mayFillGap || !starts.check.correctable.isEmpty {
             starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)
         }
         let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
-        try starts.require(found, writingTo: correctionFolder()) {
+        let advice = try starts.require(found, writingTo: correctionFolder()) {
             "List it under “systems” in place of the folders\(limit): \($0)"
         }
 
@@ -50,7 +53,8 @@ extension PlanResolver {
         return (
             systems,
             CheckedVideos(
-                table: VideoTable(rows.filter { selected.contains($0.sample.id) }), summary: summary)
+                table: VideoTable(rows.filter { selected.contains($0.sample.id) }),
+                summary: summary + [advice].compactMap(\.self))
         )
     }
 
@@ -81,18 +85,15 @@ extension PlanResolver {
             check = try compare(samples + found.samples.filter { !selected.contains($0.id) })
         }
 
-        var advice: [String] = []
-        let correctable = check.faults.filter { $0.isGuess || $0.expected == nil }
-        if !correctable.isEmpty {
-            let text = try check.message(about: correctable, writingTo: correctionFolder()) {
-                Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
-            }
+        let advice = try check.advice(writingTo: correctionFolder()) {
+            Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
+        }
+        if let advice, check.faults.contains(where: \.isGuess) {
             let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
             let isNeeded =
                 affectsPairs || !read.isEmpty || found.unmatchedImages != nil
                 || check.hasWrongGroups
-            if isNeeded, correctable.contains(where: \.isGuess) { throw SuiteError.unmatched(text) }
-            advice = [text]
+            if isNeeded { throw SuiteError.unmatched(advice) }
         }
         if let error = found.unmatchedImages { throw error }
         if let model = check.modelWithUnknownGap {
@@ -113,7 +114,7 @@ extension PlanResolver {
         }
         var checked = CheckedVideos(
             table: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
-            summary: summary.lines + advice, refutesSeeds: check.refutesSeeds)
+            summary: summary.lines + [advice].compactMap(\.self), refutesSeeds: check.refutesSeeds)
         for system in found.systems { checked.warnings[system.name] = check.warning(about: system.name) }
         return checked
     }

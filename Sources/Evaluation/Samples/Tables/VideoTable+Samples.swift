@@ -95,7 +95,32 @@ extension VideoTable {
     }
 }
 
+extension ImportedSystem {
+    /// Its videos of some samples.
+    package func rows(of samples: [Sample]) -> [VideoTable.Row] {
+        let bySample = Dictionary(grouping: videos, by: \.sample)
+        return samples.flatMap { sample in
+            bySample[sample.id, default: []].map { video in
+                var row = VideoTable.Row(unmatched: video.file, model: name)
+                row.seed = video.index
+                row.sample = sample.asStatedInputs
+                row.sample.video = video.file
+                return row
+            }
+        }
+    }
+}
+
 extension Sample {
+    /// A test set's sample as a finished video has it.
+    package var asStatedInputs: Sample {
+        var inputs = self
+        inputs.reference = reference ?? video
+        inputs.framesPerSecond = nil
+        for link in VideoRow.Link.allCases { inputs.row.origins[link] = .stated }
+        return inputs
+    }
+
     /// Equal for equal files.
     var imageContents: String? { (try? image.map(FileHash.of)) ?? image }
 
