@@ -99,8 +99,15 @@ extension TableCheck {
                 table.rows[$0].sample.id
             })
         let areNamesUnique = Set(inputs.map(\.id)).count == Set(inputs.map(\.image)).count
+        var ids = inputs.map {
+            areNamesUnique ? $0.id : $0.image?.withoutEnding.ends.suffix(2).first ?? $0.id
+        }
+        // The prompts of one image are numbered as in a test set, so that the table also serves `import` and plans.
+        for namesakes in ids.indices.twins(by: { ids[$0] }) {
+            for (number, input) in namesakes.enumerated().dropFirst() { ids[input] += " (\(number + 1))" }
+        }
         for rows in table.rows.indices.grouped(by: { owners[$0] }) {
-            guard let input = owners[rows[0]].map({ inputs[$0] }) else {
+            guard let owner = owners[rows[0]] else {
                 for index in rows where doubted.contains(index) { move(index, to: nil) }
                 continue
             }
@@ -108,15 +115,14 @@ extension TableCheck {
             let sound = rows.filter { !doubted.contains($0) }.map { table.rows[$0].sample }.uniqued(
                 by: \.prompt)
             for index in rows where doubted.contains(index) {
-                move(index, to: sound.count == 1 && sound[0].prompt != nil ? sound[0] : input)
+                move(index, to: sound.count == 1 && sound[0].prompt != nil ? sound[0] : inputs[owner])
             }
             let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { own in
                 Set(own.map { corrected.rows[$0].sample.prompt }).count > 1
             }
             for members in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
-                var id =
-                    areNamesUnique ? input.id : input.image?.withoutEnding.ends.suffix(2).first ?? input.id
-                if !taken.insert(id).inserted { id += " (\(members[0] + 1))" }
+                var id = ids[owner]
+                while !taken.insert(id).inserted { id += "'" }
                 for index in members { corrected.rows[index].sample.id = id }
             }
         }

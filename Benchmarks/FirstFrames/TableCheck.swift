@@ -116,7 +116,8 @@ package struct TableCheck {
         var owners: [Int?] = []
         var isFaulty = false
         var strays: Set<Int> = []
-        let claimed = Set(claims)
+        let served = Dictionary(grouping: claims.compactMap(\.self), by: \.self).mapValues(\.count)
+        let mostVideos = served.values.max() ?? 0
         for (index, (start, claim)) in zip(rows, zip(found, claims)) {
             let row = table.rows[index]
             // One image may have several prompts.
@@ -125,11 +126,16 @@ package struct TableCheck {
             owners.append(fits.count == 1 ? fits[0] : nil)
             if starts[index] == nil || starts[index]?.fits == [] && !fits.isEmpty { starts[index] = start }
 
-            let isFound = claim == nil && fits.count == 1 && row.origin(link) != .stated
-            // The other names fit, so this video may be left out on purpose. It is offered for an image that lacks one.
+            let isOpen = row.origin(link) != .stated && !row.sample.id.hasPrefix(Self.undecided)
+            let isFound = claim == nil && fits.count == 1 && isOpen
+            let fillsGap =
+                isFound && (hasTestSet || link == .image) && served[fits[0], default: 0] < mostVideos
+            guard start.rivalDistance != nil || isFound && isUnmatched || fillsGap else { continue }
+            // The other names fit, so such a video may be left out on purpose, unless it has taken another's prompt.
             let isStray =
-                isFound && !isUnmatched && (hasTestSet || link == .image) && !claimed.contains(fits[0])
-            guard start.rivalDistance != nil || isFound && isUnmatched || isStray else { continue }
+                fillsGap
+                && (row.origin(.prompt) != .guessed
+                    || [nil, row.sample.prompt].contains(candidates[fits[0]].sample.prompt))
             if isStray {
                 strays.insert(index)
             } else if isFound || isGuess(index) {
@@ -174,26 +180,34 @@ package struct TableCheck {
         corrected.rows[index].sample = sample
     }
 
-    /// The table according to the first frames. Videos that now share a sample are its seeds.
+    /// The table according to the first frames. Videos that now share a sample are its seeds, if possible those of the other samples.
     package var correction: VideoTable {
         var rows = corrected.rows.filter(\.hasSample)
+        let misplaced = Set(correctable.map(\.row.video))
         for model in VideoTable(rows).models {
             let samples = model.grouped { rows[$0].sample.id }
             let seeds = samples.map { videos in Set(videos.map { rows[$0].seed }) }
-            for (videos, own) in zip(samples, seeds) where own.count < videos.count {
-                let usual = seeds.first { $0.count == videos.count }?.sorted() ?? Array(videos.indices)
-                for (index, seed) in zip(videos, usual) { rows[index].seed = seed }
+            let usual = seeds.grouped(by: \.self).max { $0.count < $1.count }?[0] ?? []
+            for (videos, own) in zip(samples, seeds) {
+                let moved = videos.filter { misplaced.contains(rows[$0].video) }
+                let free = usual.subtracting(videos.filter { !moved.contains($0) }.map { rows[$0].seed })
+                if own != usual, videos.count == usual.count, free.count == moved.count {
+                    for (index, seed) in zip(moved, free.sorted()) { rows[index].seed = seed }
+                } else if own.count < videos.count {
+                    for (seed, index) in videos.enumerated() { rows[index].seed = seed }
+                }
             }
         }
         return VideoTable(rows)
     }
 
-    /// The given table without the guessed inputs of contradicted videos. Once written, these would count as stated.
+    /// The given table without the guessed inputs that the correction changes. Once written, these would count as stated.
     package var uncontradicted: VideoTable {
-        let videos = Set(faults.filter(\.isGuess).map(\.row.video))
+        guard faults.contains(where: \.isGuess) else { return table }
         var rows = table.rows
-        for (index, row) in rows.enumerated() where videos.contains(row.video) {
-            for link in [Link.prompt, .image, .reference] where row.origin(link) == .guessed {
+        for (index, row) in rows.enumerated() {
+            for link in [Link.prompt, .image, .reference]
+            where row.origin(link) == .guessed && row.sample[link] != corrected.rows[index].sample[link] {
                 rows[index].sample.link(link, to: nil, nil)
             }
         }
@@ -241,9 +255,11 @@ package struct TableCheck {
         if series.count > table.series.count,
             let few = series.first(where: { 2 * $0.count < series[0].count })
         {
+            let row = correction.rows[few[0]]
+            let repeats = correction.rows.filter { $0.model == row.model && $0.sample.id == row.sample.id }
             parts.append(
-                "a repeated job, such as \(correction.rows[few[0]].video), is a further seed, which the other samples lack "
-                    + "unless you delete its row")
+                "a repeated job, such as \(repeats.suffix(2).map(\.video).joined(separator: " and ")), gives a sample a seed that the "
+                    + "others lack, so keep one row, with the lower seed")
         }
         return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
     }

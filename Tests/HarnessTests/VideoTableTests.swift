@@ -219,6 +219,69 @@ struct VideoTableTests {
         #expect(whole.plan.systems.map(\.seeds) == [[42, 43]])
     }
 
+    @Test(arguments: [nil, "@list.csv"]) func aRenamedVideoTakesTheMissingSeed(testSet: String?) throws {
+        try outputs.writeInputs()
+        for job in 0..<16 {
+            try outputs.video(
+                job == 5 ? "out/retry" : "out/\(animals[job / 2])_seed\(42 + job % 2)", of: job / 2)
+        }
+        _ = try outputs.resolve(["@out"], prompts: "@list.csv", testSet: testSet)
+        let whole = try outputs.resolve(["@runs/videos-corrected.csv"], testSet: testSet)
+        outputs.expectTruth(in: whole)
+        #expect(whole.videoTable.rows.first { $0.video.fileName == "retry.npy" }?.seed == 43)
+    }
+
+    @Test func aRetryAtTheEndCorrectsThePromptsBeforeIt() throws {
+        try outputs.writeInputs { "\($0)" }
+        for sample in animals.indices { try outputs.video("out/\(sample == 2 ? 8 : sample)", of: sample) }
+        let first = try outputs.resolve(["@out"], prompts: "@list.txt", images: "@in")
+        #expect(first.videoTable.rows.compactMap(\.sample.prompt) == [prompt(0), prompt(1)])
+        outputs.expectTruth(in: try outputs.resolve(["@runs/videos-corrected.csv"]))
+    }
+
+    @Test(arguments: ["png", "txt"], [0, 4]) func filesBesideVideosExposePromptsByPosition(
+        ending: String, repeated: Int
+    ) throws {
+        try outputs.writeInputs()
+        let jobs = Array(animals.indices) + animals.indices.filter { $0 != repeated } + [repeated]
+        for (job, sample) in jobs.enumerated() {
+            let name = "\(job < 8 ? "a" : "b")/job_\(job % 8)"
+            try outputs.video(name, of: sample)
+            let bytes =
+                ending == "png" ? PNGWriter.encode(Outputs.picture(sample)) : Array(prompt(sample).utf8)
+            try outputs.write(bytes, to: "\(name).\(ending)")
+        }
+        do {
+            outputs.expectTruth(in: try outputs.resolve(["@a", "@b"], prompts: "@list.txt"))
+        } catch let error as SuiteError where ending == "png" {
+            outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+        }
+    }
+
+    @Test func aCorrectedTableHasTheIDsOfTheTestSetAndMayStayUndecided() throws {
+        try outputs.writeInputs()
+        let images = [0, 1, 2, 3, 3, 3]
+        try outputs.lines(
+            ["image,prompt"] + images.indices.map { "in/\(animals[images[$0]]).png,\(prompt($0))" },
+            to: "list.csv")
+        for (job, sample) in (Array(0..<6) + [1, 0, 2, 3, 4, 5]).enumerated() {
+            try outputs.video(
+                "\(job < 6 ? "a" : "b")/job_\(job % 6)", of: sample, showing: Outputs.picture(images[sample]))
+        }
+        let error = #expect(throws: SuiteError.self) {
+            try outputs.resolve(["@a", "@b"], prompts: "@list.csv")
+        }
+        let rows = try outputs.resolve([outputs.advisedTable(error)], testSet: "@list.csv").videoTable.rows
+        #expect(rows.filter { $0.model == "a" }.map(\.sample.prompt) == (0..<6).map(prompt))
+        #expect(try outputs.resolve([outputs.advisedTable(error)]).members.count == 9)
+        #expect(PathKind(at: outputs.full("@runs/videos-corrected-2.csv")) == nil)
+    }
+
+    @Test(arguments: ["-", "_seed"]) func aPromptInAFileNameHasNoSeed(mark: String) throws {
+        for job in 0..<8 { try outputs.video("out/\(prompt(job / 2))\(mark)\(job % 2)", of: job / 2) }
+        outputs.expectTruth(in: try outputs.resolve(["@out"], prompts: "filenames"))
+    }
+
     @Test func aStrayVideoDoesNotHideAMovedCounter() throws {
         try outputs.writeInputs { "\($0)" }
         for sample in animals.indices {

@@ -32,7 +32,9 @@ extension PlanResolver {
             all.filter { !isByOrder && selected.contains($0.sample.id) }, of: suite, reader: reader)
         // A correction needs the videos of all samples.
         let mayFillGap = all.grouped(by: \.model).contains { own in
-            !own.allSatisfy(\.hasSample) && !selected.isSubset(of: own.map(\.sample.id))
+            let served = own.map(\.sample.id).filter(selected.contains)
+            let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
+            return !own.allSatisfy(\.hasSample) && served.count < seeds * selected.count
         }
         if isByOrder || mayFillGap || !starts.check.correctable.isEmpty {
             starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)

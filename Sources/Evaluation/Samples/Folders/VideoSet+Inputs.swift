@@ -67,8 +67,10 @@ extension VideoSet {
                 for index in place.members { samples[index].prompt = prompt }
             } else if source.meansFileNames {
                 for (index, video) in samples.enumerated() {
+                    let name = SeededName(FileName(video.id).leaf)
                     samples[index].prompt = PromptSource.prompt(
-                        inNameOf: video, field: fields(of: video)[FieldPattern.sample] ?? "")
+                        inNameOf: video,
+                        field: fields(of: video)[FieldPattern.sample] ?? (name.isCertain ? name.stem : ""))
                 }
             } else {
                 counts.add(try source.give(to: &samples, place.members, besides: excluded), in: given.prompts)

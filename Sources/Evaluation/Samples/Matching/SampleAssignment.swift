@@ -109,6 +109,9 @@ extension SampleAssignment {
     ) -> Placement? {
         let contradicted = named.samples.filter(inputs.contradict).joined()
         guard contradicted.allSatisfy({ named.origins[$0] == .guessed }) else { return nil }
+        // Prompts that followed a wrong counter are wrong, too. The check of the first frames corrects both.
+        let misled = contradicted.map { videos[$0] }.filter { $0.found.row.origins[.prompt] == .guessed }
+        guard Set(misled.map(\.model)).count < 2 else { return nil }
         // A counter that has moved for one video may have moved for any.
         let areGuessesVoid = rule == nil || !contradicted.isEmpty
         guard areGuessesVoid || !inputs.areRepeated else { return nil }

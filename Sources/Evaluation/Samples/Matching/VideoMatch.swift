@@ -169,16 +169,25 @@ extension VideoMatch {
         let ids = Set(samples.map(\.id))
         let known = videos.map { $0.statedSample ?? $0.id }.map { ids.contains($0) ? $0 : nil }
         let areStated = videos.allSatisfy { $0.row.origins[.sample] == .stated }
-        if areStated, known.contains(where: { $0 != nil }) { return known }
 
         // A row without a known sample still says which image or prompt it has, whatever its file is called.
-        for link in [VideoRow.Link.image, .prompt]
-        where videos.allSatisfy({ $0.row.origins[link] == .stated }) {
-            func key(_ sample: Sample) -> String? {
-                link == .image ? sample.image?.standardizedPath : sample.prompt
+        func holders(of links: [VideoRow.Link]) -> [String?] {
+            func key(_ sample: Sample) -> [String?] {
+                links.map { $0 == .image ? sample.image?.standardizedPath : sample[$0] }
             }
-            let holders = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
-            let found = videos.map { holders[key($0)]?[0].id }
+            let unique = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
+            return videos.map { video in
+                links.allSatisfy { video.row.origins[$0] == .stated } ? unique[key(video)]?[0].id : nil
+            }
+        }
+        if areStated, known.contains(where: { $0 != nil }) {
+            let taken = Set(known)
+            return zip(known, holders(of: [.image, .prompt])).map { id, holder in
+                id ?? (taken.contains(holder) ? nil : holder)
+            }
+        }
+        for links in [[VideoRow.Link.image], [.prompt], [.image, .prompt]] {
+            let found = holders(of: links)
             let areToldApart = videos.indices.twins { [found[$0], videos[$0].row.seed?.description] }.isEmpty
             if areToldApart, !found.contains(nil) { return found }
         }

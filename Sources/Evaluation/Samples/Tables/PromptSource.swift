@@ -71,7 +71,16 @@ struct PromptSource {
         let origins = assignment.matching.origins(of: videos.map(\.id), by: choice)
         let areFoundByPrompt = reading.kind == .none && assignment.matching.rule != .order
         let sharedPrompts = areFoundByPrompt ? reading.promptsOfSeveralSamples : []
-        for (index, (partners, origin)) in zip(members, zip(assignment.matching.partners, origins)) {
+        let isGuess = options.takesWholeRows && assignment.matching.rule?.isExact == false
+        let rowsByPrompt = Dictionary(grouping: reading.entries.indices) { reading.entries[$0].prompt }
+        for (index, var (partners, origin)) in zip(members, zip(assignment.matching.partners, origins)) {
+            // A video's own caption finds its row more surely than a position does.
+            if isGuess, samples[index].row.origins[.prompt] != .guessed, let caption = samples[index].prompt,
+                let own = rowsByPrompt[caption], own.count == 1
+            {
+                partners = own
+                origin = .name
+            }
             if partners.count == 1 {
                 var entry = reading.entries[partners[0]]
                 let isRowUnknown = sharedPrompts.contains(entry.prompt)
@@ -221,7 +230,10 @@ struct PromptSource {
         let lines = try Self.lines(file)
         let comments = lines.count(where: PromptLine.isComment)
         let settings = lines.lazy.compactMap { PromptLine($0).settings }.first
+        let names = reading.entries.compactMap { $0.prompt.prefixMatch(of: #/\S+: /#)?.output.trimmed }
+        let unusedName = Set(names).count == reading.entries.count ? names.first : nil
         return [
+            unusedName.map { "words such as “\($0)” name no file, so they are part of the prompts" },
             comments == 0
                 ? nil : CountText.text(comments, "line that begins", "lines that begin") + " with # skipped",
             settings.map { "settings such as “\($0.prefix(40))” are not part of the prompts" },
