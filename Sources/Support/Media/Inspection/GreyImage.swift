@@ -48,21 +48,25 @@ package struct GreyImage: Sendable {
         aspectRatio = Double(image.width) / Double(image.height)
         let columns = Self.ranges(along: image.width)
         let rows = Self.ranges(along: image.height)
-        var levels: [UInt8] = []
-        levels.reserveCapacity(Self.side * Self.side)
+        var levels = [UInt8](repeating: 0, count: Self.side * Self.side)
+        // Adding whole lines first lets the compiler vectorise most of the work.
+        var sums = [UInt32](repeating: 0, count: 3 * image.width)
         image.pixels.withUnsafeBufferPointer { pixels in
-            for rowRange in rows {
-                for columnRange in columns {
-                    var sum = 0
-                    for row in rowRange {
-                        let line = row * image.width
-                        for index in 3 * (line + columnRange.lowerBound)..<3 * (line + columnRange.upperBound)
-                        {
-                            sum &+= Int(pixels[index])
-                        }
+            sums.withUnsafeMutableBufferPointer { sums in
+                for (row, lines) in rows.enumerated() {
+                    sums.update(repeating: 0)
+                    for line in lines {
+                        let start = line * sums.count
+                        for index in sums.indices { sums[index] &+= UInt32(pixels[start &+ index]) }
                     }
-                    let count = 3 * rowRange.count * columnRange.count
-                    levels.append(UInt8((sum + count / 2) / count))
+                    for (column, range) in columns.enumerated() {
+                        var sum: UInt32 = 0
+                        for pixel in range {
+                            sum &+= sums[3 &* pixel] &+ sums[3 &* pixel &+ 1] &+ sums[3 &* pixel &+ 2]
+                        }
+                        let count = UInt32(3 * lines.count * range.count)
+                        levels[row * Self.side + column] = UInt8((sum + count / 2) / count)
+                    }
                 }
             }
         }
