@@ -612,6 +612,18 @@ struct VideoTableTests {
         outputs.expectTruth(in: try outputs.resolve(["@a", "@b"]), hasPrompts: false)
     }
 
+    @Test func equalImagesDoNotJoinStatedSamples() throws {
+        try outputs.writeInputs()
+        for sample in animals.indices {
+            try outputs.video("a/\(sample)", of: sample % 7)
+            if sample < 7 { try outputs.video("b/\(animals[sample])", of: sample) }
+        }
+        let rows = animals.indices.map { "a/\($0).npy,s\($0),in/\(animals[$0 % 7]).png" }
+        try outputs.lines(["video,sample,image"] + rows, to: "a.csv")
+        let table = try outputs.resolve(["a=@a.csv", "@b"], images: "@in").videoTable
+        #expect(table.rows.prefix(8).map(\.sample.id) == animals.indices.map { "s\($0)" })
+    }
+
     @Test func oneImageWithTwoPromptsDoesNotOverruleNames() throws {
         let names = [
             "a": ["cat_left", "dog_left", "dog_right", "owl"],

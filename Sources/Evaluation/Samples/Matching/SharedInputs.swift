@@ -55,7 +55,8 @@ struct SharedInputs {
             let isOneSample = models.filter { $0.count > 1 }.allSatisfy { repeated in
                 let found = repeated.joined().map { videos[$0].found }
                 let isOneRow = found[0].row.listedName != nil && Set(found.map(\.row.listedName)).count == 1
-                return areNamesVoid && found.haveEqualInputs && (link == .image || isOneRow)
+                let isStated = repeated.contains { videos[$0[0]].isStated }
+                return areNamesVoid && !isStated && found.haveEqualInputs && (link == .image || isOneRow)
             }
             guard isOneSample else {
                 areRepeated = true
