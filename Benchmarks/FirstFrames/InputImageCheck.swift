@@ -99,7 +99,7 @@ package struct InputImageCheck {
         _ match: VideoMatch, writingTo folder: @autoclosure () throws -> String?, use: (String) -> String
     ) throws -> String? {
         let advice = try check.advice(writingTo: folder(), use: use)
-        if let advice, check.faults.contains(where: \.isGuess) { throw SuiteError.unmatched(advice) }
+        if let advice, check.hasWrongGuesses { throw SuiteError.unmatched(advice) }
         if let failure = match.failure { throw failure }
         return advice
     }

@@ -57,6 +57,7 @@ package struct TableCheck {
     package internal(set) var table: VideoTable
     var corrected: VideoTable
     package private(set) var faults: [Fault] = []
+    package var hasWrongGuesses: Bool { faults.contains(where: \.isGuess) }
     /// The contradicted guesses, and the videos that only their frames match.
     package var correctable: [Fault] { faults.filter { $0.isGuess || $0.expected == nil } }
     /// By row: the first comparison that recognised its video, or else the first at all.
@@ -203,7 +204,7 @@ package struct TableCheck {
 
     /// The given table without the guessed inputs that the correction changes. Once written, these would count as stated.
     package var uncontradicted: VideoTable {
-        guard faults.contains(where: \.isGuess) else { return table }
+        guard hasWrongGuesses else { return table }
         var rows = table.rows
         for (index, row) in rows.enumerated() {
             for link in [Link.prompt, .image, .reference]

@@ -28,16 +28,18 @@ extension PlanResolver {
         let selected = Set(samples.map(\.id))
         let isByOrder = configuration.match == .order
 
-        var starts = try InputImageCheck(
-            all.filter { !isByOrder && selected.contains($0.sample.id) }, of: suite, reader: reader)
         // A correction needs the videos of all samples.
         let mayFillGap = all.grouped(by: \.model).contains { own in
             let served = own.map(\.sample.id).filter(selected.contains)
             let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
             return !own.allSatisfy(\.hasSample) && served.count < seeds * selected.count
         }
-        if isByOrder || mayFillGap || !starts.check.correctable.isEmpty {
-            starts = try InputImageCheck(all, of: suite, reader: reader, isByOrder: isByOrder)
+        let needsAll = isByOrder || mayFillGap
+        var starts = try InputImageCheck(
+            all.filter { needsAll || selected.contains($0.sample.id) }, of: suite, reader: reader,
+            isByOrder: isByOrder)
+        if starts.check.table.rows.count < all.count, !starts.check.correctable.isEmpty {
+            starts = try InputImageCheck(all, of: suite, reader: reader)
         }
         let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
         let advice = try starts.require(found, writingTo: correctionFolder()) {
@@ -90,7 +92,7 @@ extension PlanResolver {
         let advice = try check.advice(writingTo: correctionFolder()) {
             Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
         }
-        if let advice, check.faults.contains(where: \.isGuess) {
+        if let advice, check.hasWrongGuesses {
             let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
             let isNeeded =
                 affectsPairs || !read.isEmpty || found.unmatchedImages != nil

@@ -3,8 +3,9 @@ import Foundation
 
 /// Decides which finished videos of several models are the same sample. With a test set, ``VideoMatch`` does that.
 ///
-/// A video belongs to the sample of its inputs. Its name places it only if no other model has those inputs. Where inputs and names
-/// agree, the names also give the seeds: `cat_42` has the seed 42 if another model calls the sample `cat`.
+/// A video belongs to the sample of its inputs. Its name places it if no other model has those inputs, and names that are no
+/// guess overrule the inputs. Where both agree, the names also give the seeds: `cat_42` has the seed 42 if another model calls the
+/// sample `cat`.
 struct SampleAssignment {
     private typealias Place = SampleMatching.Place
 
@@ -37,13 +38,17 @@ struct SampleAssignment {
         notes = [gathered.rowNote, gathered.seedNote].compactMap(\.self)
         table = VideoTable(models.flatMap(\.rows))
 
-        let shared =
-            models.count == 1 || shareStatedSamples ? equalNames(acrossModels: models.count > 1) : match()
-        write(shared ?? equalNames(acrossModels: false), isShared: shared != nil)
+        guard models.count > 1, !shareStatedSamples else {
+            write(equalNames(acrossModels: models.count > 1), isShared: true)
+            return
+        }
+        let own = equalNames(acrossModels: false)
+        let shared = match(own)
+        write(shared ?? own, isShared: shared != nil)
     }
 
-    /// nil if the models have no samples in common.
-    private mutating func match() -> Placement? {
+    /// Joins the samples of each model. nil if the models have no samples in common.
+    private mutating func match(_ own: Placement) -> Placement? {
         let subject = models.map(\.name).joined(separator: ", ")
         var matching: SampleMatching?
         var text: String?
@@ -56,7 +61,6 @@ struct SampleAssignment {
         }
 
         let named = matching.map { placement($0.places, by: $0) }
-        let own = equalNames(acrossModels: false)
         if let inputs = SharedInputs(videos, samples: own.samples, namedBy: matching?.rule),
             let placed = place(
                 by: inputs, named ?? equalNames(acrossModels: true), rule: matching?.rule, own: own),

@@ -175,7 +175,7 @@ extension VideoMatch {
             func key(_ sample: Sample) -> [String?] {
                 links.map { $0 == .image ? sample.image?.standardizedPath : sample[$0] }
             }
-            let unique = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
+            lazy var unique = Dictionary(grouping: samples, by: key).filter { $0.value.count == 1 }
             return videos.map { video in
                 links.allSatisfy { video.row.origins[$0] == .stated } ? unique[key(video)]?[0].id : nil
             }
@@ -237,7 +237,7 @@ extension VideoMatch {
             guard let sample = byID[row.sample.id] else { continue }
             for link in [VideoRow.Link.prompt, .image, .reference]
             where row.found.row.origins[link] == .stated {
-                let used = link == .reference ? sample.reference ?? sample.video : sample[link]
+                let used = sample.asStatedInputs[link]
                 guard let stated = row.found[link], stated != used else { continue }
                 if link != .prompt, (try? FileHash.of(stated)) == (try? used.map(FileHash.of)) { continue }
                 return files.note(

@@ -97,7 +97,8 @@ struct ClipMatching {
     /// By video, the file that has exactly the name of its row or its input image; nil unless most have one.
     private static func partners(ofSamplesIn group: Group, among files: [SampleMatching.Name]) -> [Partner?]?
     {
-        for link in [VideoRow.Link.prompt, .image] {
+        for link in [VideoRow.Link.prompt, .image]
+        where group.videos.contains(where: { $0.row.origins[link] != nil }) {
             let names = group.videos.map { link == .prompt ? $0.row.listedName : $0.image }
             let samples = names.compactMap(\.self).uniqued()
             guard let matching = try? SampleMatching([samples.map { .init($0) }, files], for: .clips),
