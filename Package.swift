@@ -22,16 +22,25 @@ let optimised =
 let modulesWithLoops: Set = [
     "DemoClips", "Files", "KernelCases", "Media", "Records", "Statistics", "Tensor", "Tokenizers",
 ]
-/// Modules that nothing else can be compiled beside are compiled in two halves.
-let halved = settings + quick("-no-whole-module-optimization", "-enable-batch-mode")
-let lastModules: Set = ["Experiments", "Harness"]
+/// The large modules that change most often are compiled file by file, so that an edit compiles only the files that it affects.
+/// From scratch that is slower than a whole module, and more so with many small batches.
+let incremental = quick(
+    "-no-whole-module-optimization", "-enable-batch-mode", "-incremental", "-driver-batch-size-limit", "100")
+let incrementalModules: Set = [
+    "Experiments", "Harness", "Reports", "Samples", "i2vbench", "CommandLineTests",
+]
+
+func moduleSettings(_ name: String) -> [SwiftSetting] {
+    if modulesWithLoops.contains(name) { return optimised }
+    return incrementalModules.contains(name) ? settings + incremental : settings
+}
 
 /// Optimising a test takes far longer than running it, except for these, which have their own loops over numbers.
 let testsWithLoops: Set = ["AcceleratorTests", "MediaTests", "StatisticsTests", "TensorTests", "TestSupport"]
 
 func testSettings(_ name: String) -> [SwiftSetting] {
     let flags = testsWithLoops.contains(name) ? ["-Xfrontend", "-O"] : ["-Onone"]
-    return settings + [.unsafeFlags(flags)]
+    return moduleSettings(name) + [.unsafeFlags(flags)]
 }
 
 /// Documentation that lives beside the sources it describes.
@@ -70,9 +79,7 @@ func module(
         name: name, dependencies: dependencies, path: folder,
         exclude: exclude
             + cards(in: folder).filter { card in !exclude.contains { card.hasPrefix($0 + "/") } },
-        resources: resources,
-        swiftSettings: modulesWithLoops.contains(name)
-            ? optimised : lastModules.contains(name) ? halved : settings)
+        resources: resources, swiftSettings: moduleSettings(name))
 }
 
 func tests(
@@ -225,7 +232,7 @@ let package = Package(
                 "Generators", "Networks", "Checkpoints", "Downloads", "Statistics", "Files", "Hashing",
                 "Workers", "Studies", "CProcess",
                 "Media", "Tensor", .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ], path: "Sources/i2vbench", swiftSettings: halved),
+            ], path: "Sources/i2vbench", swiftSettings: moduleSettings("i2vbench")),
         .executableTarget(
             name: "i2vbench-benchmark",
             dependencies: [
@@ -284,10 +291,11 @@ let package = Package(
             path: "Tests/HarnessTestSupport", swiftSettings: testSettings("HarnessTestSupport")),
         tests("HarnessTests", ["Harness", "HarnessTestSupport"], resources: [.copy("Fixtures")]),
         tests("ExperimentsTests", ["Experiments", "HarnessTestSupport"]),
+        // These start the program, but do not depend on it: every new link would compile them again.
         tests(
             "CommandLineTests",
             [
-                "i2vbench", "I2VBenchKit", "Benchmarks", "Store", "Media", "Networks", "Checkpoints",
+                "I2VBenchKit", "Benchmarks", "Store", "Media", "Networks", "Checkpoints",
                 "Downloads", "Hashing", "Tensor", "SharedCases",
                 .product(name: "GRDB", package: "GRDB.swift"),
             ], resources: [.copy("Fixtures")]),

@@ -4,9 +4,13 @@
 Package.swift checks that dependencies follow the layers. The compiler, however, finds any module that happens to be built
 already, so an import alone could still point upwards. The stages of Harness and Reports are folders of one module, so they
 are checked by the names of their types.
+
+It also rejects the one dependency that incremental builds miss: a file that only asks for the `MemoryLayout` of a type is not
+compiled again when a type inside that one grows.
 """
 
 import json
+import os
 import re
 import subprocess
 import sys
@@ -22,6 +26,7 @@ IMPORT = re.compile(
 TYPE = re.compile(r"^(?:(?:public|package|final|indirect) )*(?:struct|class|enum|protocol|typealias) (\w+)", re.MULTILINE)
 # Followed by what follows a type, but not a word in a sentence.
 TYPE_USE = re.compile(r"(?<![.\w\"])([A-Z]\w+)(?=[.(\]?>,):]|$| \{| =)", re.MULTILINE)
+UNTRACKED_LAYOUT = re.compile(r"MemoryLayout<(?!(?:U?Int|Float)\d*>|Double>)[A-Z][\w.]*")
 COMMENT = re.compile(r"//.*")
 # By module. A stage may use those before it, so only the last one calls all. Files beside the stages are the module's interface.
 STAGES = {
@@ -36,6 +41,7 @@ class Target:
     folder: Path
     excluded: list[Path]
     dependencies: set[str]
+    is_incremental: bool
 
     def files(self) -> Iterator[Path]:
         for file in sorted(self.folder.rglob("*.swift")):
@@ -47,7 +53,7 @@ class Target:
 def targets() -> Iterator[Target]:
     # With a folder of its own, SwiftPM does not wait for a build that is running.
     command = ["swift", "package", "--scratch-path", ".build/manifest", "dump-package"]
-    manifest = json.loads(subprocess.check_output(command, cwd=ROOT))
+    manifest = json.loads(subprocess.check_output(command, cwd=ROOT, env={**os.environ, "I2VBENCH_QUICK": "1"}))
     for target in manifest["targets"]:
         folder = ROOT / (target.get("path") or f"Tests/{target['name']}")
         yield Target(
@@ -55,6 +61,7 @@ def targets() -> Iterator[Target]:
             folder=folder,
             excluded=[folder / path for path in target["exclude"]],
             dependencies={entry["byName"][0] for entry in target["dependencies"] if "byName" in entry},
+            is_incremental="-incremental" in json.dumps(target["settings"]),
         )
 
 
@@ -80,6 +87,13 @@ def main() -> None:
         for file in target.files()
         for name in IMPORT.findall(file.read_text(encoding="utf-8"))
         if name in modules and name not in target.dependencies
+    ]
+    problems += [
+        f"{file.relative_to(ROOT)}: {use}> can go stale in an incremental build; use the size of a value"
+        for target in modules.values()
+        if target.is_incremental
+        for file in target.files()
+        for use in UNTRACKED_LAYOUT.findall(file.read_text(encoding="utf-8"))
     ]
     for module, stages in STAGES.items():
         problems += backward_uses(ROOT / module, stages)

@@ -16,7 +16,13 @@ mapfile -t flags < <(scripts/library-flags.sh)
 if [[ $configuration == release ]]; then
     # Debug information slows the compiler, and the packages drop it anyway. Backtraces still name the functions.
     flags+=(-debug-info-format none)
-    [[ $I2VBENCH_QUICK != 1 ]] || flags+=(-Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo)
+    if [[ $I2VBENCH_QUICK == 1 ]]; then
+        flags+=(-Xswiftc -Onone -Xswiftc -no-emit-module-separately-wmo)
+        # These only check the compiler itself, and do not change the machine code.
+        for flag in -disable-llvm-verify -sil-verify-none -disable-sil-ownership-verifier; do
+            flags+=(-Xswiftc -Xfrontend -Xswiftc "$flag")
+        done
+    fi
 fi
 # The compiler spends much of its time in malloc and page faults. Tests must see the usual allocator.
 if [[ $action == build ]]; then

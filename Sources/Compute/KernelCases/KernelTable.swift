@@ -85,13 +85,15 @@ private final class GivenTensors: @unchecked Sendable {
 }
 
 /// Every kernel case: small odd shapes first, then the shapes that decide the networks' speed.
+///
+/// The lists are not optimised, because inlining each case would take most of this module's compile time.
 package enum KernelTable {
     package static let all: [KernelCase] = small + smallMotion + measured
 
     package static let measured: [KernelCase] =
         products + convolutions + volumes + attentions + pointwise + motion
 
-    static let small: [KernelCase] =
+    @_optimize(none) static var small: [KernelCase] {
         Activation.allCases.map { .linear(37, 45, 70, activation: $0, residual: true) } + [
             .linear(1, 5, 1), .linear(3, 320, 4), .linear(77, 64, 96), .linear(130, 17, 33),
             .linear(29, 48, 2 * 40, gated: true), .linear(150, 70, 2 * 17, residual: true, gated: true),
@@ -157,152 +159,170 @@ package enum KernelTable {
             .layerNorm(13, 45), .layerNorm(70, 320, offset: 50),
             .addition(3, 10007), .mixture(5, 7001), .transposition([2, 5, 19, 35]),
         ]
-        + Activation.allCases.map { .activation($0, 3, 20011) } + smallVolumes
+            + Activation.allCases.map { .activation($0, 3, 20011) } + smallVolumes
+    }
 
-    static let products: [KernelCase] = [
-        .linear(16384, 320, 320), .linear(4096, 640, 640), .linear(1024, 1280, 1280),
-        .linear(1024, 1024, 1024),
-        .linear(1576, 768, 3072, activation: .quickGELU), .linear(1576, 3072, 768, residual: true),
-        .linear(32768, 320, 2560, gated: true),
-        .linear(32768, 1280, 320, residual: true), .linear(8192, 640, 5120, gated: true),
-        .linear(2048, 1280, 10240, gated: true), .linear(2048, 5120, 1280, residual: true),
-        .linear(77, 1024, 4096, activation: .gelu),
-    ]
+    @_optimize(none) static var products: [KernelCase] {
+        [
+            .linear(16384, 320, 320), .linear(4096, 640, 640), .linear(1024, 1280, 1280),
+            .linear(1024, 1024, 1024),
+            .linear(1576, 768, 3072, activation: .quickGELU), .linear(1576, 3072, 768, residual: true),
+            .linear(32768, 320, 2560, gated: true),
+            .linear(32768, 1280, 320, residual: true), .linear(8192, 640, 5120, gated: true),
+            .linear(2048, 1280, 10240, gated: true), .linear(2048, 5120, 1280, residual: true),
+            .linear(77, 1024, 4096, activation: .gelu),
+        ]
+    }
 
-    static let convolutions: [KernelCase] = [
-        .convolution([16, 32, 32, 320], to: 320),
-        .convolution([16, 16, 16, 640], to: 640),
-        .convolution([16, 8, 8, 1280], to: 1280),
-        .convolution([32, 8, 8, 2560], to: 1280),
-        .convolution([1, 256, 256, 128], to: 128, activation: .silu),
-        .convolution([16, 32, 32, 320], to: 4),
-        .convolution([32, 32, 32, 320], to: 320, stride: 2),
-        .convolution([16, 32, 32, 320], to: 320, 1),
-        .convolution([1, 60, 104, 256], to: 256, 1, 5),
-        .convolution([1, 60, 104, 256], to: 256, 5, 1),
-        .convolution([16, 299, 299, 3], to: 32, stride: 2, padding: .all(0), activation: .relu),
-        .convolution([8, 224, 224, 3], to: 768, 16, stride: 16, padding: .all(0)),
-        .convolution([16, 17, 17, 192], to: 192, 1, 7, activation: .relu),
-        .convolution([2, 16, 1024, 320], to: 320, 3, 1), .convolution([2, 16, 64, 1280], to: 1280, 3, 1),
-    ]
+    @_optimize(none) static var convolutions: [KernelCase] {
+        [
+            .convolution([16, 32, 32, 320], to: 320),
+            .convolution([16, 16, 16, 640], to: 640),
+            .convolution([16, 8, 8, 1280], to: 1280),
+            .convolution([32, 8, 8, 2560], to: 1280),
+            .convolution([1, 256, 256, 128], to: 128, activation: .silu),
+            .convolution([16, 32, 32, 320], to: 4),
+            .convolution([32, 32, 32, 320], to: 320, stride: 2),
+            .convolution([16, 32, 32, 320], to: 320, 1),
+            .convolution([1, 60, 104, 256], to: 256, 1, 5),
+            .convolution([1, 60, 104, 256], to: 256, 5, 1),
+            .convolution([16, 299, 299, 3], to: 32, stride: 2, padding: .all(0), activation: .relu),
+            .convolution([8, 224, 224, 3], to: 768, 16, stride: 16, padding: .all(0)),
+            .convolution([16, 17, 17, 192], to: 192, 1, 7, activation: .relu),
+            .convolution([2, 16, 1024, 320], to: 320, 3, 1), .convolution([2, 16, 64, 1280], to: 1280, 3, 1),
+        ]
+    }
 
     /// Odd lengths and sizes, both paddings, few and many channels, with and without Winograd's algorithm.
-    static let smallVolumes: [KernelCase] = [
-        .volume([2, 5, 13, 9, 3], to: 20, kernel: .all(7), stride: .all(2), activation: .relu),
-        .volume([2, 4, 8, 10, 3], to: 40, kernel: .all(3), padding: .even(1, 1, 1), activation: .relu),
-        .volume([2, 5, 17, 24, 3], to: 40, kernel: .all(7), stride: .all(2), activation: .relu),
-        .volume(
-            [2, 2, 21, 18, 4], to: 33, kernel: Extent3D(1, 7, 7), stride: Extent3D(1, 2, 2),
-            padding: .even(0, 3, 3)),
-        .volume([1, 3, 19, 17, 2], to: 9, kernel: Extent3D(3, 5, 5), stride: Extent3D(1, 2, 2)),
-        .volume([2, 6, 9, 13, 5], to: 65, kernel: .all(3), activation: .silu),
-        .volume([1, 4, 11, 10, 1], to: 8, kernel: Extent3D(2, 4, 4)),
-        .volume([3, 3, 5, 6, 8], to: 33, kernel: .all(1), padding: .none),
-        .volume([2, 4, 16, 12, 16], to: 40, kernel: .all(3), activation: .relu),
-        .volume([1, 9, 8, 16, 32], to: 36, kernel: .all(3), activation: .relu),
-        .volume([2, 31, 8, 7, 16], to: 17, kernel: .all(3)),
-        .volume([2, 1, 20, 20, 48], to: 5, kernel: .all(3)),
-        .volume([2, 2, 7, 7, 64], to: 64, kernel: .all(3)),
-        .volume([2, 5, 9, 8, 24], to: 30, kernel: .all(3)),
-        .volume([1, 6, 8, 8, 37], to: 33, kernel: .all(3)),
-        .volume(
-            [2, 6, 7, 5, 4], to: 9, kernel: Extent3D(2, 1, 3), stride: Extent3D(1, 2, 3),
-            padding: .explicit(before: Extent3D(0, 1, 0), after: Extent3D(2, 0, 1)), activation: .silu),
-        .pool(.maximum, [2, 4, 9, 7, 20], kernel: .all(3)),
-        .pool(.maximum, [2, 5, 9, 8, 37], kernel: Extent3D(1, 3, 3), stride: Extent3D(1, 2, 2)),
-        .pool(.maximum, [2, 3, 7, 8, 16], kernel: .all(2), stride: .all(2), padding: .none),
-        .pool(
-            .maximum, [1, 2, 7, 7, 48], kernel: .all(2), stride: .all(2),
-            padding: .explicit(before: .all(0), after: Extent3D(0, 1, 1))),
-        .pool(.average, [3, 1, 8, 9, 21], kernel: Extent3D(1, 3, 3), padding: .even(0, 1, 1)),
-        .pool(.average, [2, 4, 7, 7, 32], kernel: Extent3D(2, 7, 7), padding: .none),
-        .depthwise([2, 4, 5, 7, 20]), .depthwise([1, 1, 1, 1, 16]),
-        .depthwise([3, 2, 3, 1, 33], kernel: Extent3D(1, 5, 3)),
-    ]
+    @_optimize(none) static var smallVolumes: [KernelCase] {
+        [
+            .volume([2, 5, 13, 9, 3], to: 20, kernel: .all(7), stride: .all(2), activation: .relu),
+            .volume([2, 4, 8, 10, 3], to: 40, kernel: .all(3), padding: .even(1, 1, 1), activation: .relu),
+            .volume([2, 5, 17, 24, 3], to: 40, kernel: .all(7), stride: .all(2), activation: .relu),
+            .volume(
+                [2, 2, 21, 18, 4], to: 33, kernel: Extent3D(1, 7, 7), stride: Extent3D(1, 2, 2),
+                padding: .even(0, 3, 3)),
+            .volume([1, 3, 19, 17, 2], to: 9, kernel: Extent3D(3, 5, 5), stride: Extent3D(1, 2, 2)),
+            .volume([2, 6, 9, 13, 5], to: 65, kernel: .all(3), activation: .silu),
+            .volume([1, 4, 11, 10, 1], to: 8, kernel: Extent3D(2, 4, 4)),
+            .volume([3, 3, 5, 6, 8], to: 33, kernel: .all(1), padding: .none),
+            .volume([2, 4, 16, 12, 16], to: 40, kernel: .all(3), activation: .relu),
+            .volume([1, 9, 8, 16, 32], to: 36, kernel: .all(3), activation: .relu),
+            .volume([2, 31, 8, 7, 16], to: 17, kernel: .all(3)),
+            .volume([2, 1, 20, 20, 48], to: 5, kernel: .all(3)),
+            .volume([2, 2, 7, 7, 64], to: 64, kernel: .all(3)),
+            .volume([2, 5, 9, 8, 24], to: 30, kernel: .all(3)),
+            .volume([1, 6, 8, 8, 37], to: 33, kernel: .all(3)),
+            .volume(
+                [2, 6, 7, 5, 4], to: 9, kernel: Extent3D(2, 1, 3), stride: Extent3D(1, 2, 3),
+                padding: .explicit(before: Extent3D(0, 1, 0), after: Extent3D(2, 0, 1)), activation: .silu),
+            .pool(.maximum, [2, 4, 9, 7, 20], kernel: .all(3)),
+            .pool(.maximum, [2, 5, 9, 8, 37], kernel: Extent3D(1, 3, 3), stride: Extent3D(1, 2, 2)),
+            .pool(.maximum, [2, 3, 7, 8, 16], kernel: .all(2), stride: .all(2), padding: .none),
+            .pool(
+                .maximum, [1, 2, 7, 7, 48], kernel: .all(2), stride: .all(2),
+                padding: .explicit(before: .all(0), after: Extent3D(0, 1, 1))),
+            .pool(.average, [3, 1, 8, 9, 21], kernel: Extent3D(1, 3, 3), padding: .even(0, 1, 1)),
+            .pool(.average, [2, 4, 7, 7, 32], kernel: Extent3D(2, 7, 7), padding: .none),
+            .depthwise([2, 4, 5, 7, 20]), .depthwise([1, 1, 1, 1, 16]),
+            .depthwise([3, 2, 3, 1, 33], kernel: Extent3D(1, 5, 3)),
+        ]
+    }
 
-    static let volumes: [KernelCase] = [
-        .volume([1, 16, 224, 224, 3], to: 64, kernel: .all(7), stride: .all(2), activation: .relu),
-        .volume([1, 8, 56, 56, 64], to: 192, kernel: .all(3), activation: .relu),
-        .volume([1, 8, 28, 28, 128], to: 192, kernel: .all(3), activation: .relu),
-        .volume([1, 8, 28, 28, 32], to: 96, kernel: .all(3), activation: .relu),
-        .volume([1, 4, 14, 14, 160], to: 320, kernel: .all(3), activation: .relu),
-        .volume([1, 2, 7, 7, 192], to: 384, kernel: .all(3), activation: .relu),
-        .volume([1, 8, 28, 28, 256], to: 128, kernel: .all(1), activation: .relu),
-        .volume([1, 16, 112, 112, 3], to: 64, kernel: .all(3), activation: .relu),
-        .volume([1, 16, 56, 56, 64], to: 128, kernel: .all(3), activation: .relu),
-        .volume([1, 4, 14, 14, 512], to: 512, kernel: .all(3), activation: .relu),
-        .pool(.maximum, [1, 8, 28, 28, 256], kernel: .all(3)),
-        .pool(.maximum, [1, 8, 112, 112, 64], kernel: Extent3D(1, 3, 3), stride: Extent3D(1, 2, 2)),
-        .pool(.average, [16, 1, 35, 35, 256], kernel: Extent3D(1, 3, 3), padding: .even(0, 1, 1)),
-        .depthwise([1, 16, 32, 32, 320]),
-    ]
+    @_optimize(none) static var volumes: [KernelCase] {
+        [
+            .volume([1, 16, 224, 224, 3], to: 64, kernel: .all(7), stride: .all(2), activation: .relu),
+            .volume([1, 8, 56, 56, 64], to: 192, kernel: .all(3), activation: .relu),
+            .volume([1, 8, 28, 28, 128], to: 192, kernel: .all(3), activation: .relu),
+            .volume([1, 8, 28, 28, 32], to: 96, kernel: .all(3), activation: .relu),
+            .volume([1, 4, 14, 14, 160], to: 320, kernel: .all(3), activation: .relu),
+            .volume([1, 2, 7, 7, 192], to: 384, kernel: .all(3), activation: .relu),
+            .volume([1, 8, 28, 28, 256], to: 128, kernel: .all(1), activation: .relu),
+            .volume([1, 16, 112, 112, 3], to: 64, kernel: .all(3), activation: .relu),
+            .volume([1, 16, 56, 56, 64], to: 128, kernel: .all(3), activation: .relu),
+            .volume([1, 4, 14, 14, 512], to: 512, kernel: .all(3), activation: .relu),
+            .pool(.maximum, [1, 8, 28, 28, 256], kernel: .all(3)),
+            .pool(.maximum, [1, 8, 112, 112, 64], kernel: Extent3D(1, 3, 3), stride: Extent3D(1, 2, 2)),
+            .pool(.average, [16, 1, 35, 35, 256], kernel: Extent3D(1, 3, 3), padding: .even(0, 1, 1)),
+            .depthwise([1, 16, 32, 32, 320]),
+        ]
+    }
 
-    static let attentions: [KernelCase] = [
-        .multiHead(batch: 16, heads: 5, queries: 1024, keys: [1024, 1024], size: 64),
-        .multiHead(batch: 16, heads: 10, queries: 256, keys: [256, 256], size: 64),
-        .multiHead(batch: 16, heads: 20, queries: 64, keys: [64, 64], size: 64),
-        .multiHead(batch: 16, heads: 5, queries: 1024, keys: [77], size: 64, shared: true),
-        .multiHead(batch: 8, heads: 12, queries: 197, keys: [197], size: 64),
-        .multiHead(batch: 1, heads: 1, queries: 1024, keys: [1024], size: 512),
-        .multiHead(batch: 64, heads: 16, queries: 144, keys: [144], size: 32),
-        .multiHead(batch: 64, heads: 16, queries: 144, keys: [144], size: 32, bias: .windows(groups: 4)),
-        .multiHead(batch: 1, heads: 12, queries: 2048, keys: [2048], size: 64, bias: .grid(width: 64)),
-        .overTime(1, frames: 16, side: 32, heads: 5, size: 64, window: true),
-        .overTime(1, frames: 16, side: 32, heads: 8, size: 40, window: true),
-        .overTime(1, frames: 16, side: 16, heads: 8, size: 80, window: true),
-        .overTime(1, frames: 16, side: 8, heads: 8, size: 160, window: true),
-        .scattered(16, keys: [196, 8], heads: 12, size: 64),
-    ]
+    @_optimize(none) static var attentions: [KernelCase] {
+        [
+            .multiHead(batch: 16, heads: 5, queries: 1024, keys: [1024, 1024], size: 64),
+            .multiHead(batch: 16, heads: 10, queries: 256, keys: [256, 256], size: 64),
+            .multiHead(batch: 16, heads: 20, queries: 64, keys: [64, 64], size: 64),
+            .multiHead(batch: 16, heads: 5, queries: 1024, keys: [77], size: 64, shared: true),
+            .multiHead(batch: 8, heads: 12, queries: 197, keys: [197], size: 64),
+            .multiHead(batch: 1, heads: 1, queries: 1024, keys: [1024], size: 512),
+            .multiHead(batch: 64, heads: 16, queries: 144, keys: [144], size: 32),
+            .multiHead(batch: 64, heads: 16, queries: 144, keys: [144], size: 32, bias: .windows(groups: 4)),
+            .multiHead(batch: 1, heads: 12, queries: 2048, keys: [2048], size: 64, bias: .grid(width: 64)),
+            .overTime(1, frames: 16, side: 32, heads: 5, size: 64, window: true),
+            .overTime(1, frames: 16, side: 32, heads: 8, size: 40, window: true),
+            .overTime(1, frames: 16, side: 16, heads: 8, size: 80, window: true),
+            .overTime(1, frames: 16, side: 8, heads: 8, size: 160, window: true),
+            .scattered(16, keys: [196, 8], heads: 12, size: 64),
+        ]
+    }
 
-    static let pointwise: [KernelCase] = [
-        .regions(256, side: 32, channels: 256, bins: 7),
-        .groupNorm(32, pixels: 1024, channels: 320), .groupNorm(1, pixels: 65536, channels: 128),
-        .layerNorm(32768, 320), .activation(.gelu, 32768, 1280),
-        .activation(.silu, 32768, 320), .addition(32768, 320),
-        .mixture(32768, 320), .transposition([16, 32, 32, 320]),
-    ]
+    @_optimize(none) static var pointwise: [KernelCase] {
+        [
+            .regions(256, side: 32, channels: 256, bins: 7),
+            .groupNorm(32, pixels: 1024, channels: 320), .groupNorm(1, pixels: 65536, channels: 128),
+            .layerNorm(32768, 320), .activation(.gelu, 32768, 1280),
+            .activation(.silu, 32768, 320), .addition(32768, 320),
+            .mixture(32768, 320), .transposition([16, 32, 32, 320]),
+        ]
+    }
 
     /// Kernels of the motion networks.
-    static let smallMotion: [KernelCase] = [
-        .convolution([2, 9, 11, 36], to: 40, residual: true, slopes: true),
-        .convolution([2, 9, 7, 13], to: 33, residual: true, slopes: true),
-        .convolution([3, 8, 8, 60], to: 20, residual: true, slopes: true, keepsTransform: true),
-        .convolution(
-            [2, 16, 15, 44], to: 70, activation: .relu, residual: true, outer: .relu, keepsTransform: true),
-        .convolution([2, 6, 7, 5], to: 36, residual: true, outer: .relu),
-        .convolution([2, 8, 8, 33], to: 35, residual: true, outer: .sigmoid),
-        .convolution([2, 6, 5, 8], to: 20, residual: true, outer: .tanh),
-        .transposedConvolution([2, 5, 7, 20], to: 9), .transposedConvolution([3, 4, 4, 36], to: 33),
-        .instanceNorm(3, pixels: 37, channels: 20),
-        .instanceNorm(2, pixels: 1100, channels: 35, residual: true),
-        .gatedMixture(37, 45), .gatedMixture(29, 128, product: true),
-        .bilinearResize([2, 9, 7, 20], height: 18, width: 14, factor: 2),
-        .bilinearResize([2, 12, 16, 37], height: 6, width: 4),
-        .bilinearResize([1, 10, 15, 3], height: 13, width: 7),
-        .bilinearResize([2, 1, 3, 2], height: 4, width: 12, factor: 0.25),
-        .bilinearResize([2, 9, 7, 20], height: 18, width: 5, alignsCorners: true),
-        .bilinearResize([1, 10, 15, 3], height: 4, width: 31, alignsCorners: true),
-        .pointCorrelations([2, 8, 9, 37], points: 11, levels: 3, radius: 3),
-        .pointCorrelations([3, 5, 4, 16], points: 7, levels: 1, radius: 1),
-        .warp([2, 9, 11, 3]), .warp([3, 8, 5, 44]), .warp([1, 1, 7, 2]),
-        .correlationLookup([2, 8, 9, 12], levels: 3, radius: 4),
-        .correlationLookup([1, 16, 20, 20], levels: 4, radius: 3, factor: 2),
-        .correlationLookup([3, 5, 4, 7], levels: 1, radius: 7),
-        .correlationLookup([1, 4, 6, 33], levels: 2, radius: 1),
-        .convexUpsampling([2, 3, 5]), .convexUpsampling([1, 1, 1]), .convexUpsampling([2, 3, 5], by: 2),
-        .convexUpsampling([2, 3, 5], by: 5),
-    ]
+    @_optimize(none) static var smallMotion: [KernelCase] {
+        [
+            .convolution([2, 9, 11, 36], to: 40, residual: true, slopes: true),
+            .convolution([2, 9, 7, 13], to: 33, residual: true, slopes: true),
+            .convolution([3, 8, 8, 60], to: 20, residual: true, slopes: true, keepsTransform: true),
+            .convolution(
+                [2, 16, 15, 44], to: 70, activation: .relu, residual: true, outer: .relu, keepsTransform: true
+            ),
+            .convolution([2, 6, 7, 5], to: 36, residual: true, outer: .relu),
+            .convolution([2, 8, 8, 33], to: 35, residual: true, outer: .sigmoid),
+            .convolution([2, 6, 5, 8], to: 20, residual: true, outer: .tanh),
+            .transposedConvolution([2, 5, 7, 20], to: 9), .transposedConvolution([3, 4, 4, 36], to: 33),
+            .instanceNorm(3, pixels: 37, channels: 20),
+            .instanceNorm(2, pixels: 1100, channels: 35, residual: true),
+            .gatedMixture(37, 45), .gatedMixture(29, 128, product: true),
+            .bilinearResize([2, 9, 7, 20], height: 18, width: 14, factor: 2),
+            .bilinearResize([2, 12, 16, 37], height: 6, width: 4),
+            .bilinearResize([1, 10, 15, 3], height: 13, width: 7),
+            .bilinearResize([2, 1, 3, 2], height: 4, width: 12, factor: 0.25),
+            .bilinearResize([2, 9, 7, 20], height: 18, width: 5, alignsCorners: true),
+            .bilinearResize([1, 10, 15, 3], height: 4, width: 31, alignsCorners: true),
+            .pointCorrelations([2, 8, 9, 37], points: 11, levels: 3, radius: 3),
+            .pointCorrelations([3, 5, 4, 16], points: 7, levels: 1, radius: 1),
+            .warp([2, 9, 11, 3]), .warp([3, 8, 5, 44]), .warp([1, 1, 7, 2]),
+            .correlationLookup([2, 8, 9, 12], levels: 3, radius: 4),
+            .correlationLookup([1, 16, 20, 20], levels: 4, radius: 3, factor: 2),
+            .correlationLookup([3, 5, 4, 7], levels: 1, radius: 7),
+            .correlationLookup([1, 4, 6, 33], levels: 2, radius: 1),
+            .convexUpsampling([2, 3, 5]), .convexUpsampling([1, 1, 1]), .convexUpsampling([2, 3, 5], by: 2),
+            .convexUpsampling([2, 3, 5], by: 5),
+        ]
+    }
 
-    static let motion: [KernelCase] = [
-        .convolution([1, 32, 32, 256], to: 192, residual: true, outer: .relu, keepsTransform: true),
-        .convolution([1, 128, 128, 60], to: 60, residual: true, slopes: true),
-        .transposedConvolution([1, 128, 128, 60], to: 24),
-        .convolution([1, 32, 32, 256], to: 256, 1, 5),
-        .instanceNorm(1, pixels: 16384, channels: 64, residual: true),
-        .bilinearResize([1, 128, 128, 20], height: 256, width: 256), .warp([1, 256, 256, 3]),
-        .warp([1, 128, 128, 20]), .correlationLookup([1, 32, 32, 256], levels: 4, radius: 4),
-        .convexUpsampling([1, 32, 32]),
-    ]
+    @_optimize(none) static var motion: [KernelCase] {
+        [
+            .convolution([1, 32, 32, 256], to: 192, residual: true, outer: .relu, keepsTransform: true),
+            .convolution([1, 128, 128, 60], to: 60, residual: true, slopes: true),
+            .transposedConvolution([1, 128, 128, 60], to: 24),
+            .convolution([1, 32, 32, 256], to: 256, 1, 5),
+            .instanceNorm(1, pixels: 16384, channels: 64, residual: true),
+            .bilinearResize([1, 128, 128, 20], height: 256, width: 256), .warp([1, 256, 256, 3]),
+            .warp([1, 128, 128, 20]), .correlationLookup([1, 32, 32, 256], levels: 4, radius: 4),
+            .convexUpsampling([1, 32, 32]),
+        ]
+    }
 }
 
 /// Reproducible values for inputs.
