@@ -14,7 +14,7 @@ help:
 	@printf '%s\n' \
 	    'make demo        set up, build, run the demo ablation, print the path of its report' \
 	    'make test        set up and check every kernel, network, metric and main command once' \
-	    'make test-all    set up and run all Swift tests; .ci/run adds the manual, packages and adapters' \
+	    'make test-all    set up and run all Swift tests; .ci/run all adds the manual, packages and adapters' \
 	    'make build       set up and build i2vbench and i2vbench-benchmark' \
 	    'make program     set up and build the program alone, as the demo does' \
 	    'make archive     optimise the program fully and pack it with its libraries, for any Linux of this architecture' \
@@ -38,11 +38,11 @@ setup-packages: setup
 	@Packaging/check-machine.sh
 
 build: setup-build
-	scripts/swift.sh build $(CONFIGURATION)
+	@scripts/stage.sh build 'Building the programs' scripts/swift.sh build $(CONFIGURATION)
 
 # The program alone. All targets but the packages share one build; scripts/swift.sh says what is optimised.
 program: setup-build
-	scripts/swift.sh build $(CONFIGURATION) --product i2vbench >&2
+	@scripts/stage.sh build 'Building the program' scripts/swift.sh build $(CONFIGURATION) --product i2vbench
 
 demo: program
 	@scripts/demo.sh "$(BUILD)/i2vbench"
@@ -92,4 +92,4 @@ benchmark: build
 
 clean:
 	swift package clean
-	rm -rf demo-report
+	rm -rf demo-report .build/logs

@@ -103,16 +103,17 @@ install_packages() {
             fail "these packages are missing and there is no sudo; as root, run: apt-get install $*
        $without_root"
         as_root=(sudo)
+        # The line of progress would hide the question for a password.
+        printf 'setup: using sudo to install %s\n' "$*" >&2
+        sudo bash -c true || fail "sudo failed; as root, run: apt-get install $*
+       $without_root"
     fi
-    printf 'setup: installing %s\n' "$*" >&2
     # A machine that was never updated has no package lists; one that was may install without asking the network.
-    if ! "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@" >&2; then
-        "${as_root[@]}" apt-get update >&2 || fail "apt-get update failed; it needs root and internet access.
+    local install='apt-get install --yes --no-install-recommends "$@"'
+    "$here/stage.sh" setup "Installing missing packages ($#)" "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
+        bash -c "$install || { apt-get update && $install; }" install "$@" ||
+        fail "could not install $*; that needs root and internet access.
        $without_root"
-        "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@" >&2 ||
-            fail "could not install: $*
-       $without_root"
-    fi
 }
 
 installation_advice() {

@@ -42,7 +42,7 @@ import Testing
             try #require(made.status == 0, "\(made.errors)")
         }
         // Nothing else may be found, such as a Swift in /usr/bin.
-        for name in ["bash", "cat", "dirname", "env", "head", "sed"] {
+        for name in ["bash", "cat", "dirname", "env", "head", "mkdir", "sed"] {
             let path = ["/usr/bin", "/bin"].map { "\($0)/\(name)" }
                 .first { FileManager.default.isExecutableFile(atPath: $0) }
             try FileManager.default.createSymbolicLink(
@@ -161,6 +161,37 @@ import Testing
         let result = try ChildProcess.run(
             ["/bin/bash", script("scripts/setup.sh")], environment: environment)
         #expect(result.status == 1 && result.errors.contains("still missing"), "\(result.errors)")
+        withExtendedLifetime(folder) {}
+    }
+
+    @Test(arguments: [0, 7]) func aStagePrintsOnlyTheCauseOfAFailure(status: Int32) throws {
+        let result = try ChildProcess.run([
+            script("scripts/stage.sh"), "trial", "Trying", "sh", "-c",
+            "echo 'a.swift:1:2: error: broken'; seq 1000; exit \(status)",
+        ])
+        let lines = result.errors.split(separator: "\n")
+        #expect(result.status == status)
+        #expect(lines.count == (status == 0 ? 1 : 3))
+        guard status != 0 else { return }
+        #expect(lines[1] == "a.swift:1:2: error: broken")
+        #expect(
+            try String(contentsOfFile: String(lines[2].trimmingPrefix("Log: ")), encoding: .utf8).hasSuffix(
+                "1000\n"))
+    }
+
+    @Test func aTestThatNeverEndsCountsAsFailed() throws {
+        let events =
+            ["good", "bad", "crashed", "skipped"].map { #""kind": "function", "id": "\#($0)""# } + [
+                #""kind": "testEnded", "testID": "good""#,
+                #""kind": "issueRecorded", "testID": "bad", "issue": {"isKnown": false}"#,
+                #""kind": "testEnded", "testID": "bad""#,
+                #""kind": "testSkipped", "testID": "skipped", "messages": [{"text": "Test skipped."}]"#,
+            ]
+        let folder = try TemporaryFolder()
+        let file = try folder.write(events.map { #"{"payload": {\#($0)}}"# + "\n" }.joined(), to: "events")
+        let result = try ChildProcess.run([script("scripts/test-summary.py"), file])
+        #expect(result.status == 1)
+        #expect(result.output.hasSuffix("1 passed, 2 failed, 1 skipped\n"))
         withExtendedLifetime(folder) {}
     }
 
