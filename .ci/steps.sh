@@ -6,7 +6,7 @@
 requested=()
 background=()
 state="$(mktemp --directory)"
-touch "$state/times" "$state/notes" "$state/failed"
+touch "$state/times" "$state/failed"
 trap end_run EXIT
 trap 'exit 130' INT TERM
 
@@ -38,13 +38,6 @@ record() {
     printf '| %-40s | %8d | %7d | %6d | %s |\n' "$1" "$2" "$((SECONDS - $2))" \
         "$(cpu_seconds_of_children "$shell")" "$result" >>"$state/times"
 }
-
-# Prints the CPU time of a step that has ended.
-# Usage: cpu_seconds TITLE
-cpu_seconds() { awk -F ' *[|] *' -v title="$1" '$2 == title { print $5 }' "$state/times"; }
-
-# Prints a line below the table.
-note() { printf '\n%s\n' "$1" >>"$state/notes"; }
 
 # Usage: step TITLE COMMAND [ARGUMENT…]
 step() (
@@ -111,7 +104,7 @@ end_run() {
     sort --field-separator='|' --key=3,3n --stable --output="$state/times" "$state/times"
     record 'whole run' 0 "$status"
     printf '\n| %-40s | start, s | wall, s | CPU, s | result |\n|---|---:|---:|---:|---|\n' step
-    cat "$state/times" "$state/notes"
+    cat "$state/times"
     [[ ! -s $state/failed ]] || printf '\nfailed jobs: %s\n' "$(xargs <"$state/failed")"
     rm -rf "$state"
 } >&2

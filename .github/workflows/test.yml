@@ -58,7 +58,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests gpu, library, manual, browser, adapters, slurm, packages, demo]
+        # Both tiers of .ci/run.
+        job: [tests, manual, demo, scenarios gpu, library, browser, adapters, slurm, packages]
     runs-on: ubuntu-latest
     container:
       image: swift:6.3-bookworm

@@ -12,6 +12,8 @@ package struct PairFindings: Sendable, Hashable, Codable {
     package var trailing: GivenFrames?
     /// The video fits the reference better if frame i is compared with the partner of frame i + `shift`.
     package var shift: Int?
+    /// True if a neighbouring shift fits about as well.
+    package var isShiftEstimated: Bool?
 
     package init() {}
 }
