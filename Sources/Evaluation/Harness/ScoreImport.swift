@@ -118,7 +118,7 @@ package struct ScoreImport {
         let files = Parallel.map(units.count) { place in
             Result {
                 try own[place].lazy.compactMap(\.file).first.map {
-                    try Self.video($0, decoder, assumedRate: plan.suite.settings.framesPerSecond)
+                    try Self.video($0, in: store, decoder, assumedRate: plan.suite.settings.framesPerSecond)
                 }
             }
         }
@@ -150,7 +150,8 @@ package struct ScoreImport {
         return unreadable
     }
 
-    private static func video(_ path: String, _ decoder: GuardedDecoder, assumedRate: Double) throws
+    private static func video(_ path: String, in store: Store, _ decoder: GuardedDecoder, assumedRate: Double)
+        throws
         -> VideoFile
     {
         let hash = try FileHash.of(path)
@@ -161,7 +162,7 @@ package struct ScoreImport {
         }
         let form = reader.properties
         return VideoFile(
-            sha256: hash, path: decoder.store.recorded(path), frames: reader.frameCount, width: form.width,
+            sha256: hash, path: store.recorded(path), frames: reader.frameCount, width: form.width,
             height: form.height, framesPerSecond: form.frameRate?.value ?? assumedRate)
     }
 }

@@ -145,8 +145,14 @@ extension ClaimFile {
         }
     }
 
-    /// Notes that a file is being decoded, or no longer.
-    func note(_ content: String, isReading: Bool, code: String) {
+    /// Notes that a file is being decoded while `body` runs.
+    func noting<Result>(_ content: String, code: String, _ body: () throws -> Result) rethrows -> Result {
+        note(content, isReading: true, code: code)
+        defer { note(content, isReading: false, code: code) }
+        return try body()
+    }
+
+    private func note(_ content: String, isReading: Bool, code: String) {
         place.withLock { place in
             if isReading {
                 place.record.reading.insert(content)

@@ -77,9 +77,8 @@ extension Store {
     /// - Parameter code: version of the program.
     public func noting<Result>(content: String, code: String, _ body: () throws -> Result) rethrows -> Result
     {
-        claims?.note(content, isReading: true, code: code)
-        defer { claims?.note(content, isReading: false, code: code) }
-        return try body()
+        guard let claims else { return try body() }
+        return try claims.noting(content, code: code, body)
     }
 
     /// Records the finished file of a video. Scores belong to its contents: another file has none yet.

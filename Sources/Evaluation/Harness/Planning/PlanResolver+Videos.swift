@@ -21,9 +21,7 @@ extension PlanResolver {
     {
         guard !configuration.folders.isEmpty else { return ([], CheckedVideos()) }
         let found = try VideoMatch(configuration.folders, of: suite.samples, by: configuration.match)
-        // The guard creates the database, and a plan that cannot generate must leave no results folder.
-        let hasStore = store.map { PathKind(at: $0) != nil } ?? false
-        let reader = Self.reader(configuration, decoder: hasStore ? try guardedDecoder() : nil)
+        let reader = Self.reader(configuration, decoder: try guardedDecoder())
         let all = found.table.rows
         let selected = Set(samples.map(\.id))
         let isByOrder = configuration.match == .order

@@ -25,8 +25,6 @@ public struct PlanResolver: Sendable {
     var folder: ResultFolder?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     var hasStandInGenerators = false
-    /// false for a plan of finished videos of which only the names are needed.
-    var comparesFirstFrames = true
 
     /// - Parameters:
     ///   - programs: those of the user's that have been asked already what they are.
@@ -67,8 +65,7 @@ public struct PlanResolver: Sendable {
         var frames = try FramePlanner(
             configuration, answers.systems, members, in: suite, settings: answers.settings,
             referenceClips: reference.clips, makeDecoder: guardedDecoder)
-        let hasStore = store.map { PathKind(at: $0) != nil } ?? false
-        var cutPlanner = CutPlanner(configuration, suite, frames, hasStore: hasStore)
+        var cutPlanner = CutPlanner(configuration, suite, frames)
         let matching = suite.finished.map { _ in ClipMatching(reference.clips, in: suite, configuration) }
         var ownVideos = try cutPlanner.plan(answers, samples, given: reference.clips, matching)
         if suite.definition.source != .procedural,
@@ -104,7 +101,7 @@ public struct PlanResolver: Sendable {
         plan.files = suite.files
         plan.files?.select(suite.finished?.videos(of: samples).count ?? samples.count)
         for note in chosen.notes + (realClips?.notes ?? []) { plan.files?.note(note) }
-        if let found = suite.finished, comparesFirstFrames {
+        if let found = suite.finished {
             let checked = try check(
                 found, of: samples, metrics: columns, clips: realClips == nil ? nil : matching, configuration)
             if checked.refutesSeeds, configuration.input.guessesSeeds {
@@ -271,7 +268,7 @@ public struct PlanResolver: Sendable {
         // A folder with a store but without its list of inputs would count as somebody else's.
         _ = try folder?.make()
         if !store.parentFolder.isEmpty { try RunnerError.makeFolder(store.parentFolder) }
-        return try GuardedDecoder(Store(path: store))
+        return try GuardedDecoder(storePath: store)
     }
 }
 

@@ -7,14 +7,21 @@ import Store
 ///
 /// What is being decoded is noted beside the store first, so that the next process knows.
 struct GuardedDecoder {
-    let store: Store
+    private let log: DecodingLog
     /// The version of this program; another one may read the file.
     private let code: String
-    /// By SHA-256 of the file.
-    private let crashes: [String: Store.Crash]
+
+    private var crashes: [String: Store.Crash] { log.crashes }
 
     init(_ store: Store, code: String = I2VBenchVersion.text) throws {
-        (self.store, self.code, crashes) = (store, code, try store.crashes())
+        log = try DecodingLog(store)
+        self.code = code
+    }
+
+    /// For planning, which must not create the database.
+    init(storePath: String) throws {
+        log = try DecodingLog(storePath: storePath)
+        code = I2VBenchVersion.text
     }
 
     /// - Parameters:
@@ -26,7 +33,7 @@ struct GuardedDecoder {
     {
         guard let content else { return try body() }
         try check(path, content: content)
-        return try store.noting(content: pair ?? content, code: code, body)
+        return try log.noting(content: pair ?? content, code: code, body)
     }
 
     /// Throws: that the file crashed this version of the program before.

@@ -109,6 +109,22 @@ public struct ResultFolder: Sendable {
         }
     }
 
+    /// Planning needs the folder to note which file it is decoding. If `body` throws, a new folder that has stayed empty is removed.
+    func discardedOnError<Result>(_ body: () throws -> Result) rethrows -> Result {
+        let path = path.standardizedPath
+        let newFolders = Array(
+            sequence(first: path, next: \.parentFolder).prefix { !$0.isEmpty && PathKind(at: $0) == nil })
+        do {
+            return try body()
+        } catch {
+            let files = try? FileManager.default.contentsOfDirectory(atPath: path)
+            if !newFolders.isEmpty, files == [Self.note] { unlink("\(path)/\(Self.note)") }
+            // This fails for a folder with any content, such as a corrected table.
+            for folder in newFolders { rmdir(folder) }
+            throw error
+        }
+    }
+
     /// Inputs beside `runs/` are noted by their paths from there, so that a project can be moved as a whole.
     private static func portable(_ input: String) -> String {
         input.hasPrefix(home) ? String(input.dropFirst(home.count)) : input

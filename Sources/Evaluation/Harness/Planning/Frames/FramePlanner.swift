@@ -22,7 +22,7 @@ struct FramePlanner: Sendable {
     private(set) var notes: [String] = []
     let videos: [Video]
     let settings: SuiteProtocol
-    /// Opens the store that remembers which files crash the decoder.
+    /// Opens the record of the files that crash the decoder.
     let makeDecoder: @Sendable () throws -> GuardedDecoder?
 
     /// - Parameter settings: the format of generated videos.
@@ -171,7 +171,7 @@ struct VideoHeader: Sendable, Hashable, Codable {
     /// Reads each file once; later commands find the answer in the store.
     struct Reader {
         private let makeDecoder: () throws -> GuardedDecoder?
-        /// Made when the first file is opened, because that creates the store.
+        /// Made when the first file is opened, because that creates the results folder.
         private lazy var decoder = Result(catching: makeDecoder)
 
         init(_ makeDecoder: @escaping () throws -> GuardedDecoder?) { self.makeDecoder = makeDecoder }

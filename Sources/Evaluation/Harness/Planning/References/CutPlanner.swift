@@ -21,16 +21,11 @@ struct CutPlanner {
     /// So many videos of each model show whether it continues the reference videos.
     private static let inspectedVideos = 16
 
-    init(_ configuration: RunConfiguration, _ suite: any Suite, _ planner: FramePlanner, hasStore: Bool) {
+    init(_ configuration: RunConfiguration, _ suite: any Suite, _ planner: FramePlanner) {
         self.configuration = configuration
         self.suite = suite
         frames = planner.frames
-        // The guard creates the database, and a plan that cannot generate must leave no results folder.
-        if hasStore || suite.finished != nil {
-            reader = VideoHeader.Reader(planner.makeDecoder)
-        } else {
-            reader = VideoHeader.Reader { nil }
-        }
+        reader = VideoHeader.Reader(planner.makeDecoder)
     }
 
     /// nil if the references are a separate set, or follow a public protocol.

@@ -39,11 +39,10 @@ extension EvaluationDriver {
     ///
     /// Every plan is drafted first. So a wrong path is reported before a download of gigabytes, and the samples decide which
     /// weights are of use.
-    func plans(_ observer: any RunObserver, _ interruption: Interruption, comparesFirstFrames: Bool = true)
+    func plans(_ observer: any RunObserver, _ interruption: Interruption)
         throws -> [ResolvedPlan]
     {
-        var resolver = context.resolver(mayWrite: part != .joined)
-        resolver.comparesFirstFrames = comparesFirstFrames
+        let resolver = context.resolver(mayWrite: part != .joined)
         guard !context.isOffline, part != .joined else {
             let plans = try requests.map { try $0.resolve($0.configuration, resolver) }
             if part != .joined { for plan in plans { try checkEncoder(for: plan) } }

@@ -95,18 +95,17 @@ package struct EvaluationDriver: Sendable {
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked(), isScoring: onlyScores)
         {
-            // Reading first frames creates the database, which a rejected plan must not leave behind.
-            if onlyScores, checkNames != nil, !FileManager.default.fileExists(atPath: context.storePath) {
-                try checkNames(in: self.plans(observer, interruption, comparesFirstFrames: false))
+            var plans = try context.folder.discardedOnError {
+                let plans = try self.plans(observer, interruption)
+                try checkFiles(of: plans)
+                try checkNames(in: plans)
+                for plan in plans { try plan.plan.checkStoppingWeights() }
+                return plans
             }
-            var plans = try plans(observer, interruption)
-            try checkFiles(of: plans)
-            try checkNames(in: plans)
             let related = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             for index in plans.indices {
                 plans[index].relatedStores = related.filter(plans[index].hasSameJudges)
             }
-            for plan in plans { try plan.plan.checkStoppingWeights() }
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }
             if part != .joined { try noteReuse(in: plans, observer) }
