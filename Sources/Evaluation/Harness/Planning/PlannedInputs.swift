@@ -75,10 +75,10 @@ struct PlannedInputs {
     }
 
     /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
-    func describeOwnInputs(in plan: inout RunPlan) {
-        guard let found = resolved.suite.finished else { return }
+    func describeOwnInputs(of videos: [VideoTable.Row], in plan: inout RunPlan) {
+        guard !own.isEmpty else { return }
         let readsMovement = plan.metrics.contains { $0.neededInputs.contains(.cameraMovement) }
-        guard readsMovement || found.table.rows.contains(where: \.hasOwnInputs) else { return }
+        guard readsMovement || videos.contains(where: \.hasOwnInputs) else { return }
         var lines: [String] = []
         var movements: [String: CameraMovement] = [:]
         for unit in finishedUnits {

@@ -161,8 +161,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
         reportSettings = configuration.reportSettings == ReportSettings() ? nil : configuration.reportSettings
         let issues = samples.compactMap { sample in sample.promptIssue.map { (sample.id, $0) } }
         promptIssues = issues.isEmpty ? nil : Dictionary(issues) { first, _ in first }
-        let groups = samples.compactMap { sample in sample.group.map { (sample.id, $0) } }
-        declaredGroups = groups.isEmpty ? nil : Dictionary(groups) { first, _ in first }
     }
 
     private mutating func complete() {

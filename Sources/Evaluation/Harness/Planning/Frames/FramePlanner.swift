@@ -20,34 +20,36 @@ struct FramePlanner: Sendable {
 
     private(set) var frames = PlannedFrames()
     private(set) var notes: [String] = []
-    let videos: [Video]
+    private(set) var videos: [Video]
+    /// The format of generated videos.
     let settings: SuiteProtocol
     /// Opens the record of the files that crash the decoder.
     let makeDecoder: @Sendable () throws -> GuardedDecoder?
 
-    /// - Parameter settings: the format of generated videos.
     /// - Throws: `RunnerError` for an unknown model, and for options that the suite's protocol overrides.
     init(
-        _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ members: [SampleRecord],
-        in suite: any Suite,
-        settings: SuiteProtocol, referenceClips: [Sample],
+        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord],
+        _ configuration: RunConfiguration,
         makeDecoder: @escaping @Sendable () throws -> GuardedDecoder?
     ) throws {
-        self.settings = settings
+        let suite = sources.suite
+        let systems = variants.systems
+        settings = variants.settings
         self.makeDecoder = makeDecoder
         frames.shared = configuration.frames.selection()
         frames.systems = systems.map(\.system).map {
             $0.kind == .reference ? FrameSelection() : configuration.frameSelection(of: $0)
         }
         let ids = members.map(\.id)
-        videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, settings) }
+        videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, variants.settings) }
         try check(configuration, systems.map(\.system), suite)
-        try takeRates(ofVideos: suite.finished?.table.rows.map(\.found) ?? [], references: referenceClips)
+        try takeRates(ofVideos: sources.finished.all.map(\.found), references: sources.references.videos)
         if frames.removesBars { try findBars(inImagesOf: members, suite) }
     }
 
-    mutating func select(_ selection: FrameSelection, forSystem position: Int) {
-        frames.systems[position] = selection
+    mutating func add(_ column: RealClipColumn, samples: [String]) {
+        videos += Self.videos(of: column.system, at: frames.systems.count, samples: samples, settings)
+        frames.systems.append(column.selection)
     }
 
     private mutating func findBars(inImagesOf members: [SampleRecord], _ suite: any Suite) throws {
@@ -99,7 +101,7 @@ struct FramePlanner: Sendable {
             notes.append(
                 "the frame options for “\(model)” have no effect: this test set has no model of that name")
         }
-        guard configuration.reference.isEmpty, [.dataset, .procedural].contains(suite.definition.source)
+        guard configuration.reference.isEmpty, suite.definition.prescribesClips
         else { return }
         for option in [FrameOptions.Option.referenceFPS, .referenceCrop, .referenceStride] {
             guard let text = configuration.frames.text(of: option) else { continue }

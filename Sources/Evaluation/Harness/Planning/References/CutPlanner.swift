@@ -29,23 +29,15 @@ struct CutPlanner {
     }
 
     /// nil if the references are a separate set, or follow a public protocol.
-    ///
-    /// - Parameter given: the videos of `--reference`.
-    /// - Parameter matching: which of them each finished video has; nil for a test set.
-    mutating func plan(
-        _ answers: PlanResolver.Answers, _ samples: [Sample], given: [Sample], _ matching: ClipMatching?
-    ) throws
-        -> Result?
-    {
-        let areStatistics = given.isEmpty && !configuration.reference.isEmpty
-        guard !areStatistics, ![.dataset, .procedural].contains(suite.definition.source) else { return nil }
-
-        let all: [String: String]
-        if let finished = suite.finished, let matching {
-            all = try realVideos(of: finished, given: given, matching)
-        } else {
-            all = realVideosOfTestSet(given: given)
+    mutating func plan(_ inputs: RunSources, _ variants: PlannedVariants) throws -> Result? {
+        guard inputs.references.planned?.kind != .statistics, !suite.definition.prescribesClips else {
+            return nil
         }
+
+        let samples = inputs.samples
+        let given = inputs.references.videos
+        var all = inputs.testSetVideos
+        if all.isEmpty { all = try realVideos(of: inputs.finished.all, given: given, inputs.matching) }
         var sources: [String: PlannedCuts.Source] = [:]
         for sample in samples {
             if let path = all[sample.id] { sources[sample.id] = try source(of: sample, at: path) }
@@ -54,14 +46,14 @@ struct CutPlanner {
         guard sources.values.contains(where: { $0.header != nil }) else { return nil }
 
         // All samples and systems count, so that selecting some of them changes no clip.
-        let mayBeCutAlready = answers.allSystems.contains { $0.abilities?.frameStride ?? 1 > 1 }
+        let mayBeCutAlready = variants.all.contains { $0.abilities?.frameStride ?? 1 > 1 }
         let length = mayBeCutAlready ? try commonLength(of: all.values.sorted()) : nil
-        let rules = rules(of: answers.allSystems, realLength: length)
+        let rules = rules(of: variants.all, realLength: length)
         let cuts = PlannedCuts(
-            rules: answers.systems.compactMap { rules[$0.system.id] }, sources: sources,
+            rules: variants.systems.compactMap { rules[$0.system.id] }, sources: sources,
             crop: frames.shared.referenceCrop,
             isImplied: given.isEmpty && samples.allSatisfy { $0.reference == nil },
-            pairsByRate: suite.finished != nil)
+            pairsByRate: inputs.testSetVideos.isEmpty)
         return Result(cuts: cuts, files: all.filter { sources[$0.key] != nil })
     }
 
@@ -149,24 +141,6 @@ extension CutPlanner {
 
 // Whether the references are the samples' own videos.
 extension CutPlanner {
-    /// By sample; empty if `--reference` names other files.
-    private func realVideosOfTestSet(given: [Sample]) -> [String: String] {
-        var files: [String: String] = [:]
-        for sample in suite.samples { files[sample.id] = sample.reference ?? sample.video }
-        guard !given.isEmpty else { return files }
-
-        // `--exclude` leaves files of the same folder out of the test set, but not out of the references.
-        if case .generate(_, let folder?) = configuration.task,
-            configuration.reference.map(\.standardizedPath) == [folder.standardizedPath]
-        {
-            return files
-        }
-        func contents(_ paths: some Sequence<String>) -> Set<String> {
-            Set(paths.compactMap { try? FileHash.of($0) })
-        }
-        return contents(files.values) == contents(given.compactMap(\.video)) ? files : [:]
-    }
-
     /// A finished video with the real one that its name or its manifest gives it.
     private struct Pair {
         var sample: String
@@ -177,7 +151,8 @@ extension CutPlanner {
     }
 
     /// By sample; empty if the references are a separate set, or are cut already.
-    private mutating func realVideos(of finished: VideoSet, given: [Sample], _ matching: ClipMatching) throws
+    private mutating func realVideos(of finished: [VideoTable.Row], given: [Sample], _ matching: ClipMatching)
+        throws
         -> [String: String]
     {
         let pairs = pairs(in: finished, given: given, matching)
@@ -199,9 +174,9 @@ extension CutPlanner {
         return [:]
     }
 
-    private func pairs(in finished: VideoSet, given: [Sample], _ matching: ClipMatching) -> [Pair] {
+    private func pairs(in finished: [VideoTable.Row], given: [Sample], _ matching: ClipMatching) -> [Pair] {
         guard !given.isEmpty || suite.samples.contains(where: { $0.reference != nil }) else { return [] }
-        return finished.table.rows.grouped(by: \.model).flatMap { rows in
+        return finished.grouped(by: \.model).flatMap { rows in
             let selection = configuration.frames.selection(for: [rows[0].model])
             return rows.compactMap { row -> Pair? in
                 let real = given.isEmpty ? row.sample.reference : try? matching.files[VideoPlace(row)]?.get()

@@ -59,11 +59,10 @@ struct RealClips: Sendable {
 
     /// - Parameters:
     ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
-    ///   - known: which of them each finished video has; nil for a test set.
     ///   - own: the samples' own videos, if they are the references.
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
-        _ given: [Sample], _ known: ClipMatching?, own: CutPlanner.Result?, for samples: [Sample],
+        _ given: [Sample], _ matching: ClipMatching, own: CutPlanner.Result?, for samples: [Sample],
         in suite: any Suite, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
@@ -76,8 +75,6 @@ struct RealClips: Sendable {
             && frames.frames.systems.allSatisfy { $0.alignment != .time }
         let hasClips = suite.definition.clipStride != nil || takesFirstFrames
         framing = hasClips ? ComparisonProtocol(suite.protocolSettings) : nil
-        let isTestSetItself = own != nil
-        let matching = known ?? ClipMatching(isTestSetItself ? [] : given, in: suite, configuration)
         let matched = matching.files
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })

@@ -82,5 +82,5 @@ final class CarrySource {
 
     private(set) lazy var hasReferenceChanged =
         checksFiles
-        && run.plan.reference.map { PlanResolver.hasChanged($0, locate: run.store.absolute) } == true
+        && run.plan.reference.map { GivenReferences.hasChanged($0, locate: run.store.absolute) } == true
 }

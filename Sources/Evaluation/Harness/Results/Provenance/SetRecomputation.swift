@@ -104,7 +104,7 @@ struct SetRecomputation {
                 throw Obstacle(text: "the experiment did not record the location of \(planned.title)")
             }
             guard files.allSatisfy(FileManager.default.fileExists),
-                try PlanResolver.hash(ofFiles: files) == planned.hash
+                try GivenReferences.hash(ofFiles: files) == planned.hash
             else { throw Obstacle(text: "missing or changed: \(files.joined(separator: ", "))") }
             let statistics = try files.flatMap(ReferenceStatistics.read)
             return (.statistics(statistics), " and the reference statistics")

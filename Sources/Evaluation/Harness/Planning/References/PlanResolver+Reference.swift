@@ -10,8 +10,6 @@ extension PlanResolver {
     struct Reference {
         var source = ReferenceSource.none
         var planned: PlannedReference?
-        /// The user's videos, which may belong to single samples.
-        var clips: [Sample] = []
 
         /// Makes the samples' own real videos the references.
         mutating func take(_ files: [String: String], of samples: [Sample]) {
@@ -24,7 +22,7 @@ extension PlanResolver {
             guard planned == nil else { return }
             planned = PlannedReference(
                 kind: .videos, title: "\(CountText.text(videos.count, "real video")) of the samples",
-                hash: PlanResolver.hash(of: videos.map(\.path)))
+                hash: GivenReferences.hash(of: videos.map(\.path)))
         }
 
         /// Describes their clips as far as they are known, for the dry run and its estimates.
@@ -65,66 +63,18 @@ extension PlanResolver {
     }
 
     /// What sets are compared with: what was asked for, else the real clips of the suite.
-    func reference(
-        _ configuration: RunConfiguration, _ systems: [PlannedSystem], _ suite: any Suite,
-        _ samples: [Sample]
-    ) throws -> Reference {
-        let asked = configuration.reference
-        guard !asked.isEmpty else {
-            return referenceBySystem(systems, suite, samples) ?? ownReference(systems, suite, samples)
-        }
-        let paths = asked.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
-        if Self.areStatistics(asked) {
-            let names = paths.map { ($0 as NSString).lastPathComponent }
-            return Reference(
-                source: .statistics(paths: asked, try asked.flatMap(ReferenceStatistics.read)),
-                planned: PlannedReference(
-                    kind: .statistics, title: names.joined(separator: ", "),
-                    hash: try Self.hash(ofFiles: asked), files: paths, paths: paths))
-        }
-        let set = try VideoSet(references: asked)
-        let clips = Self.ordered(set)
-        let videos = clips.compactMap(\.video)
-        var counts = set.counts
-        let scored = Set(suite.finished?.videos(of: samples).map(\.sha256) ?? [])
-        let common = videos.count { (try? FileHash.of($0)).map(scored.contains) == true }
-        if common > 0 {
-            let all = CountText.text(videos.count, "reference video")
-            counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")
-        }
-        return Reference(
-            source: .videos(videos),
-            planned: PlannedReference(
-                kind: .videos,
-                title: "\(CountText.text(videos.count, "video")) of \(asked.joined(separator: ", "))",
-                hash: Self.hash(of: videos), paths: paths, counts: counts), clips: clips)
-    }
-
-    /// The order of a manifest's lines changes no value.
-    private static func ordered(_ references: VideoSet) -> [Sample] {
-        references.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
-    }
-
-    /// Whether the files of an earlier plan's reference are others by now. Files that are gone have not changed.
-    ///
-    /// - Parameter locate: finds a recorded path after a project has moved.
-    static func hasChanged(_ reference: PlannedReference, locate: (String) -> String) -> Bool {
-        guard let paths = reference.paths?.map(locate), paths.allSatisfy({ PathKind(at: $0) != nil }) else {
-            return false
-        }
-        let found =
-            reference.kind == .statistics
-            ? try? hash(ofFiles: paths)
-            : (try? VideoSet(references: paths)).map { hash(of: ordered($0).compactMap(\.video)) }
-        return found.map { $0 != reference.hash } ?? false
+    func reference(_ sources: RunSources, _ systems: [PlannedSystem]) -> Reference {
+        let given = sources.references
+        guard given.planned == nil else { return Reference(source: given.source, planned: given.planned) }
+        return referenceBySystem(systems, sources) ?? ownReference(systems, sources.suite, sources.samples)
     }
 
     /// Each system's reference videos, where their manifests name different ones for a sample; nil if they do not.
-    private func referenceBySystem(_ systems: [PlannedSystem], _ suite: any Suite, _ samples: [Sample])
+    private func referenceBySystem(_ systems: [PlannedSystem], _ sources: RunSources)
         -> Reference?
     {
-        let selected = Set(samples.map(\.id))
-        let rows = suite.finished?.table.rows.filter { selected.contains($0.sample.id) } ?? []
+        let selected = Set(sources.samples.map(\.id))
+        let rows = sources.finished.all.filter { selected.contains($0.sample.id) }
         guard rows.contains(where: \.hasOwnReference) else { return nil }
         let paths = systems.map { planned -> [String] in
             let name = planned.system.generator?.settings[System.nameSetting]
@@ -137,7 +87,7 @@ extension PlanResolver {
             source: .videos(videos),
             planned: PlannedReference(
                 kind: .videos, title: "each model's own reference videos, \(videos.count) in all",
-                hash: SHA256.hex(of: paths.map(Self.hash(of:)).joined(separator: " ").utf8)))
+                hash: SHA256.hex(of: paths.map(GivenReferences.hash(of:)).joined(separator: " ").utf8)))
     }
 
     /// The real clips that a suite renders, or that its samples name.
@@ -160,7 +110,7 @@ extension PlanResolver {
             }
         }
         guard let first = videos.first else { return Reference() }
-        let files = Self.hash(of: videos.map(\.path))
+        let files = GivenReferences.hash(of: videos.map(\.path))
         // Without clips, all videos are converted alike, and stored runs name that conversion once.
         let conversions = first.comparison?.clip == nil ? [first] : videos
         let ids = conversions.compactMap(\.comparison?.id)
@@ -173,23 +123,6 @@ extension PlanResolver {
                 hash: ids.isEmpty ? files : SHA256.hex(of: ([files] + ids).joined(separator: " ").utf8)))
     }
 
-    /// Whether a reference is files of statistics; other archives are videos or images in arrays.
-    private static func areStatistics(_ paths: [String]) -> Bool {
-        guard let first = paths.first, paths.allSatisfy({ $0.lowercased().hasSuffix(".npz") }) else {
-            return false
-        }
-        return (try? ReferenceStatistics.read(path: first)) != nil
-            || paths.count == 1 && (try? MediaContents(of: first)) == nil
-    }
-
-    static func hash(ofFiles paths: [String]) throws -> String {
-        paths.count == 1 ? try FileHash.of(paths[0]) : hash(of: paths)
-    }
-
-    /// Files that cannot be read fail by themselves, when they are read.
-    private static func hash(of videos: [String]) -> String {
-        SHA256.hex(of: videos.map { (try? FileHash.of($0)) ?? "-" }.joined(separator: "\n").utf8)
-    }
 }
 
 /// Where the real videos are. `ReferenceVideos` reads their features, metrics get them as a `ReferenceSet`, and

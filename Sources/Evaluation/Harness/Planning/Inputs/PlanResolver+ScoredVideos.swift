@@ -1,74 +1,61 @@
 import Benchmarks
+import Checkpoints
 import Files
 import Media
+import Metrics
 import Reports
 
-// The table of finished videos, checked against their first frames.
+// Reads finished videos without a test set, so that their names and first frames define the samples.
 extension PlanResolver {
-    struct CheckedVideos {
-        var table = VideoTable([])
-        var summary: [String] = []
-        /// By model: that its videos do not start as their rows say.
-        var warnings: [String: String] = [:]
-        var refutesSeeds = false
+    func sources(
+        scoring videos: [String], prompts: String?, images: String?, _ registry: SuiteRegistry,
+        _ configuration: RunConfiguration
+    ) throws -> RunSources {
+        let suite = try registry.systems(
+            videos, prompts: locator.path(ofPrompts: prompts), images: images,
+            categories: configuration.categories, by: configuration.match)
+        guard let found = suite.finished else { preconditionFailure("a suite of scored videos has them") }
+        try Limits.checkPrompts(of: suite)
+        let selection = try selection(configuration, in: suite)
+        let scored = found.videos(of: selection.samples)
+        let references = try GivenReferences(configuration.reference, scored: Set(scored.map(\.sha256)))
+        let matching = ClipMatching(references.videos, with: found.table, configuration)
+
+        let checked = try check(
+            found, selection, clips: selection.reads(.realClip) ? matching : nil, configuration)
+        if checked.refutesSeeds, registry.inputOptions.guessesSeeds {
+            var corrected = registry
+            corrected.inputOptions.guessesSeeds = false
+            return try self.sources(
+                scoring: videos, prompts: prompts, images: images, corrected, configuration)
+        }
+
+        var sources = RunSources(
+            suite: suite, selection: selection,
+            weights: configuration.weights ?? suite.definition.weights.rawValue, finished: checked.videos,
+            references: references, matching: matching, files: suite.files,
+            matchSummary: checked.videos.summary,
+            groups: RunSources.groups(of: checked.videos.selected.rows.map(\.sample)))
+        sources.files?.select(scored.count)
+        sources.excludesImages = images == VideoSet.noImages
+        sources.promptsFile = prompts.flatMap(WatchedFile.init(asItIs:))
+        return sources
     }
 
-    /// The folders and manifests of a plan with a test set.
-    ///
-    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
-    func folders(_ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite) throws
-        -> ([PlannedSystem], CheckedVideos)
-    {
-        guard !configuration.folders.isEmpty else { return ([], CheckedVideos()) }
-        let found = try VideoMatch(configuration.folders, of: suite.samples, by: configuration.match)
-        let reader = Self.reader(configuration, decoder: try guardedDecoder())
-        let all = found.table.rows
-        let selected = Set(samples.map(\.id))
-        let isByOrder = configuration.match == .order
-
-        // A correction needs the videos of all samples.
-        let mayFillGap = all.grouped(by: \.model).contains { own in
-            let served = own.map(\.sample.id).filter(selected.contains)
-            let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
-            return !own.allSatisfy(\.hasSample) && served.count < seeds * selected.count
-        }
-        let needsAll = isByOrder || mayFillGap
-        var starts = try InputImageCheck(
-            all.filter { needsAll || selected.contains($0.sample.id) }, of: suite, reader: reader,
-            isByOrder: isByOrder)
-        if starts.check.table.rows.count < all.count, !starts.check.correctable.isEmpty {
-            starts = try InputImageCheck(all, of: suite, reader: reader)
-        }
-        let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
-        let advice = try starts.require(found, writingTo: correctionFolder()) {
-            "List it under “systems” in place of the folders\(limit): \($0)"
-        }
-
-        let rows = starts.check.table.rows
-        let table = isByOrder ? starts.check.table : found.table
-        let systems = zip(table.systems, table.models).map { system, own in
-            var system = system
-            system.warning = starts.warning(about: system.name)
-            return PlannedSystem(system, label: table.rows[own[0]].label)
-        }
-        let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
-        return (
-            systems,
-            CheckedVideos(
-                table: VideoTable(rows.filter { selected.contains($0.sample.id) }),
-                summary: summary + [advice].compactMap(\.self))
-        )
+    private struct CheckedVideos {
+        var videos: FinishedVideos
+        /// Whether numbers that looked like seeds tell samples apart.
+        var refutesSeeds: Bool
     }
 
-    /// The videos of `score`.
-    ///
     /// - Parameter clips: nil unless a metric compares each video with its reference video.
     /// - Throws: `SuiteError.unmatched` if a score or a verdict would depend on a contradicted guess.
-    func check(
-        _ found: VideoSet, of samples: [Sample], metrics: [MetricInfo], clips: ClipMatching?,
+    private func check(
+        _ found: VideoSet, _ selection: SampleSelection, clips: ClipMatching?,
         _ configuration: RunConfiguration
     ) throws -> CheckedVideos {
-        let read = Set(metrics.flatMap(\.readInputs)).subtracting([.referenceSet])
+        let samples = selection.samples
+        let read = Set(selection.metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
         let reader = Self.reader(configuration, decoder: try guardedDecoder())
         func compare(_ samples: [Sample]) throws -> TableCheck {
             let table = Self.table(
@@ -114,11 +101,16 @@ extension PlanResolver {
                 "the prompts were matched by position with samples that the first frames contradict; "
                     + (summary.names ?? "state the samples with a pattern or a manifest"))
         }
-        var checked = CheckedVideos(
-            table: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
-            summary: summary.lines + [advice].compactMap(\.self), refutesSeeds: check.refutesSeeds)
-        for system in found.systems { checked.warnings[system.name] = check.warning(about: system.name) }
-        return checked
+        let models = zip(found.systems, found.table.models).map { system, rows in
+            var model = PlannedSystem(system, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
+            model.importWarning = check.warning(about: system.name)
+            return model
+        }
+        let videos = FinishedVideos(
+            models: models, all: found.table.rows,
+            selected: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
+            summary: summary.lines + [advice].compactMap(\.self))
+        return CheckedVideos(videos: videos, refutesSeeds: check.refutesSeeds)
     }
 
     /// How to repeat a command with a corrected table, which takes the place of the videos and of what was matched with them.
@@ -164,32 +156,4 @@ extension PlanResolver {
         return table
     }
 
-    /// nil where nothing may be written.
-    private func correctionFolder() throws -> String? {
-        try store.map { try folder?.make() ?? $0.standardizedPath.parentFolder }
-    }
-
-    private static func reader(_ configuration: RunConfiguration, decoder: GuardedDecoder?)
-        -> TableCheck.Reader
-    {
-        var reader = TableCheck.Reader()
-        reader.crop = { configuration.frames.selection(for: [$0]).crop }
-        reader.offset = { configuration.frames.selection(for: [$0]).offset ?? 0 }
-        guard let decoder else { return reader }
-        reader.decode = { path, content, read in
-            // Scoring tries such a file last and alone.
-            if let content, decoder.hasKilled(content) { throw CancellationError() }
-            return try decoder.decode(path, content: content, read)
-        }
-        return reader
-    }
-}
-
-extension RunPlan {
-    /// Records the summary in place of the separate notes about matches, and the groups of equal first frames.
-    mutating func take(_ videos: PlanResolver.CheckedVideos) {
-        files?.replaceExplanations(with: videos.summary)
-        let groups = videos.table.rows.compactMap { row in row.sample.group.map { (row.sample.id, $0) } }
-        declaredGroups = groups.isEmpty ? nil : Dictionary(groups) { first, _ in first }
-    }
 }

@@ -11,8 +11,21 @@ struct ClipMatching {
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
 
-    init(_ given: [Sample], in suite: any Suite, _ configuration: RunConfiguration) {
-        let groups = Self.groups(in: suite)
+    /// With all samples of a test set, so that a selection changes no pair.
+    init(_ given: [Sample], with samples: [Sample], _ configuration: RunConfiguration) {
+        let group = Group(places: samples.map { VideoPlace(sample: $0.id) }, videos: samples)
+        self.init(given, [group], configuration)
+    }
+
+    /// With the videos of each model.
+    init(_ given: [Sample], with table: VideoTable, _ configuration: RunConfiguration) {
+        let groups = table.rows.grouped(by: \.model).map { rows in
+            Group(places: rows.map { VideoPlace($0) }, videos: rows.map(\.found))
+        }
+        self.init(given, groups, configuration)
+    }
+
+    private init(_ given: [Sample], _ groups: [Group], _ configuration: RunConfiguration) {
         self.given = given.compactMap(\.video)
         places = groups.flatMap(\.places)
         files = match(given.filter { $0.video != nil }, to: groups, configuration)
@@ -22,16 +35,6 @@ struct ClipMatching {
     private struct Group {
         var places: [VideoPlace]
         var videos: [Sample]
-    }
-
-    /// The videos of each system, or the samples where videos are yet to be made. All of them, so that a selection changes no pair.
-    private static func groups(in suite: any Suite) -> [Group] {
-        guard let found = suite.finished else {
-            return [Group(places: suite.samples.map { VideoPlace(sample: $0.id) }, videos: suite.samples)]
-        }
-        return found.table.rows.grouped(by: \.model).map { rows in
-            Group(places: rows.map { VideoPlace($0) }, videos: rows.map(\.found))
-        }
     }
 
     /// The file that has a video's name, or why that cannot be told.

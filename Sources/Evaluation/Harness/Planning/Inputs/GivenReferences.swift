@@ -1,0 +1,79 @@
+import Benchmarks
+import Files
+import Foundation
+import Hashing
+import Media
+import Metrics
+
+/// What `--reference` names: videos, or files with their statistics.
+struct GivenReferences {
+    private(set) var source = ReferenceSource.none
+    /// nil without the option.
+    private(set) var planned: PlannedReference?
+    private(set) var videos: [Sample] = []
+
+    /// - Parameter scored: the SHA-256 of the scored videos, which should not be their own references.
+    init(_ asked: [String], scored: Set<String> = []) throws {
+        guard !asked.isEmpty else { return }
+        let paths = asked.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
+        if Self.areStatistics(asked) {
+            source = .statistics(paths: asked, try asked.flatMap(ReferenceStatistics.read))
+            planned = PlannedReference(
+                kind: .statistics, title: paths.map(\.fileName).joined(separator: ", "),
+                hash: try Self.hash(ofFiles: asked), files: paths, paths: paths)
+            return
+        }
+
+        let set = try VideoSet(references: asked)
+        videos = Self.ordered(set)
+        let files = videos.compactMap(\.video)
+        var counts = set.counts
+        let common = files.count { (try? FileHash.of($0)).map(scored.contains) == true }
+        if common > 0 {
+            let all = CountText.text(files.count, "reference video")
+            counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")
+        }
+        source = .videos(files)
+        planned = PlannedReference(
+            kind: .videos,
+            title: "\(CountText.text(files.count, "video")) of \(asked.joined(separator: ", "))",
+            hash: Self.hash(of: files), paths: paths, counts: counts)
+    }
+
+    /// The order of a manifest's lines changes no value.
+    private static func ordered(_ references: VideoSet) -> [Sample] {
+        references.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
+    }
+
+    /// Whether the files of an earlier plan's reference are others by now. Files that are gone have not changed.
+    ///
+    /// - Parameter locate: finds a recorded path after a project has moved.
+    static func hasChanged(_ reference: PlannedReference, locate: (String) -> String) -> Bool {
+        guard let paths = reference.paths?.map(locate), paths.allSatisfy({ PathKind(at: $0) != nil }) else {
+            return false
+        }
+        let found =
+            reference.kind == .statistics
+            ? try? hash(ofFiles: paths)
+            : (try? VideoSet(references: paths)).map { hash(of: ordered($0).compactMap(\.video)) }
+        return found.map { $0 != reference.hash } ?? false
+    }
+
+    /// Whether a reference is files of statistics; other archives are videos or images in arrays.
+    private static func areStatistics(_ paths: [String]) -> Bool {
+        guard let first = paths.first, paths.allSatisfy({ $0.lowercased().hasSuffix(".npz") }) else {
+            return false
+        }
+        return (try? ReferenceStatistics.read(path: first)) != nil
+            || paths.count == 1 && (try? MediaContents(of: first)) == nil
+    }
+
+    static func hash(ofFiles paths: [String]) throws -> String {
+        paths.count == 1 ? try FileHash.of(paths[0]) : hash(of: paths)
+    }
+
+    /// Files that cannot be read fail by themselves, when they are read.
+    static func hash(of videos: [String]) -> String {
+        SHA256.hex(of: videos.map { (try? FileHash.of($0)) ?? "-" }.joined(separator: "\n").utf8)
+    }
+}

@@ -1,0 +1,146 @@
+import Benchmarks
+import Files
+import Foundation
+import Generators
+import Hashing
+import Media
+
+// Reads a test set, with its generators, folders and imported models.
+extension PlanResolver {
+    func sources(
+        ofTestSet id: String, files: String?, _ registry: SuiteRegistry, _ configuration: RunConfiguration
+    ) throws -> RunSources {
+        guard registry.ids.contains(id) else {
+            throw RunnerError.unknownName(kind: "test set", id, registry.ids)
+        }
+        var registry = registry
+        registry.inputOptions.needsPrompts = configuration.generators.contains {
+            $0.bundled?.descriptor.isControl != true
+        }
+        let suite: any Suite =
+            try outline ?? registry.suite(id, files: files, annotations: configuration.annotations)
+        try Limits.checkPrompts(of: suite)
+        let selection = try selection(configuration, in: suite)
+        let samples = selection.samples
+        let weights = configuration.weights ?? suite.definition.weights.rawValue
+        let generators = try VariantPlanner(configuration, suite: suite, weights: weights, self)
+
+        var finished = try folders(configuration, of: samples, in: suite)
+        let imported = try importedSystems(configuration.systems, suite: suite)
+        finished.models.insert(contentsOf: imported.map { PlannedSystem($0) }, at: 0)
+        finished.selected.rows.insert(contentsOf: imported.flatMap { $0.rows(of: samples) }, at: 0)
+
+        let references = try GivenReferences(configuration.reference)
+        let own = Self.realVideos(of: suite, in: files, namedBy: references)
+        var sources = RunSources(
+            suite: suite, selection: selection, weights: weights, finished: finished, references: references,
+            matching: ClipMatching(own.isEmpty ? references.videos : [], with: suite.samples, configuration),
+            files: suite.files, notes: finished.summary, groups: RunSources.groups(of: samples))
+        sources.files?.select(samples.count)
+        sources.generators = generators
+        sources.readInput = try firstFrames(of: samples, in: suite)
+        sources.testSetVideos = own
+        sources.scoresRealClips = configuration.scoresRealClips && suite.definition.source != .procedural
+        return sources
+    }
+
+    /// See `RunSources.testSetVideos`.
+    private static func realVideos(of suite: any Suite, in folder: String?, namedBy given: GivenReferences)
+        -> [String: String]
+    {
+        guard !suite.definition.prescribesClips, given.planned?.kind != .statistics else { return [:] }
+        var files: [String: String] = [:]
+        for sample in suite.samples { files[sample.id] = sample.reference ?? sample.video }
+        guard let paths = given.planned?.paths else { return files }
+
+        // `--exclude` leaves files of the same folder out of the test set, but not out of the references.
+        if let folder, paths.map(\.standardizedPath) == [folder.standardizedPath] { return files }
+        func contents(_ paths: some Sequence<String>) -> Set<String> {
+            Set(paths.compactMap { try? FileHash.of($0) })
+        }
+        return contents(files.values) == contents(given.videos.compactMap(\.video)) ? files : [:]
+    }
+
+    /// Reads first frames while the plan is made.
+    private func firstFrames(of samples: [Sample], in suite: any Suite) throws -> (Sample) throws -> RGBImage
+    {
+        let areInVideos = samples.contains { $0.image == nil && ($0.reference ?? $0.video) != nil }
+        guard areInVideos, let decoder = try guardedDecoder() else { return { try suite.firstFrame(of: $0) } }
+        return { try decoder.firstFrame(of: $0, in: suite) }
+    }
+
+    /// The folders and manifests of a plan with a test set.
+    ///
+    /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
+    private func folders(_ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite) throws
+        -> FinishedVideos
+    {
+        guard !configuration.folders.isEmpty else { return FinishedVideos() }
+        let found = try VideoMatch(configuration.folders, of: suite.samples, by: configuration.match)
+        let reader = Self.reader(configuration, decoder: try guardedDecoder())
+        let all = found.table.rows
+        let selected = Set(samples.map(\.id))
+        let isByOrder = configuration.match == .order
+
+        // A correction needs the videos of all samples.
+        let mayFillGap = all.grouped(by: \.model).contains { own in
+            let served = own.map(\.sample.id).filter(selected.contains)
+            let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
+            return !own.allSatisfy(\.hasSample) && served.count < seeds * selected.count
+        }
+        let needsAll = isByOrder || mayFillGap
+        var starts = try InputImageCheck(
+            all.filter { needsAll || selected.contains($0.sample.id) }, of: suite, reader: reader,
+            isByOrder: isByOrder)
+        if starts.check.table.rows.count < all.count, !starts.check.correctable.isEmpty {
+            starts = try InputImageCheck(all, of: suite, reader: reader)
+        }
+        let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
+        let advice = try starts.require(found, writingTo: correctionFolder()) {
+            "List it under “systems” in place of the folders\(limit): \($0)"
+        }
+
+        let rows = starts.check.table.rows
+        let table = isByOrder ? starts.check.table : found.table
+        let systems = zip(table.systems, table.models).map { system, own in
+            var system = system
+            system.warning = starts.warning(about: system.name)
+            return PlannedSystem(system, label: table.rows[own[0]].label)
+        }
+        let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
+        return FinishedVideos(
+            models: systems, selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
+            summary: summary + [advice].compactMap(\.self))
+    }
+
+    /// Throws: `SuiteError` for a system of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that
+    /// is gone or is not the one that was imported.
+    private func importedSystems(_ files: [String], suite: any Suite) throws -> [ImportedSystem] {
+        guard !files.isEmpty else { return [] }
+        let hash = try suite.hash
+        return try files.map { file in
+            let system = try ImportedSystem(file: file)
+            guard system.suite == suite.id else {
+                throw SuiteError.otherSuite(file: file, expected: suite.id, found: system.suite)
+            }
+            guard system.suiteHash == hash else {
+                throw RunnerError.otherSamples(
+                    system: system.name, suite: suite.id, expected: hash, found: system.suiteHash)
+            }
+            let odd = try system.videos.compactMap { video -> DatasetFinding? in
+                guard FileManager.default.fileExists(atPath: video.file) else {
+                    return DatasetFinding(.missing, video.file)
+                }
+                return try FileHash.of(video.file) == video.sha256
+                    ? nil : DatasetFinding(.changed, video.file)
+            }
+            guard odd.isEmpty else { throw RunnerError.changedSystem(name: system.name, videos: odd) }
+            return system
+        }
+    }
+}
+
+extension SuiteDefinition {
+    /// Whether the test set's protocol says which frames and pixels are the reference, whatever the models make.
+    var prescribesClips: Bool { source == .dataset || source == .procedural }
+}

@@ -1,0 +1,89 @@
+import Benchmarks
+import Files
+import Foundation
+import Media
+
+/// The samples, videos and references of a run, once their names are matched and their first frames checked.
+///
+/// There is one reader for a test set with its models, and one for videos without a test set. Released ids and seeds come from
+/// their ways of matching names. Everything after them is the same for all commands.
+struct RunSources {
+    let suite: any Suite
+    let selection: SampleSelection
+    let weights: String
+    let finished: FinishedVideos
+    let references: GivenReferences
+    let matching: ClipMatching
+    /// The user's files, of which those of the selected samples count as used.
+    var files: FileCounts?
+    /// What was guessed while matching, to tell before the run.
+    var notes: [String] = []
+    /// Replaces what `files` says about single matches.
+    var matchSummary: [String]?
+    /// By sample, for samples that are related to others.
+    var groups: [String: String]
+    var generators: VariantPlanner?
+    /// Reads the image that a sample's videos are made from; nil without a test set.
+    var readInput: ((Sample) throws -> RGBImage)?
+    /// The test set's own real videos by sample; empty if other files or a published protocol give the references.
+    var testSetVideos: [String: String] = [:]
+    var scoresRealClips = false
+    var promptsFile: WatchedFile?
+    /// Whether the user said that there are no input images.
+    var excludesImages = false
+
+    var samples: [Sample] { selection.samples }
+
+    static func groups(of samples: [Sample]) -> [String: String] {
+        var groups: [String: String] = [:]
+        for sample in samples where groups[sample.id] == nil { groups[sample.id] = sample.group }
+        return groups
+    }
+}
+
+/// The videos that came finished, from folders, manifests or imports.
+struct FinishedVideos {
+    var models: [PlannedSystem] = []
+    /// Of all samples, so that a selection changes no evidence.
+    var all: [VideoTable.Row] = []
+    /// Of the selected samples, with what their first frames have confirmed.
+    var selected = VideoTable([])
+    /// How they were matched and checked, in words.
+    var summary: [String] = []
+}
+
+extension PlanResolver {
+    func sources(_ configuration: RunConfiguration) throws -> RunSources {
+        var registry = suites
+        registry.inputOptions = configuration.input
+        registry.inputOptions.checksFrames = true
+        registry.inputOptions.match = configuration.match
+        registry.inputOptions.references = configuration.reference
+        switch configuration.task {
+        case .score(let videos, let prompts, let images):
+            return try sources(scoring: videos, prompts: prompts, images: images, registry, configuration)
+        case .generate(let id, let files):
+            return try sources(ofTestSet: id, files: files, registry, configuration)
+        }
+    }
+
+    /// nil where nothing may be written.
+    func correctionFolder() throws -> String? {
+        try store.map { try folder?.make() ?? $0.standardizedPath.parentFolder }
+    }
+
+    static func reader(_ configuration: RunConfiguration, decoder: GuardedDecoder?)
+        -> TableCheck.Reader
+    {
+        var reader = TableCheck.Reader()
+        reader.crop = { configuration.frames.selection(for: [$0]).crop }
+        reader.offset = { configuration.frames.selection(for: [$0]).offset ?? 0 }
+        guard let decoder else { return reader }
+        reader.decode = { path, content, read in
+            // Scoring tries such a file last and alone.
+            if let content, decoder.hasKilled(content) { throw CancellationError() }
+            return try decoder.decode(path, content: content, read)
+        }
+        return reader
+    }
+}

@@ -1,0 +1,128 @@
+import Benchmarks
+import Foundation
+import Metrics
+
+/// The metrics and samples that were asked for.
+struct SampleSelection {
+    var metrics: [any Metric]
+    var places: [PlanResolver.Place]
+    /// What was decided about samples and input images.
+    var notes: [String] = []
+    var stopping: StoppingPlanner?
+
+    var samples: [Sample] { places.map(\.sample) }
+
+    func reads(_ input: MetricInput) -> Bool { metrics.contains { $0.descriptor.inputs.contains(input) } }
+}
+
+extension PlanResolver {
+    typealias Place = (position: Int, sample: Sample)
+
+    func selection(_ configuration: RunConfiguration, in suite: any Suite) throws -> SampleSelection {
+        let usual = configuration.metrics ?? suite.definition.metrics
+        let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
+        let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
+        var chosen = SampleSelection(metrics: all, places: try select(configuration, from: suite, for: all))
+        if let skip = configuration.skip, skip > 0 {
+            chosen.notes.append("--skip leaves out the samples that --limit \(skip) selects")
+        }
+        let isWhole =
+            configuration.limit == nil && configuration.skip == nil && configuration.categories.isEmpty
+        if isWhole, suite.finished != nil, chosen.places.count < suite.samples.count {
+            chosen.notes.append(
+                "the list of prompts assigns the other videos to dimensions that were not requested")
+        }
+        let (isGenerating, readsImages) = (
+            configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
+        )
+        if readsImages {
+            chosen.notes += try settlePictures(of: &chosen.places, configuration.task, in: suite)
+        }
+        if !isGenerating, !ofImages.isEmpty, chosen.places.allSatisfy({ $0.sample.image == nil }) {
+            chosen.metrics = try metrics(usual, timeLimit: configuration.timeLimit)
+        }
+        if isGenerating || readsImages { chosen.notes += Self.transparency(of: chosen.samples) }
+        guard !configuration.untilDecided.isEmpty else { return chosen }
+        let stopping = try StoppingPlanner(configuration.untilDecided, among: chosen.metrics) {
+            try metrics([$0], timeLimit: configuration.timeLimit)
+        }
+        chosen.metrics = stopping.metrics
+        chosen.stopping = stopping
+        return chosen
+    }
+
+    private func metrics(_ names: [String], timeLimit: Double) throws -> [any Metric] {
+        var chosen: [any Metric] = []
+        for name in names {
+            // `fvd` stands for `fvd@i3d-tats` and `fvd@i3d-styleganv`, for example.
+            var found = try MetricRegistry.ids(named: name).map(MetricRegistry.metric)
+            if found.isEmpty, let judge = try programs.judge(name, timeLimit: timeLimit, programSources) {
+                found = [judge]
+            }
+            guard !found.isEmpty else {
+                throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.names)
+            }
+            for metric in found {
+                if let same = chosen.first(where: { $0.descriptor.id == metric.descriptor.id }) {
+                    try (metric as? ExternalJudge)?.tell(from: same)
+                } else {
+                    chosen.append(metric)
+                }
+            }
+        }
+        return chosen
+    }
+
+    /// The selected samples that at least one metric uses.
+    private func select(
+        _ configuration: RunConfiguration, from suite: any Suite, for metrics: [any Metric]
+    ) throws -> [Place] {
+        let names = suite.categoryCounts.map(\.name)
+        if let odd = configuration.categories.first(where: { !names.contains($0) }) {
+            throw RunnerError.unknownName(kind: RunnerError.category, odd, names)
+        }
+        let used = Set(
+            names.filter { name in
+                (configuration.categories.isEmpty || configuration.categories.contains(name))
+                    && metrics.contains { suite.definition.computes($0.descriptor.id, on: name) }
+            })
+        if used.isEmpty, configuration.categories.isEmpty, let listed = suite.finished?.vbenchDimensions,
+            !listed.isEmpty
+        {
+            throw SuiteError.unmatched(
+                "the list of prompts assigns these videos only to the dimensions "
+                    + "\(Set(listed.values.joined()).sorted().joined(separator: ", ")); choose one of them with --metrics, "
+                    + "or remove the dimensions from the list")
+        }
+        var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
+        places.removeAll { !used.contains($0.sample.category) }
+        let skip = configuration.skip ?? 0
+        guard places.isEmpty || skip < places.count else {
+            throw RunnerError.option(
+                "--skip",
+                expected: "fewer than the \(CountText.text(places.count, "sample")) of the test set",
+                found: "\(skip)", advice: "No sample is left; add new ones to confirm a result.")
+        }
+        if configuration.limit != nil || skip > 0 {
+            places = Self.spread(places, skip: skip, limit: configuration.limit ?? places.count)
+        }
+        guard !places.isEmpty else {
+            throw RunnerError.noSamples(
+                suite: suite.id,
+                found: "\(CountText.text(suite.samples.count, "sample")) before --limit and --categories",
+                categories: names)
+        }
+        return places
+    }
+
+    /// Takes one sample of every category, then a second of every category and so on, in the suite's order.
+    private static func spread(_ places: [Place], skip: Int, limit: Int) -> [Place] {
+        var taken: [String: Int] = [:]
+        let ranked = places.map { place -> (round: Int, place: Place) in
+            taken[place.sample.category, default: 0] += 1
+            return (taken[place.sample.category] ?? 0, place)
+        }
+        return ranked.sorted { ($0.round, $0.place.position) < ($1.round, $1.place.position) }
+            .dropFirst(skip).prefix(limit).map(\.place).sorted { $0.position < $1.position }
+    }
+}

@@ -1,0 +1,51 @@
+import Benchmarks
+
+/// What the metrics of a run compare its videos with.
+struct PlannedClips {
+    /// With the column of real clips, if that was asked for.
+    var variants: PlannedVariants
+    var frames: FramePlanner
+    var cuts: PlannedCuts?
+    var reference: PlanResolver.Reference
+    /// nil unless a metric compares each video with its own clip.
+    var pairs: RealClips?
+    var matchPairs: @Sendable () throws -> RealClips
+}
+
+extension PlanResolver {
+    func clips(
+        _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], suiteHash: String,
+        _ configuration: RunConfiguration
+    ) throws -> PlannedClips {
+        var variants = variants
+        var frames = try FramePlanner(sources, variants, members, configuration, makeDecoder: guardedDecoder)
+        var planner = CutPlanner(configuration, sources.suite, frames)
+        var own = try planner.plan(sources, variants)
+        if sources.scoresRealClips {
+            let column = try RealClipColumn(own, systems: variants.systems, suiteHash: suiteHash, frames)
+            variants.systems.append(column.system)
+            variants.notes.append(column.note)
+            own?.cuts.rules.append(column.rule)
+            frames.add(column, samples: members.map(\.id))
+        }
+
+        var reference = reference(sources, variants.systems)
+        if let own {
+            reference.take(own.files, of: sources.samples)
+        } else {
+            try reference.requireOneStride(frames.frames, for: sources.selection.metrics)
+        }
+        try reference.require(for: sources.selection.metrics)
+        let matchPairs = {
+            @Sendable [
+                given = sources.references.videos, matching = sources.matching, samples = sources.samples,
+                suite = sources.suite, own, frames
+            ] in
+            try RealClips(
+                given, matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
+        }
+        return PlannedClips(
+            variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
+            pairs: sources.selection.reads(.realClip) ? try matchPairs() : nil, matchPairs: matchPairs)
+    }
+}
