@@ -36,9 +36,6 @@ package struct ReferenceWindow: Sendable, Hashable, Codable {
         self.crop = crop
         self.fit = fit
     }
-
-    /// Part of the keys of cached features.
-    var id: String { "window \(fit.rawValue)" + (crop.map { " of \($0)" } ?? "") }
 }
 
 extension ReferenceWindow.Fit {

@@ -162,7 +162,7 @@ public struct SuiteDefinition: Sendable, Hashable, Codable {
         set { rules.conditioningFrame = newValue }
     }
 
-    /// The stride of a sample's `ReferenceClip`. Without one, distribution metrics use the first frames of a reference video,
+    /// The stride of a sample's `PublishedClip`. Without one, distribution metrics use the first frames of a reference video,
     /// and paired metrics the consecutive frames from the input frame on.
     package var clipStride: Int? { rules.clipStride }
 
@@ -277,11 +277,11 @@ extension SuiteDefinition {
     }
 
     /// The clip of a sample's reference video; nil without `clip_stride`.
-    func clip(of id: String) -> ReferenceClip? {
+    func clip(of id: String) -> PublishedClip? {
         clipStride.map { stride in
             let draw =
                 conditioningFrame == .random ? SampleDraw(seed: dataset?.seed ?? 0).frameDraw(of: id) : 0
-            return ReferenceClip(frames: rules.frames, stride: stride, draw: draw)
+            return PublishedClip(frames: rules.frames, stride: stride, draw: draw)
         }
     }
 

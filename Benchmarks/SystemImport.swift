@@ -124,18 +124,14 @@ package struct SystemImport: Sendable {
 /// A named way to bring videos of all models to one size, length and frame rate.
 ///
 /// Frames are scaled (Pillow's bicubic, exact) until they just cover the size, keeping their shape, and cut to its
-/// centred window. The frames of `clip` are taken, or else the first ones, and are then said to have the protocol's rate.
+/// centred window. The first frames are taken, and are then said to have the protocol's rate.
 package struct ComparisonProtocol: Sendable, Hashable, Codable {
-    package private(set) var id: String
+    package let id: String
     package let width: Int
     package let height: Int
     package let frames: Int
     package let framesPerSecond: Double
     package let source: String
-    /// The frames to take of one particular video; nil for the first ones.
-    package private(set) var clip: ReferenceClip?
-    /// What a model was shown of that video. It replaces the centred window.
-    private var window: ReferenceWindow?
 
     /// The protocol of ConsistI2V's human evaluation: 256×256, 16 frames, 8 fps.
     ///
@@ -153,17 +149,6 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
         self.source = source
     }
 
-    /// The protocol for one video, of which a clip is taken. Its id names the clip, so cached features of other frames are
-    /// not reused.
-    package func taking(_ clip: ReferenceClip?, in window: ReferenceWindow? = nil) -> ComparisonProtocol {
-        guard let clip else { return self }
-        var copy = self
-        copy.clip = clip
-        copy.window = window
-        copy.id = [id, clip.id, window?.id].compactMap(\.self).joined(separator: " ")
-        return copy
-    }
-
     package static let all = [consistI2V]
 
     package static func named(_ id: String) throws -> ComparisonProtocol {
@@ -173,9 +158,10 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
         return found
     }
 
-    package var summary: String {
+    /// - Parameter clip: the frames that take the place of the first ones.
+    package func summary(of clip: PublishedClip? = nil) -> String {
         let taken =
-            clip.map { "\(frames) frames at stride \(Int($0.stride)) from the input frame" }
+            clip.map { "\(frames) frames at stride \($0.stride) from the input frame" }
             ?? "first \(frames) frames"
         return
             "scaled (pil-bicubic) to cover \(width)×\(height), centred window, \(taken), \(framesPerSecond) fps"
@@ -194,28 +180,13 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
         return Framing.centreCrop(scaled, width: width, height: height)
     }
 
-    /// Returns a function that gives the converted frames of a video one at a time, and nil after the last.
-    ///
-    /// - Parameter video: a reader that is at its first frame.
-    package func reading(_ video: VideoReader, decoder: MediaDecoder) throws -> () throws -> RGBImage? {
-        let next =
-            try clip?.reading(video, decoder: decoder) ?? {
-                video.frameCount < frames ? try video.next() : nil
-            }
-        guard let window else { return { try next().map(frame) } }
-        return {
-            guard let real = try next()?.cropped(to: window.crop, of: video.path) else { return nil }
-            return window.fit.frame(real, size: .init(width: width, height: height))
-        }
-    }
-
     /// Converts a video to this protocol.
     ///
     /// Throws: `SuiteError.tooShort` for a video of fewer frames, `MediaError`.
     package func frames(of path: String) throws -> [RGBImage] {
-        let next = try reading(VideoReader(path: path), decoder: MediaDecoder())
+        let video = try VideoReader(path: path)
         var result: [RGBImage] = []
-        while let image = try next() { result.append(image) }
+        while result.count < frames, let image = try video.next() { result.append(frame(image)) }
         guard result.count == frames else {
             throw SuiteError.tooShort(file: path, expected: frames, found: result.count)
         }

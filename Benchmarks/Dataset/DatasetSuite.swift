@@ -72,7 +72,7 @@ package struct DatasetSuite: Suite {
     }
 
     /// The frames of a sample's video that the protocol selects, beginning with the one that a frozen list names.
-    func clip(of sample: Sample) -> ReferenceClip? {
+    func clip(of sample: Sample) -> PublishedClip? {
         guard sample.reference != nil, var clip = definition.clip(of: sample.id) else { return nil }
         guard let entry = frozen[sample.id] else { return clip }
         clip.videoLength = entry.frames
@@ -197,7 +197,7 @@ package struct DatasetSurvey: Sendable {
 ///   order of their ids.
 /// - *Caption*: number h("caption/<id>") mod K of the K captions, in the order of their numbers.
 /// - *Conditioning frame*: frame h("frame/<id>") mod F of the F frames that a decoder delivers. With a `clip_stride`, F counts
-///   only the frames at which a whole `ReferenceClip` can start.
+///   only the frames at which a whole `PublishedClip` can start.
 package struct SampleDraw: Sendable {
     let seed: UInt64
 

@@ -79,7 +79,7 @@ struct SetTests {
         let bench = try Bench(samples: 1)
         bench.sets = [MeanOfSet()]
         let form = SuiteProtocol(frames: 2, width: 8, height: 8, framesPerSecond: 8)
-        bench.reference = .videos(try realVideos(in: bench.folder), ComparisonProtocol(form))
+        bench.reference = .videos(try realVideos(in: bench.folder), form)
         // The missing one leaves the run open, so that the second looks at all of them again.
         for _ in 0..<2 {
             let outcome = try bench.run()

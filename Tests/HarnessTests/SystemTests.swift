@@ -244,8 +244,7 @@ struct SystemTests {
                 })
         }
         try VideoWriter.write(frames, to: path, frameRate: FrameRate(25), encoding: .ffv1)
-        let rule = ComparisonProtocol(
-            SuiteProtocol(frames: 8, width: 16, height: 16, framesPerSecond: 8))
+        let rule = SuiteProtocol(frames: 8, width: 16, height: 16, framesPerSecond: 8)
         func compare(with reference: ReferenceSource, _ hash: String) {
             bench.reference = reference
             bench.plannedReference = PlannedReference(kind: .videos, title: hash, hash: hash)

@@ -109,7 +109,7 @@ public struct PlanResolver: Sendable {
         var reference = clips.reference
         clips.frames.complete(
             &plan, reference: &reference.source, pairNotes: clips.pairs?.alignment.notes ?? [])
-        let referenceClips = try ReferenceClips(plan, planner: clips.frames)
+        let referenceClips = try ClipTable(plan, planner: clips.frames)
         if let referenceClips { reference.cut(to: referenceClips) }
         plan.reference = reference.planned
         let available = zip(sources.selection.metrics, plan.metrics).compactMap { metric, column in
@@ -122,8 +122,8 @@ public struct PlanResolver: Sendable {
         resolved.settingWarnings = (sources.generators?.warnings ?? []) + resolved.programWarnings
         resolved.clipWarnings = referenceClips?.warnings ?? []
         resolved.videoTable = sources.finished.selected
-        resolved.realClips = clips.pairs
-        resolved.matchClips = clips.matchPairs
+        resolved.pairs = clips.pairs
+        resolved.matchPairs = clips.matchPairs
         resolved.areMetricsChosen = configuration.metrics != nil
         resolved.excludesImages = sources.excludesImages
 

@@ -13,12 +13,12 @@ struct PlannedInputs {
     private let resolved: ResolvedPlan
     private let members: [String: SampleRecord]
     private let own: [VideoPlace: Sample]
-    private let clips: RealClips?
+    private let clips: VideoPairs?
 
     /// - Parameter clips: takes the place of the plan's, which has them only if one of its metrics reads them.
-    init(_ resolved: ResolvedPlan, clips: RealClips? = nil) {
+    init(_ resolved: ResolvedPlan, clips: VideoPairs? = nil) {
         self.resolved = resolved
-        self.clips = clips ?? resolved.realClips
+        self.clips = clips ?? resolved.pairs
         members = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0) })
         own = resolved.suite.finishedVideos(of: resolved.members.map(\.sample))
     }
@@ -36,6 +36,10 @@ struct PlannedInputs {
         own[resolved.plan.place(of: unit)] ?? member(unit.sample).sample
     }
 
+    func video(_ unit: RunUnit) -> VideoPairs.Video {
+        VideoPairs.Video(sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit))
+    }
+
     func inputs(of unit: RunUnit) -> RecordedInputs {
         let shared = member(unit.sample)
         let sample = sample(of: unit)
@@ -49,7 +53,7 @@ struct PlannedInputs {
         values.scene = sample.scene
         values.labels = sample.completedLabels
         values.movement = sample.requestedMovement
-        values.clip = clips.flatMap { $0.identity(of: sample, at: place, .init(unit)) }
+        values.clip = clips?.identity(of: video(unit))
         return RecordedInputs(
             values, imagePath: sample.image.map(Self.fullPath),
             clipPath: clips?.file(at: place).map(Self.fullPath))

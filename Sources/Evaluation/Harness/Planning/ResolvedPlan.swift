@@ -185,9 +185,9 @@ public struct ResolvedPlan: Sendable {
     public var encoding: VideoEncoding
     package var reference = ReferenceSource.none
     /// nil unless a metric compares each video with its real clip.
-    var realClips: RealClips?
+    var pairs: VideoPairs?
     /// Matches the real clips when only a row of an earlier command needs them.
-    var matchClips: (@Sendable () throws -> RealClips)?
+    var matchPairs: (@Sendable () throws -> VideoPairs)?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
     /// The finished videos of folders and manifests.

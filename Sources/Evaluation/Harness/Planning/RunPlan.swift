@@ -88,12 +88,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
     /// The reference set for set metrics, if any.
     public var reference: PlannedReference?
     /// nil unless the references are the samples' own videos, and in plans of earlier versions.
-    var cuts: PlannedCuts?
+    var cuts: CutRules?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
     public var files: FileCounts?
     /// What identifies the real clip of each sample, for metrics of pairs. Not part of the plan's hash.
     public var realClips: [String: String]?
-    /// Why videos have no real clip; see `RealClips.gaps`.
+    /// Why videos have no real clip; see `VideoPairs.gaps`.
     var clipGaps: [String: [String: [String]]]?
     /// How the copy of a dataset differs from its release. Not part of the plan's hash.
     var datasetWarnings: [String]?

@@ -70,7 +70,7 @@ package struct UnderstoodInputs: Sendable {
     private static func sizeWarning(_ resolved: ResolvedPlan, _ reader: inout VideoHeader.Reader) throws
         -> String?
     {
-        guard let clips = resolved.realClips, clips.cuts == nil else { return nil }
+        guard let clips = resolved.pairs, clips.cuts == nil else { return nil }
         let plan = resolved.plan
         let samples = Dictionary(uniqueKeysWithValues: resolved.members.map { ($0.id, $0.sample) })
         let videos = resolved.sources.enumerated().flatMap {
@@ -81,7 +81,7 @@ package struct UnderstoodInputs: Sendable {
             let selection = plan.frames?.selection(of: video.address) ?? FrameSelection()
             guard selection.crop == nil, selection.referenceCrop == nil, selection.referenceFit == nil,
                 let path = clips.file(at: video.place), let sample = samples[video.address.sample],
-                !clips.isPreparedBySuite(sample, in: path),
+                !clips.isPreparedBySuite(sample),
                 let own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 let theirs = try reader.header(of: path), own.size != theirs.size
             else { continue }

@@ -37,7 +37,7 @@ extension FramePlanner {
     /// is arbitrary, or the reference is too short for it.
     ///
     /// - Throws: `RunnerError.option` if alignment by time is asked for and a rate is unknown.
-    func pairs(with clips: RealClips, _ samples: [Sample], fitting: PairFitting) throws -> PlannedPairs {
+    func pairs(with clips: VideoPairs, _ samples: [Sample], fitting: PairFitting) throws -> PlannedPairs {
         var result = PlannedPairs()
         var remarks: [Remark] = []
         var reader = VideoHeader.Reader(makeDecoder)
@@ -52,7 +52,7 @@ extension FramePlanner {
             }
             // A suite's protocol has chosen the frames of its clips already.
             guard let path = clips.file(at: video.place), let sample = samplesByID[video.address.sample],
-                !clips.isPreparedBySuite(sample, in: path),
+                !clips.isPreparedBySuite(sample),
                 var own = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
                 var theirs = try reader.header(of: path)
             else { continue }

@@ -150,7 +150,7 @@ struct FramePlanner: Sendable {
         plan.frameNotes = (notes + pairNotes).isEmpty ? nil : notes + pairNotes
         guard plan.cuts == nil, case .videos(var videos) = reference else { return }
         let readsSet = plan.metrics.contains { $0.neededInputs.contains(.referenceSet) }
-        for index in videos.indices where videos[index].comparison == nil {
+        for index in videos.indices where videos[index].clip == nil {
             let path = videos[index].path
             let selection = frames.selection(ofReference: try? FileHash.of(path))
             videos[index].view = FrameView(ofReference: selection)

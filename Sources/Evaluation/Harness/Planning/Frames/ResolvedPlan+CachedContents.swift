@@ -8,22 +8,24 @@ extension ResolvedPlan {
         for content in contents + referenceContents {
             found[content] = StoredFindings.key(ofPicture: content)
         }
-        guard let finished = suite.finished, realClips != nil || plan.frames != nil else { return found }
+        guard pairs != nil || plan.frames != nil else { return found }
         let samples = Dictionary(uniqueKeysWithValues: members.map { ($0.id, $0.sample) })
         let paired = plan.metrics.first { $0.neededInputs.contains(.realClip) }
         for position in plan.systems.indices {
             let name = plan.folderName(of: position)
-            for video in finished.systems.first(where: { $0.name == name })?.videos ?? [] {
+            guard case .files(let files) = sources[position].producer else { continue }
+            for video in files.readable(of: plan.selection) {
                 guard let sample = samples[video.sample] else { continue }
                 let address = PlannedFrames.Address(system: position, sample: video.sample, seed: video.index)
                 let content = FrameView(ofVideo: plan.frames?.selection(of: address) ?? FrameSelection())
                     .content(video.sha256)
                 found[content] = StoredFindings.key(ofPicture: content)
-                guard let realClips, let paired else { continue }
+                guard let pairs, let paired else { continue }
                 let place = VideoPlace(sample: video.sample, system: name, seed: video.index)
+                let partner = VideoPairs.Video(sample: sample, place: place, address: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
-                guard let clip = realClips.identity(of: sample, at: place, address),
-                    let pair = try? realClips.pairContent(of: sample, at: place, hash: content, address)
+                guard let clip = pairs.identity(of: partner),
+                    let pair = try? pairs.content(of: partner, hash: content, clip: pairs.clip(of: partner))
                 else { continue }
                 found[pair] = StoredFindings.key(ofPair: content, clip: clip, paired)
             }

@@ -8,7 +8,7 @@ import Media
 /// Decides whether a plan's references are the samples' own real videos, and by which rules they are cut.
 struct CutPlanner {
     struct Result {
-        var cuts: PlannedCuts
+        var cuts: CutRules
         /// Paths of the real videos of the selected samples, by sample.
         var files: [String: String]
     }
@@ -38,7 +38,7 @@ struct CutPlanner {
         let given = inputs.references.videos
         var all = inputs.testSetVideos
         if all.isEmpty { all = try realVideos(of: inputs.finished.all, given: given, inputs.matching) }
-        var sources: [String: PlannedCuts.Source] = [:]
+        var sources: [String: CutRules.Source] = [:]
         for sample in samples {
             if let path = all[sample.id] { sources[sample.id] = try source(of: sample, at: path) }
         }
@@ -49,7 +49,7 @@ struct CutPlanner {
         let mayBeCutAlready = variants.all.contains { $0.abilities?.frameStride ?? 1 > 1 }
         let length = mayBeCutAlready ? try commonLength(of: all.values.sorted()) : nil
         let rules = rules(of: variants.all, realLength: length)
-        let cuts = PlannedCuts(
+        let cuts = CutRules(
             rules: variants.systems.compactMap { rules[$0.system.id] }, sources: sources,
             crop: frames.shared.referenceCrop,
             isImplied: given.isEmpty && samples.allSatisfy { $0.reference == nil },
@@ -57,12 +57,12 @@ struct CutPlanner {
         return Result(cuts: cuts, files: all.filter { sources[$0.key] != nil })
     }
 
-    private mutating func source(of sample: Sample, at path: String) throws -> PlannedCuts.Source {
+    private mutating func source(of sample: Sample, at path: String) throws -> CutRules.Source {
         // A file that cannot be read fails with its reason when its clip is needed.
         let header = try realHeader(of: path)
         let inputFrame = header == nil ? nil : try? suite.inputFrame(of: sample)
         let content = (try? FileHash.of(path)) ?? ""
-        return PlannedCuts.Source(
+        return CutRules.Source(
             content: String(content.prefix(16)), inputFrame: inputFrame ?? 0, header: header)
     }
 
@@ -88,7 +88,7 @@ struct CutPlanner {
 // The rules: the user's options, then the model's settings, then an assumption.
 extension CutPlanner {
     /// By the id of the system.
-    private func rules(of systems: [PlannedSystem], realLength: Int?) -> [String: PlannedCuts.Rule] {
+    private func rules(of systems: [PlannedSystem], realLength: Int?) -> [String: CutRules.Rule] {
         var rules = systems.map { rule(of: $0, realLength: realLength) }
 
         // A control, or a model that states no stride, shares the references of the models beside it.
@@ -100,9 +100,9 @@ extension CutPlanner {
         return Dictionary(zip(systems.map(\.system.id), rules)) { first, _ in first }
     }
 
-    private func rule(of planned: PlannedSystem, realLength: Int?) -> PlannedCuts.Rule {
+    private func rule(of planned: PlannedSystem, realLength: Int?) -> CutRules.Rule {
         let selection = configuration.frameSelection(of: planned.system)
-        var rule = PlannedCuts.Rule(strideOrigin: .assumed, offset: selection.offset ?? 0)
+        var rule = CutRules.Rule(strideOrigin: .assumed, offset: selection.offset ?? 0)
         rule.modelStride = planned.abilities?.frameStride
         rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames
         if let size = planned.size {

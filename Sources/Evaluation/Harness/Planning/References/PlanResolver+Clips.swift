@@ -5,11 +5,11 @@ struct PlannedClips {
     /// With the column of real clips, if that was asked for.
     var variants: PlannedVariants
     var frames: FramePlanner
-    var cuts: PlannedCuts?
+    var cuts: CutRules?
     var reference: PlanResolver.Reference
     /// nil unless a metric compares each video with its own clip.
-    var pairs: RealClips?
-    var matchPairs: @Sendable () throws -> RealClips
+    var pairs: VideoPairs?
+    var matchPairs: @Sendable () throws -> VideoPairs
 }
 
 extension PlanResolver {
@@ -41,7 +41,7 @@ extension PlanResolver {
                 given = sources.references.videos, matching = sources.matching, samples = sources.samples,
                 suite = sources.suite, own, frames
             ] in
-            try RealClips(
+            try VideoPairs(
                 given, matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
         return PlannedClips(

@@ -26,11 +26,11 @@ extension PlanResolver {
         }
 
         /// Describes their clips as far as they are known, for the dry run and its estimates.
-        mutating func cut(to clips: ReferenceClips) {
+        mutating func cut(to clips: ClipTable) {
             guard case .videos(let videos) = source else { return }
             planned?.title = clips.title
             let expected = videos.flatMap { video in
-                let known = clips.clips(of: video).uniqued(by: \.comparison)
+                let known = clips.clips(of: video).uniqued(by: \.clip)
                 return known.isEmpty ? [video] : known
             }
             source = .videos(expected)
@@ -102,30 +102,30 @@ extension PlanResolver {
                 source: .system(position), planned: PlannedReference(kind: .realClips, title: title, hash: "")
             )
         }
-        let comparison =
-            suite.definition.source == .dataset ? ComparisonProtocol(suite.protocolSettings) : nil
-        let videos = samples.compactMap { sample in
-            sample.reference.map {
-                ReferenceVideo(path: $0, comparison: comparison?.taking(suite.referenceClip(of: sample)))
-            }
+        let videos = samples.compactMap { sample -> ReferenceVideo? in
+            guard let path = sample.reference else { return nil }
+            guard suite.definition.source == .dataset else { return ReferenceVideo(path: path) }
+            let clip = ClipSpec(prescribed: suite.protocolSettings, frames: suite.publishedClip(of: sample))
+            return ReferenceVideo(path: path, clip: clip)
         }
         guard let first = videos.first else { return Reference() }
         let files = GivenReferences.hash(of: videos.map(\.path))
         // Without clips, all videos are converted alike, and stored runs name that conversion once.
-        let conversions = first.comparison?.clip == nil ? [first] : videos
-        let ids = conversions.compactMap(\.comparison?.id)
+        let conversions = first.clip?.published == nil ? [first] : videos
+        let ids = conversions.compactMap(\.clip?.storedID)
+        let conversion = ComparisonProtocol(suite.protocolSettings).summary(of: first.clip?.published)
         return Reference(
             source: .videos(videos),
             planned: PlannedReference(
                 kind: .videos,
                 title: "\(CountText.text(videos.count, "reference video")) of the samples"
-                    + (first.comparison.map { ", \($0.summary)" } ?? ""),
+                    + (first.clip == nil ? "" : ", \(conversion)"),
                 hash: ids.isEmpty ? files : SHA256.hex(of: ([files] + ids).joined(separator: " ").utf8)))
     }
 
 }
 
-/// Where the real videos are. `ReferenceVideos` reads their features, metrics get them as a `ReferenceSet`, and
+/// Where the real videos are. `ReferenceFeatures` reads their features, metrics get them as a `ReferenceSet`, and
 /// `PlannedReference` is what the plan keeps of them.
 package enum ReferenceSource: Sendable {
     case none
@@ -136,9 +136,9 @@ package enum ReferenceSource: Sendable {
     case statistics(paths: [String], [ReferenceStatistics])
 
     /// Videos that are all converted alike.
-    package static func videos(_ paths: [String], _ comparison: ComparisonProtocol? = nil) -> ReferenceSource
-    {
-        .videos(paths.map { ReferenceVideo(path: $0, comparison: comparison) })
+    package static func videos(_ paths: [String], _ format: SuiteProtocol? = nil) -> ReferenceSource {
+        let clip = format.map { ClipSpec(prescribed: $0) }
+        return .videos(paths.map { ReferenceVideo(path: $0, clip: clip) })
     }
 }
 
@@ -146,7 +146,7 @@ package enum ReferenceSource: Sendable {
 package struct ReferenceVideo: Sendable, Equatable {
     package var path: String
     /// Selects its frames and converts them; nil uses the video as it is.
-    package var comparison: ComparisonProtocol?
+    var clip: ClipSpec?
     /// The position of the only system that is compared with it; nil for all.
     package var system: Int?
     /// The sample whose own real video it is; nil in a plan without cuts.

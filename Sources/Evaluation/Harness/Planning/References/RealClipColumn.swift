@@ -6,7 +6,7 @@ import Media
 /// The clips are stored before any model has generated, so their cut must be known when the plan is made.
 struct RealClipColumn {
     let system: PlannedSystem
-    let rule: PlannedCuts.Rule
+    let rule: CutRules.Rule
     /// The frame options of the model, as far as they concern its references.
     private(set) var selection: FrameSelection
     let note: String
@@ -27,7 +27,7 @@ struct RealClipColumn {
         let hasModel = systems.contains(where: \.system.competes)
         for (index, planned) in systems.enumerated() {
             guard hasModel ? planned.system.competes : planned.system.isControl == true else { continue }
-            let clips = ModelClips(own.cuts, system: index, videos: videos[index] ?? [])
+            let clips = ClipTable.Variant(own.cuts, system: index, videos: videos[index] ?? [])
             guard let rule = clips.completeRule else { continue }
 
             self.rule = rule
@@ -46,13 +46,13 @@ struct RealClipColumn {
     }
 
     private static func system(
-        cutBy rule: PlannedCuts.Rule, _ own: CutPlanner.Result, suiteHash: String, _ planner: FramePlanner
+        cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, suiteHash: String, _ planner: FramePlanner
     )
         -> PlannedSystem
     {
         var cuts = own.cuts
         cuts.rules = [rule]
-        let clips = ModelClips(cuts, system: 0, videos: [])
+        let clips = ClipTable.Variant(cuts, system: 0, videos: [])
         // Motion metrics read frames by time, so the clips play at the rate of the model's videos.
         let rate = rule.format?.rate ?? planner.settings.framesPerSecond
 
@@ -64,8 +64,13 @@ struct RealClipColumn {
         var planned = PlannedSystem(
             system,
             .reference { sample in
-                guard let path = own.files[sample.id] else { return nil }
-                return try clips.comparison(of: sample.id, framesPerSecond: rate)?.frames(of: path)
+                guard let path = own.files[sample.id],
+                    let clip = clips.clip(of: sample.id, framesPerSecond: rate)
+                else { return nil }
+                let reader = try ClipReader(clip, in: VideoReader(path: path))
+                var frames: [RGBImage] = []
+                while let frame = try reader.next() { frames.append(frame) }
+                return frames
             })
         planned.realClipRate = rate
         return planned

@@ -53,7 +53,7 @@ struct RowCarrier {
         self.resolved = resolved
         id = run
         plan = resolved.plan
-        hasMatchedClips = resolved.realClips != nil
+        hasMatchedClips = resolved.pairs != nil
         let chosen = resolved.areMetricsChosen ? resolved.metrics.map(\.descriptor.id) : []
         let own = try store.attemptedMetrics(run: run).union(chosen)
         self.own = own
@@ -271,7 +271,7 @@ extension RowCarrier {
     /// Matching real clips takes a while, so a command without paired metrics does it only when a row needs them.
     private mutating func matchClips() throws {
         guard !hasMatchedClips, let resolved, resolved.plan.reference != nil,
-            let clips = try resolved.matchClips?()
+            let clips = try resolved.matchPairs?()
         else { return }
         hasMatchedClips = true
         let inputs = PlannedInputs(resolved, clips: clips)

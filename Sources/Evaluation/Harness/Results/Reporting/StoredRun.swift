@@ -45,8 +45,8 @@ package struct StoredRun {
     let inspectedFiles: Set<String>
 
     /// nil unless a metric that it shows has read clips of the samples' own videos.
-    private(set) var referenceClips: ReferenceClips?
-    /// `ModelClips.summary` by the position of the system, for those whose real videos were cut.
+    private(set) var referenceClips: ClipTable?
+    /// `ClipTable.Variant.summary` by the position of the system, for those whose real videos were cut.
     private(set) var cutsOfSystems: [Int: String] = [:]
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
@@ -109,7 +109,7 @@ package struct StoredRun {
     }
 
     private mutating func findReferenceClips() throws {
-        guard let clips = try ReferenceClips(plan, units: units, store: store) else { return }
+        guard let clips = try ClipTable(plan, units: units, store: store) else { return }
         referenceClips = clips
         plan.reference?.title = clips.title
         for (system, model) in clips.models.enumerated() where !model.isUncut {

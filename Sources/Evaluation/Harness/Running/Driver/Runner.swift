@@ -241,7 +241,7 @@ public final class Runner {
     }
 
     /// Reference videos that cannot be used are reported before days of generating, not after.
-    private func referencesBeforeGenerating() throws -> ReferenceVideos {
+    private func referencesBeforeGenerating() throws -> ReferenceFeatures {
         let read = try references.read()
         if !hasWarnedOfReferences, let warning = read.warning {
             share.observer.note("warning: \(warning)")
@@ -262,7 +262,7 @@ public final class Runner {
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }
 
-    private func evaluateSets(against references: ReferenceVideos) throws {
+    private func evaluateSets(against references: ReferenceFeatures) throws {
         guard recorded.resolved.metrics.contains(where: { $0 is any SetMetric }) else {
             // Metrics may have lost their weights since the run was begun.
             return try recorded.store.save([], run: recorded.id)
@@ -279,7 +279,7 @@ public final class Runner {
     }
 }
 
-extension ReferenceVideos {
+extension ReferenceFeatures {
     /// Says which of them cannot be used; nil if all can.
     fileprivate var warning: String? {
         let unusable = failures()

@@ -60,10 +60,10 @@ struct ScoringEstimate {
         let references = referenceVideos.compactMap { video in
             // The videos of a dataset that is not here yet will be read, too.
             let content = resolved.suite is DatasetOutline ? video.path : try? FileHash.of(video.path)
-            return content.map { Workload.File(video.path, $0, under: video.comparison) }
+            return content.map { Workload.File(video.path, $0, under: video.clip) }
         }
         var real = try Workload(
-            references, like: made, looks: references.allSatisfy { $0.comparison == nil }, store)
+            references, like: made, looks: references.allSatisfy { $0.clip == nil }, store)
         try real.count(compared, caches)
         real.lanes = scored.lanes
         // Real clips are read beside their videos, and as far as those go.
@@ -175,12 +175,12 @@ private struct Workload {
         /// SHA-256.
         let content: String
         /// Which of its frames are read, and how they are converted; nil for all as they are.
-        let comparison: ComparisonProtocol?
+        let clip: ClipSpec?
 
-        init(_ path: String, _ content: String, under comparison: ComparisonProtocol? = nil) {
+        init(_ path: String, _ content: String, under clip: ClipSpec? = nil) {
             self.path = path
             self.content = content
-            self.comparison = comparison
+            self.clip = clip
         }
     }
 
@@ -238,7 +238,7 @@ private struct Workload {
         let atOnce = 1024
         for start in stride(from: 0, to: keys.isEmpty ? 0 : files.count, by: atOnce) {
             let contents = files[start..<min(start + atOnce, files.count)].map {
-                FeatureReader.content($0.content, under: $0.comparison)
+                FeatureReader.content($0.content, under: $0.clip)
             }
             var lacking = contents.map { _ in Set(keys) }
             for cache in caches {
@@ -303,7 +303,7 @@ extension ResolvedPlan {
     /// SHA-256 of the reference videos that are read as they are.
     var referenceContents: [String] {
         guard case .videos(let videos) = reference else { return [] }
-        return videos.filter { $0.comparison == nil }.compactMap { try? FileHash.of($0.path) }
+        return videos.filter { $0.clip == nil }.compactMap { try? FileHash.of($0.path) }
     }
 }
 

@@ -12,9 +12,9 @@ struct KernelLooks {
     private let rule: StoppingRule
     private let resolved: ResolvedPlan
     private let sets: VideoSets
-    private let references: ReferenceVideos
+    private let references: ReferenceFeatures
 
-    init(_ rule: StoppingRule, _ resolved: ResolvedPlan, _ sets: VideoSets, _ references: ReferenceVideos) {
+    init(_ rule: StoppingRule, _ resolved: ResolvedPlan, _ sets: VideoSets, _ references: ReferenceFeatures) {
         self.rule = rule
         self.resolved = resolved
         self.sets = sets

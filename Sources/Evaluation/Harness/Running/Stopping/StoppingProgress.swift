@@ -64,7 +64,7 @@ struct StoppingProgress {
     ///
     /// - Parameter references: is only called if a distribution metric has to be decided.
     mutating func test(
-        _ run: RecordedRun, _ interruption: Interruption, references: () throws -> ReferenceVideos
+        _ run: RecordedRun, _ interruption: Interruption, references: () throws -> ReferenceFeatures
     ) throws -> [String] {
         var messages: [String] = []
         var looks: [String: [Int: SequentialKernelTest.Look]] = [:]

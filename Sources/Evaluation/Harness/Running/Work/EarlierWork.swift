@@ -86,7 +86,7 @@ package struct EarlierWork {
         }
         if case .videos(let references) = resolved.reference {
             contents += part.references(references).compactMap { video in
-                (try? FileHash.of(video.path)).map { FeatureReader.content($0, under: video.comparison) }
+                (try? FileHash.of(video.path)).map { FeatureReader.content($0, under: video.clip) }
             }
         }
         return Set(contents + contents.map { StoredFindings.key(ofPicture: $0) })

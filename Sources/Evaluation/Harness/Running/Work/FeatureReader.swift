@@ -64,18 +64,18 @@ struct FeatureReader {
 
     /// - Parameters:
     ///   - hash: SHA-256 of the file.
-    ///   - comparison: brings the video to this size, length and rate; nil leaves it as it is.
+    ///   - clip: brings the video to this size, length and rate; nil leaves it as it is.
     ///   - view: the frames and the part of them that features are made of.
     ///   - known: what was found out about the file before; nil for nothing.
     ///   - keys: the features that are wanted.
     ///   - real: what those of pairs compare the frames with.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
-        _ path: String, hash: String, under comparison: ComparisonProtocol? = nil, view: FrameView,
+        _ path: String, hash: String, under clip: ClipSpec? = nil, view: FrameView,
         known: VideoMetadata?,
-        _ keys: [FeatureKey], beside real: RealClip? = nil
+        _ keys: [FeatureKey], beside real: FramePairer? = nil
     ) throws -> Pass {
-        let content = view.content(Self.content(hash, under: comparison))
+        let content = view.content(Self.content(hash, under: clip))
         var view = try StoredFindings(store: cache.store).completed(view, sha256: hash)
         if let known, case let pass = Pass(content: content, pair: real?.pair, view: view, file: known),
             try cache.missing(keys, of: [pass.subject])[0].isEmpty
@@ -85,12 +85,12 @@ struct FeatureReader {
         return try decoder.decode(path, content: hash, pair: real?.pair) {
             if view.removesBars, view.foundPicture == nil { view.foundPicture = try picture(of: path) }
             var result = try pass(
-                over: path, content, comparison, view, frames: known?.frames, keys, beside: real)
+                over: path, content, clip, view, frames: known?.frames, keys, beside: real)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
             guard !miscounted.isEmpty else { return result }
             // The container lied about its length, which chosen frames depend on; now the truth is known.
             let again = try pass(
-                over: path, content, comparison, view, frames: result.file.frames, miscounted, beside: nil)
+                over: path, content, clip, view, frames: result.file.frames, miscounted, beside: nil)
             result.made.found.merge(again.made.found) { $1 }
             result.made.seconds.merge(again.made.seconds, uniquingKeysWith: +)
             result.decodeSeconds? += again.decodeSeconds ?? 0
@@ -127,28 +127,28 @@ struct FeatureReader {
         }
     }
 
-    /// Identifies what is seen of a file: under a protocol, that is other content than the file.
-    static func content(_ hash: String, under comparison: ComparisonProtocol?) -> String {
-        comparison.map { SHA256.hex(of: "\(hash) \($0.id)".utf8) } ?? hash
+    /// Identifies what is seen of a file: a clip is other content than the file.
+    static func content(_ hash: String, under clip: ClipSpec?) -> String {
+        clip.map { SHA256.hex(of: "\(hash) \($0.storedID)".utf8) } ?? hash
     }
 
     /// What is known of a video before its frames are read. Throws: `MediaError`.
-    func metadata(of path: String, hash: String, under comparison: ComparisonProtocol?) throws
+    func metadata(of path: String, hash: String, under clip: ClipSpec?) throws
         -> VideoMetadata
     {
-        try metadata(under: comparison) {
+        try metadata(under: clip) {
             try decoder.decode(path, content: hash) { try environment.decoder.head(of: path).properties }
         }
     }
 
-    /// What the protocol makes of a video, else what its container says.
-    private func metadata(under comparison: ComparisonProtocol?, container: () throws -> MediaProperties)
+    /// The format of the clip, else what the container says.
+    private func metadata(under clip: ClipSpec?, container: () throws -> MediaProperties)
         rethrows -> VideoMetadata
     {
-        if let comparison {
+        if let format = clip?.format {
             return VideoMetadata(
-                width: comparison.width, height: comparison.height, frames: comparison.frames,
-                framesPerSecond: comparison.framesPerSecond)
+                width: format.width, height: format.height, frames: format.frames,
+                framesPerSecond: format.framesPerSecond)
         }
         let properties = try container()
         return VideoMetadata(
@@ -159,17 +159,18 @@ struct FeatureReader {
 
     /// Decodes a video and makes those of some features that the store lacks.
     private func pass(
-        over path: String, _ content: String, _ comparison: ComparisonProtocol?, _ view: FrameView,
+        over path: String, _ content: String, _ clip: ClipSpec?, _ view: FrameView,
         frames known: Int?,
-        _ wanted: [FeatureKey], beside real: RealClip?
+        _ wanted: [FeatureKey], beside real: FramePairer?
     ) throws -> Pass {
         let begin = environment.uptime()
         let source = try environment.decoder.video(at: path)
-        var metadata = metadata(under: comparison) { source.properties }
+        var metadata = metadata(under: clip) { source.properties }
         if let known { metadata.frames = known }
         var result = Pass(content: content, pair: real?.pair, view: view, file: metadata)
         let keys = try cache.missing(wanted, of: [result.subject])[0]
-        let nextFrame = try comparison?.reading(source, decoder: environment.decoder) ?? source.next
+        let reader = try clip.map { try ClipReader($0, in: source, decoder: environment.decoder) }
+        let nextFrame = reader?.next ?? source.next
         var seconds = environment.uptime() - begin
         let ahead = FramesAhead { [environment] in
             let begin = environment.uptime()
@@ -197,9 +198,6 @@ struct FeatureReader {
             accumulator.append(seen) { try real?.joined(to: $0) }
         }
         guard frames > 0 else { throw MediaError.noFrames(path: path, found: "none") }
-        if let comparison, frames < comparison.frames {
-            throw SuiteError.tooShort(file: path, expected: comparison.frames, found: frames)
-        }
         result.file.frames = frames
         result.findings = inspector.findings(crop: view.window(in: result.file))
         result.findings.croppedTo = view.foundPicture

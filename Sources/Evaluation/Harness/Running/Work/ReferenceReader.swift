@@ -12,7 +12,7 @@ final class ReferenceReader {
     private let pipeline: VideoPipeline
     /// What `latest` was read from; nil before the first reading.
     private var listed: [ReferenceVideo]?
-    private(set) var latest = ReferenceVideos()
+    private(set) var latest = ReferenceFeatures()
 
     init(_ run: RecordedRun, _ pipeline: VideoPipeline) {
         self.run = run
@@ -20,13 +20,13 @@ final class ReferenceReader {
     }
 
     /// The references of the videos that the run has now.
-    func read() throws -> ReferenceVideos {
+    func read() throws -> ReferenceFeatures {
         guard case .videos(let planned) = run.resolved.reference else { return latest }
         let videos = try clips(of: planned) ?? run.part.references(planned)
         guard videos != listed else { return latest }
 
         let metrics = run.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
-        latest = try ReferenceVideos(videos, for: metrics, pipeline)
+        latest = try ReferenceFeatures(videos, for: metrics, pipeline)
         listed = videos
         // A shard has read only its own part; the merged run lists them all.
         if !run.part.isShard {
@@ -44,11 +44,11 @@ final class ReferenceReader {
         let real = planned.uniqued(by: \.sample).filter { samples.contains($0.sample) }
 
         try checkFirstFrames(of: units, against: real, cuts)
-        return try ReferenceClips(plan, units: units, store: run.store).map { real.flatMap($0.clips) }
+        return try ClipTable(plan, units: units, store: run.store).map { real.flatMap($0.clips) }
     }
 
     /// Stores which windows of its real video each first frame matches.
-    private func checkFirstFrames(of units: [RunUnit], against real: [ReferenceVideo], _ cuts: PlannedCuts)
+    private func checkFirstFrames(of units: [RunUnit], against real: [ReferenceVideo], _ cuts: CutRules)
         throws
     {
         let plan = run.resolved.plan

@@ -63,7 +63,7 @@ struct SetEvaluation {
     private let sets: VideoSets
     private let isFinal: Bool
     /// The user's real videos.
-    private let references: ReferenceVideos
+    private let references: ReferenceFeatures
     /// Values that were computed in this process and are not in the store yet, by `SetScoreKey.digest`.
     private var unsaved: [String: NamedValue]
     /// Precision and recall come out of one search for neighbours; by name and contents of the set.
@@ -81,7 +81,7 @@ struct SetEvaluation {
     ///   - earlier: an evaluation of this run that was not saved.
     ///   - isFinal: whether the run has all its videos. Each new value is then stored at once, so that an interruption loses none.
     init(
-        _ run: RecordedRun, against references: ReferenceVideos, after earlier: SetEvaluation? = nil,
+        _ run: RecordedRun, against references: ReferenceFeatures, after earlier: SetEvaluation? = nil,
         isFinal: Bool = false, _ interruption: Interruption, _ observer: any RunObserver
     ) throws {
         self.run = run

@@ -68,7 +68,7 @@ package struct StatisticsBuilder {
         let pipeline = VideoPipeline(
             reader: reader, share: SharedWork(store, observer, interruption, uptime: environment.uptime),
             lanes: Lanes.count(hasNetworks: true))
-        let read = try ReferenceVideos(
+        let read = try ReferenceFeatures(
             set.samples.compactMap(\.video).map { ReferenceVideo(path: $0) }, for: descriptors, pipeline)
         let statistics = try metrics.map { metric in
             let members = read.members(for: metric.descriptor)

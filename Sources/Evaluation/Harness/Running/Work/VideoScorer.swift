@@ -71,15 +71,13 @@ struct VideoScorer {
 
     /// What identifies a video that is decoded alone, and beside its real clip.
     private func contents(of unit: RunUnit) -> [String?] {
-        resolved.content(of: unit).map { [$0, realClip(of: unit, content: $0)?.pair] } ?? []
+        resolved.content(of: unit).map { [$0, pairer(of: unit, content: $0)?.pair] } ?? []
     }
 
-    private func realClip(of unit: RunUnit, content: String) -> RealClip? {
-        resolved.realClips.map { clips in
-            clips.clip(
-                of: run.inputs.sample(of: unit), at: resolved.plan.place(of: unit),
-                hash: resolved.plan.view(of: unit).content(content), .init(unit), reader.decoder)
-        }
+    private func pairer(of unit: RunUnit, content: String) -> FramePairer? {
+        guard let pairs = resolved.pairs else { return nil }
+        let seen = resolved.plan.view(of: unit).content(content)
+        return FramePairer(run.inputs.video(unit), content: seen, in: pairs, reader.decoder)
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
@@ -134,7 +132,7 @@ struct VideoScorer {
         let cached = try cachedScores(metrics, of: video, at: path)
         let scored = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
         let real =
-            scored.frameFeatures.contains(where: \.isPaired) ? realClip(of: unit, content: content) : nil
+            scored.frameFeatures.contains(where: \.isPaired) ? pairer(of: unit, content: content) : nil
         let pass = try reader.read(
             path, hash: content, view: FrameView(ofVideo: video.frames), known: file.map(VideoMetadata.init),
             scored.frameFeatures, beside: real)
@@ -144,7 +142,7 @@ struct VideoScorer {
         try keepFindings(of: pass, unit, sha256: content, fileRate: rate)
         try keepPairFindings(of: pass, beside: real, video.inputs, frames)
         var features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
-        if let pairing = resolved.realClips?.pairing(of: unit), pairing != FramePairing() {
+        if let pairing = resolved.pairs?.pairing(of: unit), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
         }
         var timings = pass.timings
@@ -172,7 +170,8 @@ struct VideoScorer {
 
     /// Stores what a pass has noticed in a pair. This comes before the features are stored: a video with features is not decoded again.
     private func keepPairFindings(
-        of pass: FeatureReader.Pass, beside real: RealClip?, _ inputs: VideoInputs, _ features: KnownFeatures
+        of pass: FeatureReader.Pass, beside real: FramePairer?, _ inputs: VideoInputs,
+        _ features: KnownFeatures
     ) throws {
         guard let real, let clip = inputs.clip, features.fresh.contains(where: \.key.isPaired),
             let metric = resolved.plan.metrics.first(where: { $0.neededInputs.contains(.realClip) })

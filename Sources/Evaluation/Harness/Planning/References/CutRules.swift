@@ -2,8 +2,8 @@ import Benchmarks
 
 /// How each sample's own real video is cut to its reference clip, as far as that is known before the first video.
 ///
-/// `ModelClips` adds what only a model's videos can tell. Public datasets and separate sets of references have no cuts.
-struct PlannedCuts: Sendable, Hashable, Codable {
+/// `ClipTable` adds what only a model's videos can tell. Public datasets and separate sets of references have no cuts.
+struct CutRules: Sendable, Hashable, Codable {
     enum StrideOrigin: String, Sendable, Codable {
         case option, model
         /// Nobody has stated it.
@@ -59,6 +59,18 @@ struct PlannedCuts: Sendable, Hashable, Codable {
         return Set(ids).count == 1 ? ids[0] : ids.joined(separator: ", ")
     }
 
+    /// Without a format, and at stride 1 where the frame rates decide; nil for a sample without a real video.
+    func clip(of sample: String, system: Int) -> ClipSpec? {
+        guard let source = sources[sample] else { return nil }
+        let rule = rules[system]
+        var selection = FrameSelection()
+        selection.offset = rule.offset
+        selection.referenceCrop = crop
+        return ClipSpec(
+            inputFrame: source.inputFrame, pairing: FramePairing(selection, step: rule.stride ?? 1),
+            resampler: .window(rule.fit))
+    }
+
     /// The number of the real frame that a system's video of a sample starts with.
     func firstFrame(of sample: String, system: Int) -> Int {
         (sources[sample]?.inputFrame ?? 0) + rules[system].offset
@@ -72,7 +84,7 @@ extension MetricInfo {
 
 extension RunPlan {
     /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
-    var usedCuts: PlannedCuts? { metrics.contains(where: \.readsReferences) ? cuts : nil }
+    var usedCuts: CutRules? { metrics.contains(where: \.readsReferences) ? cuts : nil }
 
     /// An added model with a rule of its own changes no clip of the others.
     func hasOtherCuts(than old: RunPlan) -> Bool {

@@ -12,7 +12,7 @@ import Tensor
 /// Real videos that sets are compared with and that are no row of the run, with their features in the store.
 ///
 /// They go through the same `VideoPipeline` as scored videos.
-struct ReferenceVideos {
+struct ReferenceFeatures {
     private struct Video {
         let path: String
         /// SHA-256 of the file.
@@ -99,11 +99,11 @@ struct ReferenceVideos {
         let reader = pipeline.reader
         let cache = reader.cache
         let path = reference.path
-        let comparison = reference.comparison
+        let clip = reference.clip
         // Which timed features are missing depends on the rate, which the container's head tells.
-        let metadata = try reader.metadata(of: path, hash: hash, under: comparison)
+        let metadata = try reader.metadata(of: path, hash: hash, under: clip)
         let pass = try reader.read(
-            path, hash: hash, under: comparison, view: reference.view, known: metadata, keys)
+            path, hash: hash, under: clip, view: reference.view, known: metadata, keys)
         // Those that the store has are loaded when a value is computed.
         let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {
@@ -121,7 +121,7 @@ struct ReferenceVideos {
     }
 }
 
-extension ReferenceVideos {
+extension ReferenceFeatures {
     /// Those that lack features, each with a reason.
     ///
     /// - Parameter metric: the only one whose features count; nil for all.
@@ -134,7 +134,7 @@ extension ReferenceVideos {
     }
 
     /// Those that a system is compared with.
-    func of(system: Int) -> ReferenceVideos {
+    func of(system: Int) -> ReferenceFeatures {
         var own = self
         own.videos.removeAll { $0.system != nil && $0.system != system }
         return own

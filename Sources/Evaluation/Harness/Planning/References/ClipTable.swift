@@ -2,12 +2,12 @@ import Benchmarks
 import Metrics
 import Store
 
-/// The reference clips of all systems of a plan, and what a reader must know about them.
-struct ReferenceClips {
+/// The reference clip of each variant and sample, where the references are the samples' own videos.
+struct ClipTable {
     /// By the position of the system.
-    let models: [ModelClips]
+    let models: [ClipTable.Variant]
     private let plan: RunPlan
-    private let cuts: PlannedCuts
+    private let cuts: CutRules
 
     /// Before the run, from the models' settings and the headers of finished videos; nil for a plan without cuts.
     init?(_ plan: RunPlan, planner: FramePlanner) throws {
@@ -19,7 +19,7 @@ struct ReferenceClips {
     init?(_ plan: RunPlan, units: [RunUnit], store: Store) throws {
         guard let cuts = plan.usedCuts else { return nil }
         let findings = StoredFindings(store: store)
-        var videos: [Int: [ModelClips.Video]] = [:]
+        var videos: [Int: [ClipTable.Variant.Video]] = [:]
         for unit in units {
             guard let file = unit.file else { continue }
             let view = try findings.completed(plan.view(of: unit), sha256: file.sha256)
@@ -32,23 +32,28 @@ struct ReferenceClips {
         self.init(plan, cuts, videos)
     }
 
-    private init(_ plan: RunPlan, _ cuts: PlannedCuts, _ videos: [Int: [ModelClips.Video]]) {
+    private init(_ plan: RunPlan, _ cuts: CutRules, _ videos: [Int: [ClipTable.Variant.Video]]) {
         self.plan = plan
         self.cuts = cuts
-        models = plan.systems.indices.map { ModelClips(cuts, system: $0, videos: videos[$0] ?? []) }
+        models = plan.systems.indices.map { ClipTable.Variant(cuts, system: $0, videos: videos[$0] ?? []) }
+    }
+
+    /// nil while it is unknown.
+    subscript(variant: Int, sample: String) -> ClipSpec? {
+        // A model's own frame rate would keep models from sharing a clip.
+        models[variant].clip(of: sample, framesPerSecond: plan.suite.settings.framesPerSecond)
     }
 
     /// The clips of a sample's real video that are known so far: one for all systems, or else one for each.
     func clips(of real: ReferenceVideo) -> [ReferenceVideo] {
         guard let sample = real.sample else { return [] }
-        let rate = plan.suite.settings.framesPerSecond
         let clips = models.enumerated().compactMap { system, model -> ReferenceVideo? in
-            guard let comparison = model.comparison(of: sample, framesPerSecond: rate) else { return nil }
+            guard let clip = self[system, sample] else { return nil }
             return ReferenceVideo(
-                path: real.path, comparison: model.isWhole(sample) ? nil : comparison, system: system,
+                path: real.path, clip: model.isWhole(sample) ? nil : clip, system: system,
                 sample: sample)
         }
-        guard var shared = clips.first, clips.allSatisfy({ $0.comparison == shared.comparison }) else {
+        guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip }) else {
             return clips
         }
         shared.system = nil
@@ -60,9 +65,11 @@ extension FramePlanner {
     /// What the files of finished videos tell about their reference clips, by the position of the system.
     ///
     /// - Parameter own: the real videos to compare first frames with; nil reads only headers.
-    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ModelClips.Video]] {
+    func finishedVideos(checkedAgainst own: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.Variant
+        .Video]]
+    {
         var reader = VideoHeader.Reader(makeDecoder)
-        var result: [Int: [ModelClips.Video]] = [:]
+        var result: [Int: [ClipTable.Variant.Video]] = [:]
         for video in videos {
             let selection = frames.selection(of: video.address)
             guard selection.crop != .auto, let path = video.path,
@@ -71,7 +78,7 @@ extension FramePlanner {
             format.apply(rate: selection.rate, crop: selection.crop)
 
             let sample = video.address.sample
-            var found = ModelClips.Video(sample: sample, format: format)
+            var found = ClipTable.Variant.Video(sample: sample, format: format)
             if let own, let real = own.files[sample] {
                 var start = selection
                 start.offset = own.cuts.firstFrame(of: sample, system: video.address.system)
@@ -84,7 +91,7 @@ extension FramePlanner {
 }
 
 // In words.
-extension ReferenceClips {
+extension ClipTable {
     private func names(_ systems: [Int]) -> String {
         PlanWarnings.listed(systems.map { plan.systems[$0].title })
     }

@@ -38,8 +38,15 @@ struct VideoPlace: Hashable, Sendable {
     }
 }
 
-/// The real clips that videos continue or should have. They are matched once, when the plan is made.
-struct RealClips: Sendable {
+/// The real video that paired metrics read beside each video. They are matched once, when the plan is made.
+struct VideoPairs: Sendable {
+    struct Video {
+        /// As this video has it.
+        var sample: Sample
+        var place: VideoPlace
+        var address: PlannedFrames.Address
+    }
+
     private var files: [VideoPlace: String] = [:]
     /// What the files hold, as far as they can be read, in the plan's order.
     private var pairs: [(sample: String, content: String)] = []
@@ -51,11 +58,11 @@ struct RealClips: Sendable {
     private(set) var alignment = PlannedPairs()
     private let suite: any Suite
     private let hash: String
-    private let fitting: PairFitting
-    /// The conversion that distribution metrics apply to a dataset's clips; nil if the suite has no clips.
-    private let framing: ComparisonProtocol?
+    let fitting: PairFitting
+    /// nil unless a dataset prescribes the clips.
+    private let prescribed: SuiteProtocol?
     /// nil unless the clips are cut from the samples' own videos.
-    let cuts: PlannedCuts?
+    let cuts: CutRules?
 
     /// - Parameters:
     ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
@@ -74,7 +81,7 @@ struct RealClips: Sendable {
             && given.isEmpty
             && frames.frames.systems.allSatisfy { $0.alignment != .time }
         let hasClips = suite.definition.clipStride != nil || takesFirstFrames
-        framing = hasClips ? ComparisonProtocol(suite.protocolSettings) : nil
+        prescribed = hasClips ? suite.protocolSettings : nil
         let matched = matching.files
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
@@ -86,7 +93,7 @@ struct RealClips: Sendable {
             if let file = (try? matched[place]?.get()) ?? own?.files[sample.id] ?? sample.reference {
                 files[place] = file
                 if let content = try? FileHash.of(file) {
-                    let clip = suite.referenceClip(of: sample).map { "-\($0.id)" } ?? ""
+                    let clip = suite.publishedClip(of: sample).map { "-\($0.id)" } ?? ""
                     pairs.append((sample.id, content.prefix(16) + clip))
                 }
             } else if case .failure(let doubt)? = matched[place] {
@@ -121,7 +128,7 @@ struct RealClips: Sendable {
     /// Tells the columns that compare with these clips from those of other clips.
     func mark(_ columns: inout [MetricInfo]) {
         let lines = pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
-        let stride = framing == nil ? "" : " at stride \(suite.definition.clipStride ?? 1)"
+        let stride = prescribed == nil ? "" : " at stride \(suite.definition.clipStride ?? 1)"
         for place in columns.indices where columns[place].neededInputs.contains(.realClip) {
             columns[place].counterpart =
                 "real clips \(fitting.label)\(areRendered ? " \(hash)" : "")\(stride)"
@@ -135,101 +142,78 @@ struct RealClips: Sendable {
     func pairing(of unit: RunUnit) -> FramePairing { alignment.pairing(of: .init(unit)) }
 
     /// Whether the suite's protocol chooses the frames of a clip.
-    func isPreparedBySuite(_ sample: Sample, in file: String) -> Bool { framing(of: sample, in: file) != nil }
+    func isPreparedBySuite(_ sample: Sample) -> Bool { prescribedClip(of: sample) != nil }
 
-    private func framing(of sample: Sample, in file: String?) -> ComparisonProtocol? {
-        sample.reference == nil ? nil : framing?.taking(section(of: sample, in: file))
+    private func prescribedClip(of sample: Sample) -> ClipSpec? {
+        guard let prescribed, sample.reference != nil else { return nil }
+        return ClipSpec(prescribed: prescribed, frames: suite.publishedClip(of: sample))
     }
 
-    /// Identifies which frames and pixels of its clip a video is compared with.
-    private func selectionID(of video: PlannedFrames.Address) -> String {
-        let pairing = alignment.pairing(of: video).id
-        guard let rule = cuts?.rules[video.system] else { return pairing }
-        return "\(pairing) window \(rule.fit?.rawValue ?? "found")"
+    /// Cost: decodes a real video whose length decides where the clip starts.
+    func clip(of video: Video) throws -> ClipSpec {
+        let sample = video.sample
+        let pairing = alignment.pairing(of: video.address)
+        if var own = cuts?.clip(of: sample.id, system: video.address.system) {
+            own.pairing = pairing
+            return own
+        }
+
+        let fit = pairing.selection.referenceFit ?? (fitting.matchesSize ? .crop : nil)
+        var clip = ClipSpec(
+            published: suite.publishedClip(of: sample), pairing: pairing, resampler: .requested(fit))
+        if let format = prescribedClip(of: sample)?.format {
+            clip.resampler = .published(format, otherwise: fit)
+        }
+        // A file from --reference has a length of its own. If it is a clip already, all its frames are used.
+        if file(at: video.place) != sample.reference { clip.published?.videoLength = nil }
+        if clip.published == nil, suite.definition.conditioningFrame != .first {
+            clip.inputFrame = try suite.start(inClipOf: sample)
+        }
+        return clip
     }
 
+    func reader(of clip: ClipSpec, for video: Video) throws -> ClipReader {
+        if let file = file(at: video.place) { return try ClipReader(clip, in: VideoReader(path: file)) }
+        guard var drawn = try suite.referenceFrames(of: video.sample)?[...] else {
+            throw MetricError.missingInput(sample: video.sample.id, input: .realClip)
+        }
+        return ClipReader(clip, name: video.sample.id) { drawn.popFirst() }
+    }
+}
+
+// The keys of stored scores and features. These texts must not change.
+extension VideoPairs {
     /// Identifies the frames that a video is compared with; nil if it has no clip. It begins with the hash of the clip's file.
-    func identity(of sample: Sample, at place: VideoPlace, _ video: PlannedFrames.Address) -> String? {
-        identity(ofClipOf: sample, at: place).map { $0 + selectionID(of: video) }
+    func identity(of video: Video) -> String? {
+        sourceID(of: video).map { $0 + selectionID(of: video.address) }
     }
 
-    private func identity(ofClipOf sample: Sample, at place: VideoPlace) -> String? {
-        guard let file = file(at: place) else { return areRendered ? "rendered \(hash) \(sample.id)" : nil }
+    /// What the features of a video and its clip are cached under.
+    ///
+    /// - Parameter digest: `FrameView.content` of the video.
+    func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
+        let real = try file(at: video.place).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
+        let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"
+        let frames = prescribedClip(of: video.sample).map { " \($0.storedID)" } ?? start
+        return SHA256.hex(
+            of: "pair \(digest) \(real) \(fitting.label)\(frames)\(selectionID(of: video.address))".utf8)
+    }
+
+    private func sourceID(of video: Video) -> String? {
+        let sample = video.sample
+        guard let file = file(at: video.place) else {
+            return areRendered ? "rendered \(hash) \(sample.id)" : nil
+        }
         let content = (try? FileHash.of(file)) ?? "unreadable"
-        if let framing = framing(of: sample, in: file) { return "\(content) \(framing.id)" }
+        if let clip = prescribedClip(of: sample) { return "\(content) \(clip.storedID)" }
         // The frame that such a suite starts from is drawn by the sample's id.
         return suite.definition.conditioningFrame == .first
             ? content : "\(content) from \(suite.id) \(sample.id)"
     }
 
-    /// The frames of a dataset's video that are its sample's clip.
-    private func section(of sample: Sample, in file: String?) -> ReferenceClip? {
-        var clip = suite.referenceClip(of: sample)
-        // A file from --reference has a length of its own. If it is a clip already, all its frames are used.
-        if file != sample.reference { clip?.videoLength = nil }
-        return clip
-    }
-
-    /// The number of the frame at which a clip without a section starts.
-    private func firstFrame(of sample: Sample, in file: String?) throws -> Int {
-        if let source = cuts?.sources[sample.id] { return source.inputFrame }
-        let startsLater = section(of: sample, in: file) == nil && suite.definition.conditioningFrame != .first
-        return startsLater ? try suite.start(inClipOf: sample) : 0
-    }
-
-    /// What the features of a video and its real clip are cached under.
-    ///
-    /// - Parameter digest: `FrameView.content` of the video.
-    func pairContent(
-        of sample: Sample, at place: VideoPlace, hash digest: String, _ video: PlannedFrames.Address
-    )
-        throws -> String
-    {
-        let file = file(at: place)
-        let real = try file.map(FileHash.of) ?? "\(hash) \(sample.id)"
-        let framing = framing(of: sample, in: file)
-        let start = try firstFrame(of: sample, in: file)
-        let selection = framing.map { " \($0.id)" } ?? (start == 0 ? "" : " from \(start)")
-        return SHA256.hex(
-            of: "pair \(digest) \(real) \(fitting.label)\(selection)\(selectionID(of: video))".utf8)
-    }
-
-    /// The real clip of a video. What is wrong with it is thrown when it is read, so that it costs the metrics of pairs alone.
-    ///
-    /// - Parameter digest: `FrameView.content` of the video.
-    func clip(
-        of sample: Sample, at place: VideoPlace, hash digest: String, _ video: PlannedFrames.Address,
-        _ decoder: GuardedDecoder
-    )
-        -> RealClip
-    {
-        let file = file(at: place)
-        let pairing = alignment.pairing(of: video)
-        do {
-            let clip = section(of: sample, in: file)
-            let framing = framing(of: sample, in: file)
-            let start = try firstFrame(of: sample, in: file)
-            let pair = try pairContent(of: sample, at: place, hash: digest, video)
-            // The video is then read alone, which tells whether the fault was its own.
-            try decoder.check(file ?? sample.id, content: pair)
-            return RealClip(
-                pair: pair, name: file ?? sample.id, fitting, pairing, framing: framing,
-                cut: cuts?.rules[video.system]
-            ) {
-                [suite, clip] in
-                if let file {
-                    let reader = try VideoReader(path: file)
-                    if let clip { return try clip.reading(reader, decoder: MediaDecoder()) }
-                    for _ in 0..<start { _ = try reader.next() }
-                    return { try reader.next() }
-                }
-                guard var rest = try suite.referenceFrames(of: sample)?[...] else {
-                    throw MetricError.missingInput(sample: sample.id, input: .realClip)
-                }
-                return { rest.popFirst() }
-            }
-        } catch {
-            return RealClip(pair: nil, name: sample.id, fitting, pairing) { throw error }
-        }
+    private func selectionID(of video: PlannedFrames.Address) -> String {
+        let pairing = alignment.pairing(of: video).id
+        guard let rule = cuts?.rules[video.system] else { return pairing }
+        return "\(pairing) window \(rule.fit?.rawValue ?? "found")"
     }
 }

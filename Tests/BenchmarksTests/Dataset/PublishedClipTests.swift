@@ -4,7 +4,7 @@ import Media
 import Testing
 
 /// The videos of these tests carry the index of each frame as its grey level.
-struct ReferenceClipTests {
+struct PublishedClipTests {
     private let folder: TemporaryFolder
 
     init() throws {
@@ -39,8 +39,9 @@ struct ReferenceClipTests {
     /// The indices of the frames that distribution metrics see of the only sample.
     private func referenceIndices(_ suite: any Benchmarks.Suite) throws -> [Int] {
         let sample = suite.samples[0]
-        let comparison = ComparisonProtocol(suite.protocolSettings).taking(suite.referenceClip(of: sample))
-        return try comparison.frames(of: #require(sample.reference)).map { Int($0.pixels[0]) }
+        let video = try VideoReader(path: #require(sample.reference))
+        let next = try suite.publishedClip(of: sample)?.reading(video, decoder: MediaDecoder()) ?? video.next
+        return try (0..<suite.protocolSettings.frames).map { _ in Int(try #require(try next()).pixels[0]) }
     }
 
     private func inputIndex(_ suite: any Benchmarks.Suite) throws -> Int {
@@ -49,14 +50,14 @@ struct ReferenceClipTests {
 
     @Test func everyStartAtWhichTheClipFitsIsDrawn() {
         let clips = (0..<100).map {
-            ReferenceClip(frames: 16, stride: 3, draw: $0).frameNumbers(inVideoOf: 50)
+            PublishedClip(frames: 16, stride: 3, draw: $0).frameNumbers(inVideoOf: 50)
         }
         #expect(Set(clips.map { $0[0] }) == [0, 1, 2, 3, 4])
         #expect(clips.allSatisfy { $0 == Array(stride(from: $0[0], through: $0[0] + 45, by: 3)) })
     }
 
     @Test func shorterVideosAreCoveredEvenly() {
-        let clip = ReferenceClip(frames: 16, stride: 3, draw: 12345)
+        let clip = PublishedClip(frames: 16, stride: 3, draw: 12345)
         #expect(clip.frameNumbers(inVideoOf: 46) == Array(stride(from: 0, through: 45, by: 3)))
         // numpy.linspace(0, 28, 16, dtype=int)
         #expect(
@@ -81,7 +82,7 @@ struct ReferenceClipTests {
         let listed = try SuiteRegistry().suite("msr-vtt", files: listFile)
         #expect(try referenceIndices(listed) == referenceIndices(drawn))
         #expect(
-            listed.referenceClip(of: listed.samples[0])?.id == drawn.referenceClip(of: drawn.samples[0])?.id)
+            listed.publishedClip(of: listed.samples[0])?.id == drawn.publishedClip(of: drawn.samples[0])?.id)
     }
 
     @Test func anEditedInputFrameMovesTheClip() throws {

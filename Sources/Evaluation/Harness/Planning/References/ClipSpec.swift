@@ -1,0 +1,52 @@
+import Benchmarks
+
+/// Which frames and pixels of a real video one variant's video of a sample is compared with. `ClipReader` reads them.
+struct ClipSpec: Sendable, Hashable {
+    /// How a real frame gets the size of the video. Released numbers depend on each of these ways.
+    enum Resampler: Sendable, Hashable {
+        /// The window that the model saw, cropped and then resized. With nil, the video's first frame decides.
+        case window(ReferenceWindow.Fit?)
+        /// As a public dataset prescribes: scaled until it covers this format, then cropped. A video of another shape gets `otherwise`.
+        case published(SuiteProtocol, otherwise: FrameSelection.Fit?)
+        /// For a reference that is not the sample's own video. With nil, the sizes have to be equal.
+        case requested(FrameSelection.Fit?)
+    }
+
+    /// The frames that a public dataset selects. The other numbers then count only those.
+    var published: PublishedClip?
+    /// The number of the frame that is the input image.
+    var inputFrame = 0
+    /// The offset from there, the stride, and the user's crop.
+    var pairing = FramePairing()
+    var resampler: Resampler
+    /// nil for a clip that is read beside its video, and takes its length and size from that.
+    var format: SuiteProtocol?
+
+    var crop: FrameCrop? { pairing.selection.referenceCrop }
+
+    /// Frame 0 stands in for frames before it.
+    func number(ofFrame index: Int) -> Int {
+        max(0, inputFrame + pairing.offset + Int((Double(index) * pairing.step).rounded()))
+    }
+
+    /// The length of the shortest real video that has so many frames of the clip.
+    func neededFrames(for frames: Int) -> Int { number(ofFrame: frames - 1) + 1 }
+
+    /// Identifies the pixels of a clip with a format. Databases have this text in their keys, so it must not change.
+    var storedID: String {
+        var parts = [format.map { ComparisonProtocol($0).id }, published?.id]
+        if let format, case .window(let fit?) = resampler {
+            parts.append("\(format.frames)f-stride\(pairing.step)-from\(inputFrame + pairing.offset)")
+            parts.append("window \(fit.rawValue)")
+            parts.append(crop.map { "of \($0)" })
+        }
+        return parts.compactMap(\.self).joined(separator: " ")
+    }
+}
+
+extension ClipSpec {
+    /// The clip that a dataset's protocol prescribes. Without published frames, it has the first ones.
+    init(prescribed format: SuiteProtocol, frames: PublishedClip? = nil) {
+        self.init(published: frames, resampler: .published(format, otherwise: nil), format: format)
+    }
+}

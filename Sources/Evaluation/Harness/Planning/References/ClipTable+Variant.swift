@@ -1,0 +1,213 @@
+import Benchmarks
+import Foundation
+
+extension ClipTable {
+    /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
+    struct Variant {
+        /// What is known of one of the model's videos.
+        struct Video {
+            var sample: String
+            var format: VideoHeader
+            /// The fits that its first frame matches; nil if it was not checked.
+            var fits: [ReferenceWindow.Fit]?
+        }
+
+        let rule: CutRules.Rule
+        private let cuts: CutRules
+        private let system: Int
+        /// By sample. A sample is missing while the format of its video is unknown.
+        private var formats: [String: VideoHeader] = [:]
+        /// nil if it is unknown, or differs from sample to sample.
+        private var length: Int?
+        /// nil until first frames have been checked.
+        private(set) var fit: ReferenceWindow.Fit?
+        /// What each of the checked first frames matches.
+        private let matches: [[ReferenceWindow.Fit]]
+
+        init(_ cuts: CutRules, system: Int, videos all: [Video]) {
+            self.cuts = cuts
+            self.system = system
+            rule = cuts.rules[system]
+            let videos = all.filter { cuts.sources[$0.sample] != nil }
+            matches = videos.compactMap(\.fits)
+            for sample in cuts.sources.keys { formats[sample] = rule.format }
+            for video in videos.uniqued(by: \.sample) { formats[video.sample] = video.format }
+
+            // One broken video must not give its model other references than the rest have.
+            let lengths = videos.compactMap(\.format.frames)
+            length = lengths.grouped(by: \.self).first { 2 * $0.count > lengths.count }?.first ?? rule.frames
+            fit = (rule.fit ?? bestFit).map(simplestFit)
+        }
+
+        /// The fit that most first frames match; nil if none was checked.
+        private var bestFit: ReferenceWindow.Fit? {
+            matches.isEmpty ? nil : ReferenceWindow.Fit.allCases.max { votes(for: $0) < votes(for: $1) }
+        }
+
+        private func votes(for fit: ReferenceWindow.Fit) -> Int { matches.count { $0.contains(fit) } }
+
+        /// Models share their clips if their fits give the same windows, as `short-side` and `crop` do for square videos.
+        private func simplestFit(like fit: ReferenceWindow.Fit) -> ReferenceWindow.Fit {
+            guard !formats.isEmpty else { return fit }
+            let simplest = ReferenceWindow.Fit.allCases.first { other in
+                formats.allSatisfy { sample, video in
+                    guard let real = cuts.sources[sample]?.header?.size else { return true }
+                    return other.windowSize(in: real, for: video.size)
+                        == fit.windowSize(in: real, for: video.size)
+                }
+            }
+            return simplest ?? fit
+        }
+
+        /// The rule with everything that the videos have told; nil unless they have one size, length and window.
+        var completeRule: CutRules.Rule? {
+            guard let fit, let length, let first = formats.keys.min(),
+                Set(formats.values.map(\.size)).count == 1
+            else { return nil }
+            var complete = rule
+            complete.fit = fit
+            complete.checksWindow = false
+            complete.modelStride = nil
+            complete.frames = length
+            complete.format = formats[first]
+            complete.format?.frames = length
+            return complete
+        }
+
+        private func length(of sample: String) -> Int? { length ?? formats[sample]?.frames }
+
+        private func clipWithoutFormat(of sample: String) -> ClipSpec? {
+            guard var clip = cuts.clip(of: sample, system: system) else { return nil }
+            if rule.stride == nil, let realRate = cuts.sources[sample]?.header?.rate,
+                let rate = formats[sample]?.rate
+            {
+                clip.pairing = FramePairing(clip.pairing.selection, step: realRate / rate)
+            }
+            clip.resampler = .window(fit ?? .crop)
+            return clip
+        }
+
+        /// nil while the format of the sample's video is unknown.
+        func clip(of sample: String, framesPerSecond: Double) -> ClipSpec? {
+            guard let frames = length(of: sample), let size = formats[sample]?.size else { return nil }
+            var clip = clipWithoutFormat(of: sample)
+            clip?.format = SuiteProtocol(
+                frames: frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
+            return clip
+        }
+
+        /// Whether a sample's clip is all of its real video, which is then read as it is.
+        func isWhole(_ sample: String) -> Bool {
+            guard cuts.crop == nil, let real = cuts.sources[sample]?.header, let frames = real.frames,
+                formats[sample]?.size == real.size,
+                (fit ?? .crop).windowSize(in: real.size, for: real.size) == real.size
+            else { return false }
+            return length(of: sample) == frames && clipWithoutFormat(of: sample)?.pairing.step == 1
+                && cuts.firstFrame(of: sample, system: system) == 0
+        }
+
+        /// Whether the real videos are compared as they are.
+        var isUncut: Bool {
+            let usable = Set(formats.keys.filter { cuts.sources[$0]?.header != nil }).subtracting(
+                shortSamples)
+            return !usable.isEmpty && usable.allSatisfy(isWhole)
+        }
+
+        /// The samples whose real videos end before their clips do.
+        var shortSamples: [String] {
+            cuts.sources.keys.sorted().filter { sample in
+                guard let available = cuts.sources[sample]?.header?.frames,
+                    let clip = clipWithoutFormat(of: sample), let frames = length(of: sample)
+                else {
+                    return false
+                }
+                return available < clip.neededFrames(for: frames)
+            }
+        }
+    }
+
+}
+
+// In words.
+extension ClipTable.Variant {
+    var strideText: String { rule.stride.map { "stride \(FrameNoteText.number($0))" } ?? "the same times" }
+
+    private var sizeText: String? {
+        let sizes = Set(formats.values.map(\.size))
+        guard let size = sizes.first else { return nil }
+        return sizes.count == 1 ? size.description : "each video's size"
+    }
+
+    /// Such as `16 frames at stride 3, centre crop to 256×256`. Scores are compared only if this is equal.
+    var summary: String {
+        let frames = length.map { CountText.text($0, "frame") } ?? "each video's length"
+        let window =
+            switch fit {
+            case .crop: "centre crop"
+            case .stretch: "stretched"
+            case .pad: "padded"
+            case .shortSide: "fitted by the short side"
+            case nil: "fitted like the first frames"
+            }
+        return "\(frames) at \(strideText), \(window) to \(sizeText ?? "each video's size")"
+    }
+
+    /// A playback rate is no stride. But if every video lasts as long as its real one, the rates are probably right.
+    var strideHint: String? {
+        let hints = formats.map { sample, video -> String? in
+            guard let real = cuts.sources[sample]?.header, let realRate = real.rate,
+                let realFrames = real.frames,
+                let rate = video.rate, let frames = video.frames
+            else { return nil }
+            let stride = realRate / rate
+            guard stride > 1, FrameSelection.areDifferent(stride, rule.stride ?? stride),
+                abs(Double(realFrames) / stride - Double(frames)) < 1
+            else { return nil }
+            return "the videos at \(FrameNoteText.rates([rate])) last as long as the real ones at "
+                + "\(FrameNoteText.rates([realRate])), which suggests --reference-stride \(FrameNoteText.number(stride))"
+        }
+        return Set(hints).count == 1 ? hints[0] : nil
+    }
+
+    /// Whether the two are known to have different clips.
+    func differs(from other: ClipTable.Variant) -> Bool {
+        func differ<Value: Equatable>(_ own: Value?, _ theirs: Value?) -> Bool {
+            own != nil && theirs != nil && own != theirs
+        }
+        return rule.stride != other.rule.stride || differ(length, other.length)
+            || differ(sizeText, other.sizeText)
+            || differ(fit, other.fit)
+    }
+
+    /// nil unless the model's settings or the real videos contradict the stride.
+    func strideWarning(about model: String) -> String? {
+        let asLong = cuts.sources.values.count { length != nil && $0.header?.frames == length }
+        if 2 * asLong > cuts.sources.count {
+            guard let stride = rule.stride, stride > 1 else { return nil }
+            return
+                "\(CountText.text(asLong, "real video is", "real videos are")) only as long as the generated ones, "
+                + "and too short for \(strideText); if they are cut already, use --reference-stride 1"
+        }
+        guard rule.strideOrigin == .option, let own = rule.modelStride, own != rule.stride else { return nil }
+        return
+            "\(model) generates at stride \(FrameNoteText.number(own)), but the options cut its reference clips at "
+            + "\(strideText), so they show other moments"
+    }
+
+    /// nil unless most first frames contradict the window.
+    func windowWarning(about model: String) -> String? {
+        guard let fit, let bestFit, 2 * votes(for: fit) < matches.count else { return nil }
+        let remedy: String
+        if 2 * votes(for: bestFit) <= matches.count {
+            remedy =
+                "if the model saw another part or frame, state it with --reference-fit, --reference-crop or --reference-offset"
+        } else if FrameSelection.Fit(rawValue: bestFit.rawValue) != nil {
+            remedy = "they match with --reference-fit \(bestFit.rawValue)"
+        } else {
+            remedy = "they match without --match-size, --reference-fit and the script's image_fit"
+        }
+        let wrong = matches.count - votes(for: fit)
+        return
+            "\(model): \(wrong) of \(CountText.text(matches.count, "first frame")) do not match their reference clips; \(remedy)"
+    }
+}
