@@ -13,6 +13,7 @@ public struct FolderSuite: Suite {
     public let decoder: MediaDecoder
     /// About empty prompts and unused prompt files.
     package private(set) var promptWarnings: [String] = []
+    fileprivate var videoPatterns = InputOptions()
 
     /// - Parameter path: a manifest, a folder with one, or a plain folder.
     ///
@@ -26,6 +27,7 @@ public struct FolderSuite: Suite {
         let found = try TestSet(at: path, options: options)
         samples = found.samples
         promptWarnings = found.warnings
+        videoPatterns = found.videoPatterns
         var counts = found.counts
         for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(note) }
         files = counts
@@ -99,6 +101,11 @@ extension SuiteDefinition {
 extension Suite {
     /// The finished videos that it was made of; nil for a suite of inputs.
     package var finished: VideoSet? { (self as? FolderSuite)?.videos }
+
+    /// Those of the user's patterns that select among finished videos, and not among its samples.
+    package func patternsForVideos(of options: InputOptions) -> InputOptions {
+        (self as? FolderSuite)?.videoPatterns ?? options
+    }
 }
 
 extension SuiteRegistry {

@@ -110,7 +110,8 @@ public struct SuiteRegistry: Sendable {
                 reason: "the test set “\(id)” is not a public dataset and takes no annotations")
         }
         let isGiven: KeyValuePairs = [
-            "--include": !inputOptions.include.isEmpty, "--exclude": !inputOptions.exclude.isEmpty,
+            "--include": !inputOptions.include.isEmpty && !inputOptions.sharesPatterns,
+            "--exclude": !inputOptions.exclude.isEmpty && !inputOptions.sharesPatterns,
             "--key-column": inputOptions.keyColumn != nil,
             "--prompt-column": inputOptions.promptColumn != nil,
             "--prompts": inputOptions.prompts != nil,

@@ -35,7 +35,8 @@ package struct SystemImport: Sendable {
     ///
     /// Throws: `SuiteError` when nothing can be matched or written, or the name is no file name.
     package func run(
-        name: String, videos: String, rule: VideoMatch.Rule = .automatic, folder: String,
+        name: String, videos: String, rule: VideoMatch.Rule = .automatic,
+        input: InputOptions = InputOptions(), folder: String,
         progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }
     ) throws -> Outcome {
         guard !name.isEmpty, !name.hasPrefix("."), !name.contains("/"), !name.contains(",") else {
@@ -49,7 +50,9 @@ package struct SystemImport: Sendable {
                     "the file exists and is not a model imported for “\(suite.id)”, so it is not "
                     + "replaced; move it, or choose another name or output folder")
         }
-        var match = try VideoMatch(importing: videos, as: name, of: suite.samples, by: rule)
+        var match = try VideoMatch(
+            importing: videos, as: name, of: suite.samples, by: rule,
+            patterns: suite.patternsForVideos(of: input))
         let starts = try InputImageCheck(match.table.rows, of: suite, isByOrder: rule == .order)
         let advice = try starts.require(match, writingTo: folder) {
             "Import it in place of the videos: \($0)"
@@ -86,7 +89,10 @@ package struct SystemImport: Sendable {
         guard let comparison else {
             // A file that cannot be opened is no video of a sample.
             _ = try MediaDecoder().image(at: original)
-            return ImportedSystem.Video(sample: row.sample.id, index: row.seed, file: original, sha256: hash)
+            var video = ImportedSystem.Video(
+                sample: row.sample.id, index: row.seed, file: original, sha256: hash)
+            video.framesPerSecond = row.found.framesPerSecond
+            return video
         }
         let frames = try comparison.frames(of: original)
         do {

@@ -84,6 +84,7 @@ package struct InputImageCheck {
         for (index, row) in check.table.rows.enumerated() {
             guard var sample = positions[row.sample.id].map({ candidates[$0].sample }) else { continue }
             sample.video = row.video
+            sample.framesPerSecond = row.found.framesPerSecond
             sample.row.origins[.sample] = row.origin(.sample)
             check.table.rows[index].sample = sample
             if check.corrected.rows[index].sample.id == sample.id, row.origin(.sample) != .guessed {

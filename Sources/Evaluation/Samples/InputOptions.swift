@@ -28,6 +28,9 @@ public struct InputOptions: Sendable, Hashable {
     /// false once first frames have shown that numbers which look like seeds tell samples apart.
     package var guessesSeeds = true
 
+    /// Whether finished videos lie beside the test set. They get the patterns that match none of its files.
+    package var sharesPatterns = false
+
     /// What `--prompts` takes instead of a file if the names of the files are the prompts.
     package static let promptsInFileNames = "filenames"
 
@@ -38,7 +41,7 @@ public struct InputOptions: Sendable, Hashable {
     /// Whether a file is used.
     ///
     /// - Parameter root: the folder that the user named. Its own name and those above it only count in patterns with a slash.
-    func selects(_ path: String, below root: String) -> Bool {
+    package func selects(_ path: String, below root: String) -> Bool {
         guard selectsFiles else { return true }
         let file = SelectedPath(path, below: root)
         return (include.isEmpty || include.contains(where: file.matches))
@@ -78,15 +81,24 @@ public struct InputOptions: Sendable, Hashable {
                 + "\(CountText.text(excluded.count, "file")), such as \(example); change the patterns")
     }
 
-    /// Notes about patterns that match no file, which are probably misspelt.
+    /// Only the patterns that match no file.
     ///
     /// - Parameter samples: all of them, selected or not.
+    func patterns(absentFrom samples: [Sample]) -> InputOptions {
+        var absent = InputOptions()
+        guard selectsFiles else { return absent }
+        let files = samples.map { SelectedPath($0.file ?? $0.reference ?? $0.id, below: "/") }
+        func isAbsent(_ pattern: String) -> Bool { !files.contains { $0.matches(pattern) } }
+        absent.include = include.filter(isAbsent)
+        absent.exclude = exclude.filter(isAbsent)
+        return absent
+    }
+
+    /// Notes about those patterns, which are probably misspelt.
     package func unusedPatterns(among samples: [Sample]) -> [String] {
-        let files =
-            selectsFiles ? samples.map { SelectedPath($0.file ?? $0.reference ?? $0.id, below: "/") } : []
-        return [("--include", include), ("--exclude", exclude)].flatMap { option, patterns in
-            patterns.filter { pattern in !files.contains { $0.matches(pattern) } }
-                .map { "the pattern “\($0)” of \(option) matches no file" }
+        let absent = patterns(absentFrom: samples)
+        return [("--include", absent.include), ("--exclude", absent.exclude)].flatMap { option, patterns in
+            patterns.map { "the pattern “\($0)” of \(option) matches no file" }
         }
     }
 }

@@ -89,10 +89,10 @@ public struct FrameOptions: Sendable, Hashable {
     /// The models that have values of their own.
     package var models: [String] { entries.compactMap(\.model).uniqued() }
 
-    /// - Parameter names: the names of one model; empty for the values that all models share.
+    /// - Parameter names: the names of one model, the most specific first; empty for the values that all models share.
     package func selection(for names: [String] = []) -> FrameSelection {
         var selection = FrameSelection()
-        let own = entries.filter { $0.model.map(names.contains) ?? false }
+        let own = names.reversed().flatMap { name in entries.filter { $0.model == name } }
         for entry in entries.filter({ $0.model == nil }) + own { _ = Self.apply(entry, to: &selection) }
         return selection
     }

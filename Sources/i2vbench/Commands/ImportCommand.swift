@@ -64,11 +64,14 @@ struct ImportCommand: ExampleCommand {
     func run() throws {
         let rule = comparison == "native" ? nil : try ComparisonProtocol.named(comparison)
         let choice = try own.choice(named: suite, data: data)
+        var input = testSet.options
+        input.sharesPatterns = true
         let system = SystemImport(
-            suite: try own.open(choice, annotations: annotations, input: testSet.options), comparison: rule)
+            suite: try own.open(choice, annotations: annotations, input: input), comparison: rule)
         let progress = messages.progress("videos")
         let outcome = try system.run(
-            name: name, videos: videos, rule: match, folder: SystemFolder(out: out, suite: choice).make()
+            name: name, videos: videos, rule: match, input: input,
+            folder: SystemFolder(out: out, suite: choice).make()
         ) { progress.update(done: $0, of: $1) }
         progress.finish("\(outcome.system.videos.count) imported")
         try messages.show(outcome.json, outcome.text(testSet: suite, all: messages.verbose))

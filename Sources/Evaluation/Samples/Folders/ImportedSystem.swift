@@ -16,10 +16,13 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
         /// Path of the imported file, if it was converted.
         public var original: String?
         public var originalSHA256: String?
+        /// The rate that its manifest states.
+        package var framesPerSecond: Double?
 
         enum CodingKeys: String, CodingKey {
             case sample, index, file, sha256, original
             case originalSHA256 = "original_sha256"
+            case framesPerSecond = "fps"
         }
 
         package init(
@@ -42,7 +45,7 @@ public struct ImportedSystem: Sendable, Hashable, Codable {
     public var comparison: String?
     /// Sorted by sample, in the suite's order, then by index.
     public var videos: [Video]
-    /// What was found wrong with the videos when they were imported. Runs repeat it.
+    /// What was found wrong with the videos when they were imported. A run checks them again, with its own frame options.
     package var warning: String?
     /// The folder that its file was written to, if it names videos outside of it. They are found after a project has moved.
     private var writtenIn: String?

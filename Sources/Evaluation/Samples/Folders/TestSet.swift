@@ -7,6 +7,8 @@ package struct TestSet: Sendable {
     /// What the user must know before videos are generated: empty prompts, and prompt files that were not used. The notes
     /// of `counts` include them.
     package private(set) var warnings: [String] = []
+    /// The patterns that select among the finished videos beside it.
+    package private(set) var videoPatterns = InputOptions()
 
     /// - Throws: `SuiteError` with the file and line.
     package init(at path: String, options: InputOptions) throws {
@@ -32,8 +34,17 @@ package struct TestSet: Sendable {
             counts = FileCounts(of: samples, noun: "sample")
             excluded = options.select(from: &samples, below: path.parentFolder, &counts)
         }
+        var absent = options.patterns(absentFrom: samples + excluded)
+        if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
+            var all = options
+            all.include = []
+            self = try TestSet(at: path, options: all)
+            videoPatterns.include = options.include
+            return
+        }
+        if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
-        for note in options.unusedPatterns(among: samples + excluded) { counts.note(note) }
+        for note in absent.unusedPatterns(among: []) { counts.note(note) }
         if let file = options.prompts {
             let source = try PromptSource(named: file, by: options.match, options: options)
             if source.meansFileNames {

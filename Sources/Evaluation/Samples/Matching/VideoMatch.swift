@@ -36,17 +36,23 @@ package struct VideoMatch: Sendable {
     package private(set) var seedNote: String?
     /// Why the names of a model's videos cannot be used. Their first frames may still fit the samples.
     package private(set) var failure: SuiteError?
+    /// The videos that the patterns leave out.
+    package private(set) var excluded: [Sample] = []
     private let samples: [Sample]
     private var followsManifest = false
     /// Where a manifest lists each video.
     private var lines: [String: Int] = [:]
 
     /// - Parameter words: folders, manifests and patterns, as `score` takes them.
-    package init(_ words: [String], of samples: [Sample], by choice: SampleMatching.Choice?) throws {
+    package init(
+        _ words: [String], of samples: [Sample], by choice: SampleMatching.Choice?,
+        patterns: InputOptions = InputOptions()
+    ) throws {
         self.samples = samples
         let rule = choice.flatMap { Rule(rawValue: $0.rawValue) } ?? .automatic
-        for model in try SystemFolder.named(words, given: InputSamples(by: choice), isAlwaysModel: true) ?? []
-        {
+        let given = InputSamples(by: choice, options: patterns)
+        for model in try SystemFolder.named(words, given: given, isAlwaysModel: true) ?? [] {
+            excluded += model.given.excluded
             // How prompts were found beside the videos does not matter, because the test set has its own.
             let counts = model.given.counts
             let unused = Set(counts.explanations + model.videos.compactMap(\.promptIssue))
@@ -71,10 +77,20 @@ package struct VideoMatch: Sendable {
 
     /// - Parameter path: a folder, a manifest, or a video.
     /// - Parameter name: also chooses among the models of a manifest.
-    package init(importing path: String, as name: String, of samples: [Sample], by rule: Rule) throws {
+    package init(
+        importing path: String, as name: String, of samples: [Sample], by rule: Rule,
+        patterns: InputOptions = InputOptions()
+    ) throws {
         self.samples = samples
         var model = SystemFolder(name: name, given: VideoSet(), path: path)
         model.given.samples = try videos(at: path, of: name, by: rule)
+        for note in patterns.unusedPatterns(among: model.videos) { files.note(note) }
+        let excluded = model.videos.filter { !patterns.selects($0.video ?? $0.id, below: path) }
+        guard excluded.count < model.videos.count else {
+            throw patterns.nothingSelected(in: path, of: excluded)
+        }
+        for video in excluded { files.leaveOut(video.id, .excluded) }
+        model.given.samples.removeAll { !patterns.selects($0.video ?? $0.id, below: path) }
         add(model, by: rule)
         if !followsManifest, table.rows.allSatisfy({ $0.namedSeed == nil }) { _ = table.numberSeeds() }
         for row in table.rows {

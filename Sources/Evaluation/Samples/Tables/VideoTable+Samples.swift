@@ -105,6 +105,8 @@ extension ImportedSystem {
                 row.seed = video.index
                 row.sample = sample.asStatedInputs
                 row.sample.video = video.file
+                row.sample.framesPerSecond = video.framesPerSecond
+                row.found.framesPerSecond = video.framesPerSecond
                 return row
             }
         }

@@ -43,7 +43,13 @@ struct FramePlanner: Sendable {
         let ids = members.map(\.id)
         videos = systems.enumerated().flatMap { Self.videos(of: $1, at: $0, samples: ids, variants.settings) }
         try check(configuration, systems.map(\.system), suite)
-        try takeRates(ofVideos: sources.finished.all.map(\.found), references: sources.references.videos)
+        // Other clips of a test set are cut by a stride, so its rates would only change the plan's hash.
+        let readsOwnRates =
+            sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty
+            && frames.systems.contains { $0.alignment == .time }
+        try takeRates(
+            ofVideos: sources.finished.all.map(\.found),
+            references: readsOwnRates ? sources.samples : sources.references.videos)
         if frames.removesBars { try findBars(inImagesOf: members, suite) }
     }
 
@@ -91,7 +97,7 @@ struct FramePlanner: Sendable {
     private mutating func check(_ configuration: RunConfiguration, _ systems: [System], _ suite: any Suite)
         throws
     {
-        let names = systems.flatMap { [$0.id, $0.title] }.uniqued()
+        let names = systems.flatMap(\.optionNames).uniqued()
         for model in configuration.frames.models
         where !names.contains(model) && configuration.onlySystems.isEmpty {
             // The suites of a sweep share their options, but not all of their models.

@@ -35,9 +35,18 @@ extension RunConfiguration {
 
     /// The frame options of one model, without a rate that has reached it as a setting.
     func frameSelection(of system: System) -> FrameSelection {
-        var selection = frames.selection(for: [system.id, system.title])
+        var selection = frames.selection(for: system.optionNames)
         let hasSetting = system.kind == .generated && settings.contains { $0.name == rateName }
         if hasSetting, selection.rate == frames.selection().rate { selection.rate = nil }
         return selection
     }
+
+    func frameSelection(of video: VideoTable.Row) -> FrameSelection {
+        frames.selection(for: [video.model, video.label?.model].compactMap(\.self))
+    }
+}
+
+extension System {
+    /// What `NAME=VALUE` may call it. The name of a model stands for all its variants.
+    var optionNames: [String] { [id, title, model].compactMap(\.self) }
 }

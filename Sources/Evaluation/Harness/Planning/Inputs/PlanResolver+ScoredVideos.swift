@@ -56,7 +56,7 @@ extension PlanResolver {
     ) throws -> CheckedVideos {
         let samples = selection.samples
         let read = Set(selection.metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
-        let reader = Self.reader(configuration, decoder: try guardedDecoder())
+        let reader = try reader(of: found.table.rows, configuration)
         func compare(_ samples: [Sample]) throws -> TableCheck {
             let table = Self.table(
                 of: found, samples, clips: clips, hasSettledPictures: read.contains(.firstFrame))

@@ -17,6 +17,7 @@ extension PlanResolver {
         registry.inputOptions.needsPrompts = configuration.generators.contains {
             $0.bundled?.descriptor.isControl != true
         }
+        registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.systems).isEmpty
         let suite: any Suite =
             try outline ?? registry.suite(id, files: files, annotations: configuration.annotations)
         try Limits.checkPrompts(of: suite)
@@ -25,10 +26,9 @@ extension PlanResolver {
         let weights = configuration.weights ?? suite.definition.weights.rawValue
         let generators = try VariantPlanner(configuration, suite: suite, weights: weights, self)
 
-        var finished = try folders(configuration, of: samples, in: suite)
-        let imported = try importedSystems(configuration.systems, suite: suite)
-        finished.models.insert(contentsOf: imported.map { PlannedSystem($0) }, at: 0)
-        finished.selected.rows.insert(contentsOf: imported.flatMap { $0.rows(of: samples) }, at: 0)
+        let patterns = suite.patternsForVideos(of: configuration.input)
+        var finished = try imports(configuration, of: samples, in: suite, patterns)
+        finished.append(try folders(configuration, of: samples, in: suite, patterns))
 
         let references = try GivenReferences(configuration.reference)
         let own = Self.realVideos(of: suite, in: files, namedBy: references)
@@ -37,6 +37,7 @@ extension PlanResolver {
             matching: ClipMatching(own.isEmpty ? references.videos : [], with: suite.samples, configuration),
             files: suite.files, notes: finished.summary, groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
+        sources.notes += patterns.unusedPatterns(among: finished.listed)
         sources.generators = generators
         sources.readInput = try firstFrames(of: samples, in: suite)
         sources.testSetVideos = own
@@ -72,12 +73,15 @@ extension PlanResolver {
     /// The folders and manifests of a plan with a test set.
     ///
     /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
-    private func folders(_ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite) throws
+    private func folders(
+        _ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite, _ patterns: InputOptions
+    ) throws
         -> FinishedVideos
     {
         guard !configuration.folders.isEmpty else { return FinishedVideos() }
-        let found = try VideoMatch(configuration.folders, of: suite.samples, by: configuration.match)
-        let reader = Self.reader(configuration, decoder: try guardedDecoder())
+        let found = try VideoMatch(
+            configuration.folders, of: suite.samples, by: configuration.match, patterns: patterns)
+        let reader = try reader(of: found.table.rows, configuration)
         let all = found.table.rows
         let selected = Set(samples.map(\.id))
         let isByOrder = configuration.match == .order
@@ -109,8 +113,35 @@ extension PlanResolver {
         }
         let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
         return FinishedVideos(
-            models: systems, selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
+            models: systems, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
+            selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
             summary: summary + [advice].compactMap(\.self))
+    }
+
+    /// The models that `import` has matched.
+    private func imports(
+        _ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite, _ patterns: InputOptions
+    ) throws -> FinishedVideos {
+        var finished = FinishedVideos()
+        for var system in try importedSystems(configuration.systems, suite: suite) {
+            let listed = system.videos.map {
+                Sample(id: $0.sample, category: Manifest.defaultCategory, video: $0.original ?? $0.file)
+            }
+            system.videos.removeAll { !patterns.selects($0.original ?? $0.file, below: ".") }
+            guard !system.videos.isEmpty else { throw patterns.nothingSelected(in: system.name, of: listed) }
+
+            let rows = system.rows(of: samples)
+            // The import knew neither this run's samples nor its crop and offset.
+            if system.warning != nil {
+                let starts = try InputImageCheck(rows, of: suite, reader: reader(of: rows, configuration))
+                system.warning = starts.warning(about: system.name)
+            }
+            finished.append(
+                FinishedVideos(
+                    models: [PlannedSystem(system)], listed: listed, all: system.rows(of: suite.samples),
+                    selected: VideoTable(rows)))
+        }
+        return finished
     }
 
     /// Throws: `SuiteError` for a system of another suite, `RunnerError.otherSamples`, `.changedSystem` naming every video that

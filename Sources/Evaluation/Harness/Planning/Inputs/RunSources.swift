@@ -44,12 +44,22 @@ struct RunSources {
 /// The videos that came finished, from folders, manifests or imports.
 struct FinishedVideos {
     var models: [PlannedSystem] = []
+    /// Every file beside a test set, also one that is excluded or has no sample.
+    var listed: [Sample] = []
     /// Of all samples, so that a selection changes no evidence.
     var all: [VideoTable.Row] = []
     /// Of the selected samples, with what their first frames have confirmed.
     var selected = VideoTable([])
     /// How they were matched and checked, in words.
     var summary: [String] = []
+
+    mutating func append(_ other: FinishedVideos) {
+        models += other.models
+        listed += other.listed
+        all += other.all
+        selected.rows += other.selected.rows
+        summary += other.summary
+    }
 }
 
 extension PlanResolver {
@@ -72,13 +82,14 @@ extension PlanResolver {
         try store.map { try folder?.make() ?? $0.standardizedPath.parentFolder }
     }
 
-    static func reader(_ configuration: RunConfiguration, decoder: GuardedDecoder?)
-        -> TableCheck.Reader
-    {
+    /// Reads first frames with the user's crop and offset.
+    func reader(of rows: [VideoTable.Row], _ configuration: RunConfiguration) throws -> TableCheck.Reader {
+        var selections: [String: FrameSelection] = [:]
+        for row in rows.uniqued(by: \.model) { selections[row.model] = configuration.frameSelection(of: row) }
         var reader = TableCheck.Reader()
-        reader.crop = { configuration.frames.selection(for: [$0]).crop }
-        reader.offset = { configuration.frames.selection(for: [$0]).offset ?? 0 }
-        guard let decoder else { return reader }
+        reader.crop = { selections[$0]?.crop }
+        reader.offset = { selections[$0]?.offset ?? 0 }
+        guard let decoder = try guardedDecoder() else { return reader }
         reader.decode = { path, content, read in
             // Scoring tries such a file last and alone.
             if let content, decoder.hasKilled(content) { throw CancellationError() }

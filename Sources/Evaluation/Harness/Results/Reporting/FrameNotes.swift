@@ -102,8 +102,7 @@ extension FrameNotes {
         let timed = metrics.filter(\.dependsOnFrameRate).map(\.id)
         let assumed = timed.isEmpty ? [] : videos.filter { rate(of: $0) == nil }
         guard !assumed.isEmpty else { return [] }
-        let remedy =
-            plan.suite.id == "videos" ? "; give the rate with --fps or in a manifest's column “fps”" : ""
+        let remedy = "; give the rate with --fps or in a manifest's column “fps”"
         return [
             "\(Self.subject(assumed)): arrays and folders of frames state no frame rate, so "
                 + "\(FrameNoteText.rates(assumed.map(\.file.framesPerSecond))) was assumed for \(timed.joined(separator: ", "))\(remedy)"

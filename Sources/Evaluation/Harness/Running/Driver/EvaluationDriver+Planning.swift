@@ -108,6 +108,7 @@ extension EvaluationDriver {
         return try withStoreForReading { store in
             var earlier = PlannedVideos()
             let previews = try requests.map { try preview($0, store, after: &earlier) }
+            try checkModelNames(in: previews.map(\.plan))
             try checkNames?(NameCatalog(previews.map { .init($0.plan, $0.samples, knowsSamples: false) }))
             return previews
         }

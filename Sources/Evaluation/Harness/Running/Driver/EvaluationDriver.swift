@@ -136,7 +136,20 @@ package struct EvaluationDriver: Sendable {
         }
     }
 
+    /// The test sets of a sweep share their frame options, so a model's name is wrong only if none of them has it.
+    func checkModelNames(in plans: [RunPlan]) throws {
+        let configurations = requests.map(\.configuration)
+        guard plans.count >= sweep?.suites.count ?? 1, configurations.allSatisfy(\.onlySystems.isEmpty) else {
+            return
+        }
+        let known = plans.flatMap(\.systems).flatMap(\.optionNames).uniqued()
+        if let unknown = configurations.flatMap(\.frames.models).first(where: { !known.contains($0) }) {
+            throw RunnerError.unknownName(kind: "model", unknown, known)
+        }
+    }
+
     private func checkNames(in plans: [ResolvedPlan]) throws {
+        try checkModelNames(in: plans.map(\.plan))
         try checkNames?(NameCatalog(plans.map { .init($0.plan, $0.members, knowsSamples: true) }))
     }
 
