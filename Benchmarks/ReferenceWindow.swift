@@ -41,24 +41,6 @@ package struct ReferenceWindow: Sendable, Hashable, Codable {
 extension ReferenceWindow.Fit {
     package typealias Size = ReferenceWindow.Size
 
-    /// A first frame shows a window up to this distance of their `ImagePattern`s, a correlation of 0.95.
-    private static let largestDistance: Float = 0.32
-
-    /// The fits under which a real frame looks like a video's first frame, in the order of `allCases`. There are several if the
-    /// frames cannot tell them apart, and none if the video shows something else.
-    package static func matching(_ firstFrame: RGBImage, real: RGBImage) -> [Self] {
-        let pattern = GreyImage(firstFrame).pattern
-        let distances = allCases.map { fit in
-            let window = fit.window(of: real, for: Size(of: firstFrame))
-            return pattern.distance(toNearestOf: [GreyImage(window).pattern])
-        }
-        guard let nearest = distances.min(), nearest <= largestDistance else { return [] }
-
-        // Models redraw their first frame, so a slightly smaller distance proves nothing.
-        let limit = 1.5 * nearest + 0.02
-        return zip(allCases, distances).filter { _, distance in distance <= limit }.map { fit, _ in fit }
-    }
-
     /// The size of the centred window in pixels of the real frame. A side that exceeds the frame is padded.
     package func windowSize(in real: Size, for video: Size) -> Size {
         let across = Double(real.width) / Double(video.width)
@@ -81,11 +63,54 @@ extension ReferenceWindow.Fit {
         return Resize.pilBicubic(window, width: size.width, height: size.height)
     }
 
-    private func window(of real: RGBImage, for video: Size) -> RGBImage {
+    fileprivate func window(of real: RGBImage, for video: Size) -> RGBImage {
         let size = windowSize(in: Size(of: real), for: video)
         return real.window(
             x: (real.width - size.width) / 2, y: (real.height - size.height) / 2, width: size.width,
             height: size.height)
+    }
+}
+
+/// How well an image shows a window of a real frame.
+package struct WindowMatch: Sendable, Codable {
+    package enum Likeness: Int, Sendable, Codable, Comparable {
+        case unrelated, loose, similar
+        /// Only resized or compressed, and with enough detail to be recognised.
+        case same
+
+        package static func < (one: Self, other: Self) -> Bool { one.rawValue < other.rawValue }
+    }
+
+    /// Between the `ImagePattern`s of the image and of the nearest window.
+    package let distance: Float
+    /// The nearest windows, in the order of `allCases`.
+    package let bestFits: [ReferenceWindow.Fit]
+    private let isPlain: Bool
+
+    /// A first frame shows a window up to this distance, a correlation of 0.95.
+    private static let largestDistance: Float = 0.32
+
+    package init(_ image: RGBImage, real: RGBImage) {
+        let pattern = GreyImage(image).pattern
+        let fits = ReferenceWindow.Fit.allCases
+        let distances = fits.map { fit in
+            let window = fit.window(of: real, for: .init(of: image))
+            return pattern.distance(toNearestOf: [GreyImage(window).pattern])
+        }
+        distance = distances.min() ?? .infinity
+        // Models redraw their first frame, so a slightly smaller distance proves nothing.
+        let limit = 1.5 * distance + 0.02
+        bestFits = fits.indices.filter { distances[$0] <= limit }.map { fits[$0] }
+        isPlain = pattern.isPlain
+    }
+
+    /// Several if the frames cannot tell them apart, and none if the image shows something else.
+    package var fits: [ReferenceWindow.Fit] { likeness >= .similar ? bestFits : [] }
+
+    package var likeness: Likeness {
+        if distance <= FirstFrames.sameImage, !isPlain { return .same }
+        if distance <= Self.largestDistance { return .similar }
+        return distance <= FirstFrames.unrelatedImage ? .loose : .unrelated
     }
 }
 

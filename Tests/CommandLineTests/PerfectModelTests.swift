@@ -282,7 +282,7 @@ struct PerfectModelTests {
                 """
             ]),
         Layout(
-            suite: "i2v-bench", stride: 1, videos: ["Pet/dog.mp4", "Food/cake.mp4"],
+            suite: "i2v-bench", stride: 3, videos: ["Pet/dog.mp4", "Food/cake.mp4"],
             annotations: [
                 "annotation.csv": "video,category,caption\ndog.mp4,Pet,a dog\ncake.mp4,Food,a cake\n"
             ]),
@@ -314,6 +314,7 @@ struct PerfectModelTests {
         try project.write(
             "suites: [{suite: \(layout.suite), data: data}]\nsystems: [perfect/, frozen/]\n",
             to: "plan.yaml")
-        try model.results("sweep plan.yaml \(options)").expectPerfect()
+        let stride = layout.suite == "i2v-bench" ? "--reference-stride \(layout.stride)" : ""
+        try model.results("sweep plan.yaml \(options) \(stride)").expectPerfect()
     }
 }

@@ -37,7 +37,9 @@ struct PlannedInputs {
     }
 
     func video(_ unit: RunUnit) -> VideoPairs.Video {
-        VideoPairs.Video(sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit))
+        VideoPairs.Video(
+            sample: sample(of: unit), place: resolved.plan.place(of: unit), address: .init(unit),
+            frames: unit.file?.frames)
     }
 
     func inputs(of unit: RunUnit) -> RecordedInputs {

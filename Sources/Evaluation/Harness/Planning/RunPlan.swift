@@ -209,7 +209,7 @@ extension RunPlan.SuiteReference {
             ablationNote: suite.definition.ablationNote, clipStride: suite.definition.clipStride)
     }
 
-    private var isDatasetOfPaper: Bool { ["ucf-101", "msr-vtt"].contains(id) }
+    private var isDatasetOfPaper: Bool { SuiteDefinition.datasetsOfPaper.contains(id) }
 
     /// Whether this is UCF-101 or MSR-VTT before they had reference clips. Stored runs and sample lists keep that protocol.
     var isSuperseded: Bool { isDatasetOfPaper && clipStride == nil }

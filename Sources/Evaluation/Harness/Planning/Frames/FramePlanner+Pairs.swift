@@ -7,6 +7,8 @@ import Media
 /// How the videos of a plan are aligned with their reference videos.
 struct PlannedPairs: Sendable {
     fileprivate(set) var pairings: [PlannedFrames.Address: FramePairing] = [:]
+    /// The positions of the systems whose stride depends on a length that only their videos will tell.
+    fileprivate(set) var awaitingLength: Set<Int> = []
     /// What readers of the scores should know about it.
     fileprivate(set) var notes: [String] = []
 
@@ -44,10 +46,18 @@ extension FramePlanner {
         let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         let hasSeveralSystems = frames.systems.count > 1
         for video in videos {
-            let selection = frames.selection(of: video.address)
+            let system = video.address.system
+            var selection = frames.selection(of: video.address)
+            if let offset = clips.cuts?.rules[system].offset, offset != 0 { selection.offset = offset }
             result.pairings[video.address] = FramePairing(selection)
-            if let stride = clips.stride(of: video.address.system) {
-                result.pairings[video.address] = FramePairing(selection, step: stride)
+            if let cuts = clips.cuts, !cuts.pairsByRate, let stride = cuts.rules[system].stride {
+                var length = cuts.rules[system].frames
+                if cuts.rules[system].acceptsCutVideos == true {
+                    if let path = video.path { length = try reader.headerWithLength(of: path)?.frames }
+                    if video.path == nil, length == nil { result.awaitingLength.insert(system) }
+                }
+                let isCut = cuts.isCutAlready(video.address.sample, system: system, videoLength: length)
+                result.pairings[video.address] = FramePairing(selection, step: isCut ? 1 : stride)
                 continue
             }
             // A suite's protocol has chosen the frames of its clips already.

@@ -69,14 +69,12 @@ struct FrameView: Sendable, Equatable {
 }
 
 extension FrameView {
-    /// The fits under which a video's first frame shows frame `number` of a real video. Sets of images have none.
-    func fits(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws -> [ReferenceWindow
-        .Fit]
-    {
+    /// How a video's first frame shows frame `number` of a real video; nil for a set of images.
+    func match(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws -> WindowMatch? {
         let reader = try VideoReader(path: video)
-        guard !reader.properties.traits.contains(.setOfImages) else { return [] }
+        guard !reader.properties.traits.contains(.setOfImages) else { return nil }
         let first = try reader.frame(max(0, -number)).cropped(to: appliedCrop, of: video)
         let partner = try VideoReader(path: real).frame(max(0, number)).cropped(to: crop, of: real)
-        return ReferenceWindow.Fit.matching(first, real: partner)
+        return WindowMatch(first, real: partner)
     }
 }

@@ -173,5 +173,11 @@ extension PlanResolver {
 
 extension SuiteDefinition {
     /// Whether the test set's protocol says which frames and pixels are the reference, whatever the models make.
-    var prescribesClips: Bool { source == .dataset || source == .procedural }
+    var prescribesClips: Bool {
+        source == .procedural
+            || source == .dataset && (clipStride != nil || Self.datasetsOfPaper.contains(id))
+    }
+
+    /// Their first versions have no `clipStride`, and prescribe the first frames.
+    static let datasetsOfPaper = ["ucf-101", "msr-vtt"]
 }

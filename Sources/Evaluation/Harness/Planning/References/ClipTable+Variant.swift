@@ -77,7 +77,9 @@ extension ClipTable {
         private func length(of sample: String) -> Int? { length ?? formats[sample]?.frames }
 
         private func clipWithoutFormat(of sample: String) -> ClipSpec? {
-            guard var clip = cuts.clip(of: sample, system: system) else { return nil }
+            guard var clip = cuts.clip(of: sample, system: system, videoLength: length(of: sample)) else {
+                return nil
+            }
             if rule.stride == nil, let realRate = cuts.sources[sample]?.header?.rate,
                 let rate = formats[sample]?.rate
             {
@@ -104,6 +106,11 @@ extension ClipTable {
             else { return false }
             return length(of: sample) == frames && clipWithoutFormat(of: sample)?.pairing.step == 1
                 && cuts.firstFrame(of: sample, system: system) == 0
+        }
+
+        /// Whether any real video is read at stride 1 only because of its length.
+        var hasCutVideos: Bool {
+            cuts.sources.keys.contains { cuts.isCutAlready($0, system: system, videoLength: length(of: $0)) }
         }
 
         /// Whether the real videos are compared as they are.
@@ -183,7 +190,7 @@ extension ClipTable.Variant {
     func strideWarning(about model: String) -> String? {
         let asLong = cuts.sources.values.count { length != nil && $0.header?.frames == length }
         if 2 * asLong > cuts.sources.count {
-            guard let stride = rule.stride, stride > 1 else { return nil }
+            guard let stride = rule.stride, stride > 1, !hasCutVideos else { return nil }
             return
                 "\(CountText.text(asLong, "real video is", "real videos are")) only as long as the generated ones, "
                 + "and too short for \(strideText); if they are cut already, use --reference-stride 1"

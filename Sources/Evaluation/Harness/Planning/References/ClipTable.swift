@@ -82,7 +82,7 @@ extension FramePlanner {
             if let own, let real = own.files[sample] {
                 var start = selection
                 start.offset = own.cuts.firstFrame(of: sample, system: video.address.system)
-                found.fits = try reader.fits(of: path, to: real, start)
+                found.fits = try reader.match(of: path, to: real, start)?.fits
             }
             result[video.address.system, default: []].append(found)
         }
@@ -137,7 +137,7 @@ extension ClipTable {
 
     /// The positions of the systems that `assumption` is about.
     var systemsWithAssumedStride: [Int] {
-        if models.contains(where: { $0.rule.strideOrigin == .alreadyCut }) { return movingSystems }
+        if models.contains(where: \.hasCutVideos) { return movingSystems }
         return movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
     }
 
@@ -152,7 +152,7 @@ extension ClipTable {
     /// nil if every stride is stated or cannot matter.
     var assumption: Assumption? {
         guard !metricsAtStride.isEmpty else { return nil }
-        if models.contains(where: { $0.rule.strideOrigin == .alreadyCut }) {
+        if models.contains(where: \.hasCutVideos) {
             return Assumption(
                 fact:
                     "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "

@@ -2,7 +2,7 @@ import Benchmarks
 
 /// How each sample's own real video is cut to its reference clip, as far as that is known before the first video.
 ///
-/// `ClipTable` adds what only a model's videos can tell. Public datasets and separate sets of references have no cuts.
+/// `ClipTable` adds what only a model's videos can tell. Published protocols and separate sets of references have no cuts.
 struct CutRules: Sendable, Hashable, Codable {
     enum StrideOrigin: String, Sendable, Codable {
         case option, model
@@ -17,6 +17,8 @@ struct CutRules: Sendable, Hashable, Codable {
         /// Real frames per frame of a video; nil for the ratio of the frame rates, which only `--align time` asks for.
         var stride: Double?
         var strideOrigin: StrideOrigin
+        /// True if a real video that is only as long as the generated one counts as cut already, and is read at stride 1.
+        var acceptsCutVideos: Bool?
         /// The real frame that a video starts with, counted from the input image.
         var offset = 0
         /// nil if the first frames decide.
@@ -30,6 +32,7 @@ struct CutRules: Sendable, Hashable, Codable {
 
         fileprivate var id: String {
             "stride \(stride?.description ?? "by time") offset \(offset) fit \(fit?.rawValue ?? "found")"
+                + (acceptsCutVideos == true ? " or cut" : "")
         }
     }
 
@@ -50,8 +53,10 @@ struct CutRules: Sendable, Hashable, Codable {
     var crop: FrameCrop?
     /// Whether neither an option nor a manifest names the real videos as references.
     var isImplied: Bool
-    /// Whether paired metrics follow the frame rates unless a stride is stated, as they do in `score`.
+    /// Whether paired metrics follow the frame rates unless a stride is stated. That is the default for references that are given apart.
     var pairsByRate: Bool
+    /// True if the rules only choose among the references. Paired metrics then need none.
+    var areCutAlready: Bool?
 
     /// Identifies the rules. Adding a model that shares the others' rule does not change it.
     var id: String {
@@ -60,15 +65,23 @@ struct CutRules: Sendable, Hashable, Codable {
     }
 
     /// Without a format, and at stride 1 where the frame rates decide; nil for a sample without a real video.
-    func clip(of sample: String, system: Int) -> ClipSpec? {
+    func clip(of sample: String, system: Int, videoLength: Int?) -> ClipSpec? {
         guard let source = sources[sample] else { return nil }
         let rule = rules[system]
+        let stride = isCutAlready(sample, system: system, videoLength: videoLength) ? 1 : rule.stride
         var selection = FrameSelection()
         selection.offset = rule.offset
         selection.referenceCrop = crop
         return ClipSpec(
-            inputFrame: source.inputFrame, pairing: FramePairing(selection, step: rule.stride ?? 1),
+            inputFrame: source.inputFrame, pairing: FramePairing(selection, step: stride ?? 1),
             resampler: .window(rule.fit))
+    }
+
+    func isCutAlready(_ sample: String, system: Int, videoLength: Int?) -> Bool {
+        guard rules[system].acceptsCutVideos == true, let videoLength else {
+            return rules[system].strideOrigin == .alreadyCut
+        }
+        return sources[sample]?.header?.frames == videoLength
     }
 
     /// The number of the real frame that a system's video of a sample starts with.
@@ -84,7 +97,11 @@ extension MetricInfo {
 
 extension RunPlan {
     /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
-    var usedCuts: CutRules? { metrics.contains(where: \.readsReferences) ? cuts : nil }
+    var usedCuts: CutRules? {
+        let readers: Set<MetricInput> =
+            cuts?.areCutAlready == true ? [.referenceSet] : [.referenceSet, .realClip]
+        return metrics.contains { !readers.isDisjoint(with: $0.neededInputs) } ? cuts : nil
+    }
 
     /// An added model with a rule of its own changes no clip of the others.
     func hasOtherCuts(than old: RunPlan) -> Bool {

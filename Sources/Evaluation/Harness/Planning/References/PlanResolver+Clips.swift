@@ -19,10 +19,13 @@ extension PlanResolver {
     ) throws -> PlannedClips {
         var variants = variants
         var frames = try FramePlanner(sources, variants, members, configuration, makeDecoder: guardedDecoder)
-        var planner = CutPlanner(configuration, sources.suite, frames)
-        var own = try planner.plan(sources, variants)
+        let links = try ReferenceLinks(sources, members, frames, configuration)
+        var planner = CutPlanner(sources, frames, configuration)
+        var own = try planner.plan(links.files, variants)
         if sources.scoresRealClips {
-            let column = try RealClipColumn(own, systems: variants.systems, suiteHash: suiteHash, frames)
+            let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
+            let column = try RealClipColumn(
+                own, systems: variants.systems, videosHash: suiteHash + (given ?? ""), frames)
             variants.systems.append(column.system)
             variants.notes.append(column.note)
             own?.cuts.rules.append(column.rule)
@@ -38,11 +41,11 @@ extension PlanResolver {
         try reference.require(for: sources.selection.metrics)
         let matchPairs = {
             @Sendable [
-                given = sources.references.videos, matching = sources.matching, samples = sources.samples,
+                matching = sources.matching, samples = sources.samples,
                 suite = sources.suite, own, frames
             ] in
             try VideoPairs(
-                given, matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
+                matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,

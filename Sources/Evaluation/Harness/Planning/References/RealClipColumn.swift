@@ -13,15 +13,16 @@ struct RealClipColumn {
 
     /// Takes the clips of the first model whose cut is known.
     ///
-    /// - Parameter suiteHash: changes with the content of any real video.
+    /// - Parameter videosHash: changes with the content of any real video.
     /// - Throws: `RunnerError.option` if there is no such model.
-    init(_ own: CutPlanner.Result?, systems: [PlannedSystem], suiteHash: String, _ planner: FramePlanner)
+    init(_ own: CutPlanner.Result?, systems: [PlannedSystem], videosHash: String, _ planner: FramePlanner)
         throws
     {
         guard let own else {
             throw RunnerError.option(
-                "--real-clips", expected: "a test set of videos that is its own reference",
-                found: "images, a public dataset or other reference videos", advice: "Remove the option.")
+                "--real-clips", expected: "a real video for each sample",
+                found: "images alone, a published protocol or unrelated reference videos",
+                advice: "Remove the option.")
         }
         let videos = try planner.finishedVideos(checkedAgainst: own)
         let hasModel = systems.contains(where: \.system.competes)
@@ -31,7 +32,7 @@ struct RealClipColumn {
             guard let rule = clips.completeRule else { continue }
 
             self.rule = rule
-            system = Self.system(cutBy: rule, own, suiteHash: suiteHash, planner)
+            system = Self.system(cutBy: rule, own, videosHash: videosHash, planner)
             note =
                 "the column “real clips” has the reference clips of \(planned.system.title) (\(clips.summary)), "
                 + "encoded like generated videos"
@@ -46,7 +47,7 @@ struct RealClipColumn {
     }
 
     private static func system(
-        cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, suiteHash: String, _ planner: FramePlanner
+        cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
     )
         -> PlannedSystem
     {
@@ -59,7 +60,7 @@ struct RealClipColumn {
         var system = System.reference
         system.generator?.settings = [
             "cut": clips.summary, "offset": "\(rule.offset)", "fps": "\(rate)",
-            "options": planner.frames.shared.text, "videos": suiteHash,
+            "options": planner.frames.shared.text, "videos": videosHash,
         ]
         var planned = PlannedSystem(
             system,

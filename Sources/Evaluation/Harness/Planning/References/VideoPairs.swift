@@ -45,6 +45,8 @@ struct VideoPairs: Sendable {
         var sample: Sample
         var place: VideoPlace
         var address: PlannedFrames.Address
+        /// nil until it has been generated or read.
+        var frames: Int?
     }
 
     private var files: [VideoPlace: String] = [:]
@@ -65,23 +67,16 @@ struct VideoPairs: Sendable {
     let cuts: CutRules?
 
     /// - Parameters:
-    ///   - given: clips that belong to the videos whose names they have; they go before the suite's own.
     ///   - own: the samples' own videos, if they are the references.
     ///   - hash: the suite's; making it reads every file of a data set.
     init(
-        _ given: [Sample], _ matching: ClipMatching, own: CutPlanner.Result?, for samples: [Sample],
+        _ matching: ClipMatching, own: CutPlanner.Result?, for samples: [Sample],
         in suite: any Suite, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
         (self.suite, self.hash, fitting) = (suite, hash, configuration.fitting)
-        cuts = own?.cuts
-        // Without a stride, a dataset's clip is the first frames of its video, unless the user says otherwise.
-        let takesFirstFrames =
-            suite.definition.source == .dataset && suite.definition.conditioningFrame == .first
-            && given.isEmpty
-            && frames.frames.systems.allSatisfy { $0.alignment != .time }
-        let hasClips = suite.definition.clipStride != nil || takesFirstFrames
-        prescribed = hasClips ? suite.protocolSettings : nil
+        cuts = own?.cuts.areCutAlready == true ? nil : own?.cuts
+        prescribed = suite.definition.clipStride == nil ? nil : suite.protocolSettings
         let matched = matching.files
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
@@ -90,7 +85,8 @@ struct VideoPairs: Sendable {
         for place in matching.places {
             guard let sample = finished[place] ?? chosen[place.sample] else { continue }
             var reason: Reason?
-            if let file = (try? matched[place]?.get()) ?? own?.files[sample.id] ?? sample.reference {
+            let linked = own == nil ? try? matched[place]?.get() : own?.files[sample.id]
+            if let file = linked ?? sample.reference {
                 files[place] = file
                 if let content = try? FileHash.of(file) {
                     let clip = suite.publishedClip(of: sample).map { "-\($0.id)" } ?? ""
@@ -111,12 +107,6 @@ struct VideoPairs: Sendable {
     }
 
     private var areRendered: Bool { suite.definition.source == .procedural }
-
-    /// The stride at which a system's videos are paired; nil if the frame rates decide, as they do by default in `score`.
-    func stride(of system: Int) -> Double? {
-        guard let cuts, !cuts.pairsByRate else { return nil }
-        return cuts.rules[system].stride
-    }
 
     /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
     var contents: [String: String] {
@@ -153,8 +143,8 @@ struct VideoPairs: Sendable {
     func clip(of video: Video) throws -> ClipSpec {
         let sample = video.sample
         let pairing = alignment.pairing(of: video.address)
-        if var own = cuts?.clip(of: sample.id, system: video.address.system) {
-            own.pairing = pairing
+        if var own = cuts?.clip(of: sample.id, system: video.address.system, videoLength: video.frames) {
+            if !alignment.awaitingLength.contains(video.address.system) { own.pairing = pairing }
             return own
         }
 
@@ -214,6 +204,7 @@ extension VideoPairs {
     private func selectionID(of video: PlannedFrames.Address) -> String {
         let pairing = alignment.pairing(of: video).id
         guard let rule = cuts?.rules[video.system] else { return pairing }
-        return "\(pairing) window \(rule.fit?.rawValue ?? "found")"
+        let exception = alignment.awaitingLength.contains(video.system) ? " or cut" : ""
+        return "\(pairing) window \(rule.fit?.rawValue ?? "found")\(exception)"
     }
 }

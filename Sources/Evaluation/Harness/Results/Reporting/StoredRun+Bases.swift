@@ -43,7 +43,7 @@ extension StoredRun {
         if let cut = cutsOfSystems[system] { return cut }
         // Paired metrics have always read only the frames beside a finished video, so those scores stay comparable.
         let isPairOfFinishedVideo = !isGenerating && metric.neededInputs.contains(.realClip)
-        return plan.cuts == nil && isPairOfFinishedVideo ? nil : "uncut"
+        return (plan.cuts == nil || plan.cuts?.areCutAlready == true) && isPairOfFinishedVideo ? nil : "uncut"
     }
 
     /// Identifies the reference videos together with their cuts.

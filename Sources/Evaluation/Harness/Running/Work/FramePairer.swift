@@ -104,7 +104,7 @@ final class FramePairer {
 
     private func fitted(_ real: RGBImage, to frame: RGBImage) throws -> RGBImage {
         if spec.resampler == .window(nil) {
-            spec.resampler = .window(ReferenceWindow.Fit.matching(frame, real: real).first ?? .crop)
+            spec.resampler = .window(WindowMatch(frame, real: real).fits.first ?? .crop)
         }
         return try spec.resampler.resized(real, to: .init(of: frame))
     }

@@ -68,7 +68,7 @@ final class ReferenceReader {
             let first = cuts.firstFrame(of: unit.sample, system: unit.system)
             // A real video that cannot be read fails with its reason when its clip is cut.
             let fits = try? decoder.decode(real, content: FileHash.of(real)) {
-                try view.fits(of: path, to: real, at: first, crop: cuts.crop)
+                try view.match(of: path, to: real, at: first, crop: cuts.crop)?.fits ?? []
             }
             if let fits { try findings.keep(fits, under: key) }
         }

@@ -1,0 +1,161 @@
+import Benchmarks
+import Files
+import Foundation
+import Hashing
+import Media
+
+/// Which real video belongs to which sample: the one that the test set or a manifest states, or the file of `--reference` that has
+/// its name and its first frame. Without any link, the references are a separate set.
+struct ReferenceLinks {
+    /// Paths by sample, for the selected samples.
+    private(set) var files: [String: String] = [:]
+    private let sources: RunSources
+    private let members: [SampleRecord]
+    private let frames: PlannedFrames
+    private let configuration: RunConfiguration
+    private var reader: VideoHeader.Reader
+
+    /// So many videos of each model show whether it continues the reference videos.
+    private static let inspectedVideos = 16
+
+    init(
+        _ sources: RunSources, _ members: [SampleRecord], _ planner: FramePlanner,
+        _ configuration: RunConfiguration
+    ) throws {
+        self.sources = sources
+        self.members = members
+        self.configuration = configuration
+        frames = planner.frames
+        reader = VideoHeader.Reader(planner.makeDecoder)
+        guard !sources.suite.definition.prescribesClips else { return }
+
+        var all = sources.testSetVideos
+        if all.isEmpty, sources.references.planned == nil {
+            all = Self.oneForEachSample(sources.finished.all.map(\.sample))
+        } else if all.isEmpty {
+            all = try confirmed(namesakes).merging(copiesOfOwnVideos) { _, own in own }
+        }
+        for member in members { files[member.id] = all[member.id] }
+    }
+
+    /// Empty if the videos of a sample have different references, which then belong to the videos.
+    private static func oneForEachSample(_ samples: [Sample]) -> [String: String] {
+        var files: [String: String] = [:]
+        for sample in samples {
+            guard let file = sample.reference else { continue }
+            if let other = files.updateValue(file, forKey: sample.id), other != file { return [:] }
+        }
+        return files
+    }
+
+    private var namesakes: [String: String] {
+        let named = sources.matching.files.map { place, file in
+            var sample = Sample(id: place.sample, category: Manifest.defaultCategory)
+            sample.reference = try? file.get()
+            return sample
+        }
+        return Self.oneForEachSample(named)
+    }
+
+    /// The files of `--reference` that the samples state themselves, under any name.
+    private var copiesOfOwnVideos: [String: String] {
+        let given = Dictionary(grouping: sources.matching.given) { try? FileHash.of($0) }
+        let scored = Set(sources.finished.all.map(\.video))
+        var files: [String: String] = [:]
+        for sample in sources.samples {
+            guard let own = sample.reference ?? sample.video, !scored.contains(own),
+                let content = try? FileHash.of(own)
+            else { continue }
+            files[sample.id] = given[content]?.first
+        }
+        return files
+    }
+
+    /// Equal names prove nothing, because two unrelated sets may both be numbered. First frames have to show that the names mean
+    /// the same. Only an input image can then cancel a single link: a model must not lose the samples that it gets wrong.
+    private mutating func confirmed(_ named: [String: String]) throws -> [String: String] {
+        func confirms(_ evidence: [WindowMatch.Likeness]) -> Bool {
+            evidence.contains(.same) || 2 * evidence.count { $0 == .similar } > evidence.count
+        }
+        var ofImages: [String: WindowMatch.Likeness] = [:]
+        for member in members {
+            if let real = named[member.id] { ofImages[member.id] = try likeness(ofImageOf: member, to: real) }
+        }
+        let videos = sources.finished.all.filter { named[$0.sample.id] != nil }
+        let isConfirmed =
+            try confirms(Array(ofImages.values))
+            || videos.grouped(by: \.model).contains { own in
+                let inspected = own.sorted { $0.sample.id < $1.sample.id }.prefix(Self.inspectedVideos)
+                return confirms(try inspected.map { try likeness(of: $0, in: named) })
+            }
+        guard isConfirmed else { return [:] }
+
+        let videosBySample = Dictionary(grouping: videos, by: \.sample.id)
+        return try named.filter { sample, _ in
+            try ofImages[sample] != .unrelated
+                || videosBySample[sample, default: []].contains {
+                    try likeness(of: $0, in: named) >= .similar
+                }
+        }
+    }
+
+    private mutating func likeness(of row: VideoTable.Row, in named: [String: String]) throws
+        -> WindowMatch.Likeness
+    {
+        guard let real = named[row.sample.id] else { return .unrelated }
+        return try reader.match(of: row.video, to: real, configuration.frameSelection(of: row))?.likeness
+            ?? .unrelated
+    }
+
+    /// The frames that an input image may be. A model that saves only predicted frames starts later than its image.
+    private var startFrames: [Int] { Set([0] + frames.systems.map { max(0, $0.offset ?? 0) }).sorted() }
+
+    /// nil without an image, and if either file cannot be read.
+    private mutating func likeness(ofImageOf member: SampleRecord, to real: String) throws -> WindowMatch
+        .Likeness?
+    {
+        let starts = startFrames
+        return try fact("likeness", ofImageOf: member, in: real) { match in
+            try starts.compactMap { try match($0)?.likeness }.max() ?? .unrelated
+        }
+    }
+
+    /// - Parameter find: gets a function that compares the image with the real frame of a number. Numbers must not decrease.
+    private mutating func fact<Fact: Codable>(
+        _ name: String, ofImageOf member: SampleRecord, in real: String,
+        find: ((Int) throws -> WindowMatch?) throws -> Fact
+    ) throws -> Fact? {
+        // A picture beside a video may be its preview.
+        guard let hash = member.imageHash, member.sample.imageGuess != .sameName else { return nil }
+        let crop = frames.shared.referenceCrop
+        let suite = sources.suite
+        return try reader.fact(
+            "\(name) of \(hash) \(startFrames) \(frames.shared.text)", of: real, beside: hash
+        ) {
+            let image = try suite.firstFrame(of: member.sample)
+            let video = try ClipReader(ClipSpec(resampler: .window(nil)), in: VideoReader(path: real))
+            return try find { number in
+                guard let whole = try video.frame(number) else { return nil }
+                // The image may have been taken before or after the user's crop.
+                let views = crop == nil ? [whole] : [whole, try whole.cropped(to: crop, of: real)]
+                return views.map { WindowMatch(image, real: $0) }.min { $0.distance < $1.distance }
+            }
+        }
+    }
+}
+
+extension VideoHeader.Reader {
+    /// How a video's first frame matches its real frame; nil if either cannot be read.
+    mutating func match(of video: String, to real: String, _ selection: FrameSelection) throws -> WindowMatch?
+    {
+        var view = FrameView(ofVideo: selection)
+        if view.removesBars { view.foundPicture = try picture(of: video) }
+        guard let content = try? FileHash.of(real) else { return nil }
+        let found: WindowMatch?? = try fact(
+            "match with \(content) \(selection.text)", of: video, beside: content
+        ) {
+            try view.match(of: video, to: real, at: selection.offset ?? 0, crop: selection.referenceCrop)
+        }
+        return found ?? nil
+    }
+}
