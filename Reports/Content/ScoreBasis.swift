@@ -2,6 +2,8 @@
 package struct ScoreBasis: Sendable, Hashable {
     /// A value that is missing is unknown, or not read by the metric. It counts as equal to any other.
     package var values: [BasisDifference.Kind: String]
+    /// nil if the metric reads no real videos, or if their cut is unknown.
+    package var cut: ClipCut?
     /// The run that has the score. Options that one command gives its models are meant to differ.
     package var run: String?
     /// Whether the generator's settings ask for this number of frames.
@@ -20,8 +22,11 @@ package struct ScoreBasis: Sendable, Hashable {
     }
 
     private func differences(from other: ScoreBasis) -> [BasisDifference] {
-        guard values != other.values else { return [] }
+        guard values != other.values || cut != other.cut else { return [] }
         return BasisDifference.Kind.allCases.compactMap { kind in
+            if kind == .cut, let cut, let theirs = other.cut, cut != theirs {
+                return BasisDifference(kind: kind, value: cut.text, baselineValue: theirs.text)
+            }
             guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return nil }
             return BasisDifference(kind: kind, value: own, baselineValue: theirs)
         }

@@ -128,9 +128,9 @@ extension Aggregates {
     }
 
     /// The ways in which the reference clips of some systems were cut.
-    func cuts(of systems: [String], in metric: MetricInfo) -> Set<String> {
+    func cuts(of systems: [String], in metric: MetricInfo) -> Set<ClipCut> {
         let bases = systems.compactMap { self.set($0, metric.id)?.basis ?? all($0, metric.id).first?.basis }
-        return Set(bases.compactMap { $0.values[.cut] })
+        return Set(bases.compactMap(\.cut))
     }
 }
 

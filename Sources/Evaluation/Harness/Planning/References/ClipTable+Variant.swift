@@ -1,5 +1,6 @@
 import Benchmarks
 import Foundation
+import Reports
 
 extension ClipTable {
     /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
@@ -135,29 +136,48 @@ extension ClipTable {
 
 }
 
+extension ClipTable.Variant {
+    /// What its clips have in common.
+    var cut: ClipCut {
+        var cut = ClipCut.uncut
+        cut.frames = length
+        cut.pace = pace
+        cut.offset = rule.offset
+        cut.window = fit.flatMap { ClipCut.Window(rawValue: $0.rawValue) }
+        cut.width = commonSize?.width
+        cut.height = commonSize?.height
+        return cut
+    }
+
+    private var commonSize: ReferenceWindow.Size? {
+        let sizes = Set(formats.values.map(\.size))
+        return sizes.count == 1 ? sizes.first : nil
+    }
+
+    private var pace: ClipCut.Pace {
+        if let stride = rule.stride { return .stride(stride) }
+        let rates = Set(formats.values.compactMap(\.rate)).sorted()
+        let realRates = cuts.sources.values.compactMap(\.header?.rate).uniqued()
+        if realRates.isEmpty { return .stride(1) }
+        return rates.count == 1 && realRates.count == 1 ? .stride(realRates[0] / rates[0]) : .rates(rates)
+    }
+
+    /// Part of the references' hash, and of the identity of the column of real clips. This text must not change.
+    var storedID: String {
+        let windows: [ReferenceWindow.Fit?: String] = [
+            .crop: "centre crop", .stretch: "stretched", .pad: "padded",
+            .shortSide: "fitted by the short side",
+        ]
+        let frames = length.map { $0 == 1 ? "1 frame" : "\($0) frames" } ?? "each video's length"
+        let stride = rule.stride.map { String(format: "stride %.4g", $0) } ?? "the same times"
+        let size = commonSize.map { "\($0.width)×\($0.height)" } ?? "each video's size"
+        return "\(frames) at \(stride), \(windows[fit] ?? "fitted like the first frames") to \(size)"
+    }
+}
+
 // In words.
 extension ClipTable.Variant {
-    var strideText: String { rule.stride.map { "stride \(FrameNoteText.number($0))" } ?? "the same times" }
-
-    private var sizeText: String? {
-        let sizes = Set(formats.values.map(\.size))
-        guard let size = sizes.first else { return nil }
-        return sizes.count == 1 ? size.description : "each video's size"
-    }
-
-    /// Such as `16 frames at stride 3, centre crop to 256×256`. Scores are compared only if this is equal.
-    var summary: String {
-        let frames = length.map { CountText.text($0, "frame") } ?? "each video's length"
-        let window =
-            switch fit {
-            case .crop: "centre crop"
-            case .stretch: "stretched"
-            case .pad: "padded"
-            case .shortSide: "fitted by the short side"
-            case nil: "fitted like the first frames"
-            }
-        return "\(frames) at \(strideText), \(window) to \(sizeText ?? "each video's size")"
-    }
+    var strideText: String { cut.paceText }
 
     /// A playback rate is no stride. But if every video lasts as long as its real one, the rates are probably right.
     var strideHint: String? {
@@ -176,16 +196,6 @@ extension ClipTable.Variant {
         return Set(hints).count == 1 ? hints[0] : nil
     }
 
-    /// Whether the two are known to have different clips.
-    func differs(from other: ClipTable.Variant) -> Bool {
-        func differ<Value: Equatable>(_ own: Value?, _ theirs: Value?) -> Bool {
-            own != nil && theirs != nil && own != theirs
-        }
-        return rule.stride != other.rule.stride || differ(length, other.length)
-            || differ(sizeText, other.sizeText)
-            || differ(fit, other.fit)
-    }
-
     /// nil unless the model's settings or the real videos contradict the stride.
     func strideWarning(about model: String) -> String? {
         let asLong = cuts.sources.values.count { length != nil && $0.header?.frames == length }
@@ -195,7 +205,9 @@ extension ClipTable.Variant {
                 "\(CountText.text(asLong, "real video is", "real videos are")) only as long as the generated ones, "
                 + "and too short for \(strideText); if they are cut already, use --reference-stride 1"
         }
-        guard rule.strideOrigin == .option, let own = rule.modelStride, own != rule.stride else { return nil }
+        guard rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own) else {
+            return nil
+        }
         return
             "\(model) generates at stride \(FrameNoteText.number(own)), but the options cut its reference clips at "
             + "\(strideText), so they show other moments"

@@ -106,7 +106,7 @@ extension ClipTable {
             let offset = model.rule.offset
             let start =
                 offset == 0 ? "the input frame" : "the input frame \(offset > 0 ? "+" : "−") \(abs(offset))"
-            return "\(model.summary), from \(start)"
+            return "\(model.cut.formatText), from \(start)"
         }
         let groups = models.indices.grouped { texts[$0] }
         var remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
@@ -188,8 +188,8 @@ extension ClipTable {
     }
 
     private var differences: String? {
-        let distinct = models.uniqued(by: \.summary)
-        guard distinct.contains(where: { distinct.contains(where: $0.differs) }) else { return nil }
+        let distinct = models.map(\.cut).uniqued()
+        guard distinct.contains(where: { distinct.contains(where: $0.conflicts) }) else { return nil }
         return
             "the variants have different reference clips, and there is no verdict across them in \(metrics): \(summary)"
     }

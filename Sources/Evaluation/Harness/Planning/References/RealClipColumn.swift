@@ -34,7 +34,7 @@ struct RealClipColumn {
             self.rule = rule
             system = Self.system(cutBy: rule, own, videosHash: videosHash, planner)
             note =
-                "the column “real clips” has the reference clips of \(planned.system.title) (\(clips.summary)), "
+                "the column “real clips” has the reference clips of \(planned.system.title) (\(clips.cut.formatText)), "
                 + "encoded like generated videos"
             selection = planner.frames.systems[index]
             selection.crop = nil
@@ -59,7 +59,7 @@ struct RealClipColumn {
 
         var system = System.reference
         system.generator?.settings = [
-            "cut": clips.summary, "offset": "\(rule.offset)", "fps": "\(rate)",
+            "cut": clips.storedID, "offset": "\(rule.offset)", "fps": "\(rate)",
             "options": planner.frames.shared.text, "videos": videosHash,
         ]
         var planned = PlannedSystem(

@@ -27,7 +27,7 @@ extension StoredRun {
         basis.values[.labels] = read.labelText
         // The rest of a clip's id says how it was fitted to the video.
         basis.values[.reference] = read.clip.map { String($0.prefix(16)) }
-        basis.values[.cut] = cut(of: metric, system: unit.system)
+        basis.cut = cut(of: metric, system: unit.system)
         basis.values[.length] = unit.file.map { "\($0.frames)" }
         basis.run = referenceOfScores
         basis.ownSample = ownSample
@@ -38,18 +38,18 @@ extension StoredRun {
     }
 
     /// How the real videos were cut for a metric; nil if it reads none, or if that is unknown.
-    private func cut(of metric: MetricInfo, system: Int) -> String? {
+    private func cut(of metric: MetricInfo, system: Int) -> ClipCut? {
         guard metric.readsReferences else { return nil }
         if let cut = cutsOfSystems[system] { return cut }
         // Paired metrics have always read only the frames beside a finished video, so those scores stay comparable.
         let isPairOfFinishedVideo = !isGenerating && metric.neededInputs.contains(.realClip)
-        return (plan.cuts == nil || plan.cuts?.areCutAlready == true) && isPairOfFinishedVideo ? nil : "uncut"
+        return (plan.cuts == nil || plan.cuts?.areCutAlready == true) && isPairOfFinishedVideo ? nil : .uncut
     }
 
     /// Identifies the reference videos together with their cuts.
     var hashOfReferenceClips: String? {
         guard let files = plan.requestedReference?.hash else { return nil }
-        let cuts = Set(cutsOfSystems.values).sorted()
+        let cuts = Set(cutsOfSystems.keys.compactMap { referenceClips?.models[$0].storedID }).sorted()
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
@@ -88,10 +88,11 @@ extension StoredRun {
     func basis(ofSet metric: MetricInfo, system: Int) -> ScoreBasis {
         let all = units.filter { $0.system == system && $0.file != nil }.map { self.basis(of: metric, $0) }
         var basis = ScoreBasis()
-        for kind in [BasisDifference.Kind.frames, .crop, .cut, .length, .size, .rate]
+        for kind in [BasisDifference.Kind.frames, .crop, .length, .size, .rate]
         where all.contains(where: { $0.values[kind] != nil }) {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
+        basis.cut = all.first?.cut
         let bars = all.compactMap { $0.values[.bars].flatMap { Int($0) } }
         if !bars.isEmpty { basis.values[.bars] = "\(bars.reduce(0, +) / bars.count)" }
         if metric.readsReferences { basis.values[.reference] = plan.reference?.hash }

@@ -46,8 +46,8 @@ package struct StoredRun {
 
     /// nil unless a metric that it shows has read clips of the samples' own videos.
     private(set) var referenceClips: ClipTable?
-    /// `ClipTable.Variant.summary` by the position of the system, for those whose real videos were cut.
-    private(set) var cutsOfSystems: [Int: String] = [:]
+    /// By the position of the system, for those whose real videos were cut.
+    private(set) var cutsOfSystems: [Int: ClipCut] = [:]
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
@@ -113,7 +113,7 @@ package struct StoredRun {
         referenceClips = clips
         plan.reference?.title = clips.title
         for (system, model) in clips.models.enumerated() where !model.isUncut {
-            cutsOfSystems[system] = model.summary
+            cutsOfSystems[system] = model.cut
         }
     }
 

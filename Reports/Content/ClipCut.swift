@@ -1,0 +1,71 @@
+import Foundation
+
+/// How a variant's real videos were cut to reference clips. Scores against different cuts get no verdict.
+package struct ClipCut: Sendable, Hashable {
+    package enum Pace: Sendable, Hashable {
+        case stride(Double)
+        /// The real videos differ in their rates, and are read at these. Empty while they are unknown.
+        case rates([Double])
+    }
+
+    /// The raw values are those of the option `image_fit`.
+    package enum Window: String, Sendable { case crop, stretch, pad, shortSide = "short-side" }
+
+    /// nil if it is unknown, or differs from sample to sample. The same holds for the size.
+    package var frames: Int?
+    package var width: Int?
+    package var height: Int?
+    /// nil for videos that are read as they are.
+    package var pace: Pace?
+    /// The first frame, counted from the input image.
+    package var offset = 0
+    /// nil until first frames have told it.
+    package var window: Window?
+
+    package static let uncut = ClipCut()
+
+    /// Whether the two differ in what is known of both.
+    package func conflicts(with other: ClipCut) -> Bool {
+        func differ<Value: Equatable>(_ field: KeyPath<ClipCut, Value?>) -> Bool {
+            guard let own = self[keyPath: field], let theirs = other[keyPath: field] else { return false }
+            return own != theirs
+        }
+        let knowsPaces = ![pace, other.pace].contains(.rates([]))
+        return knowsPaces && pace != other.pace || offset != other.offset || differ(\.frames)
+            || differ(\.width)
+            || differ(\.height) || differ(\.window)
+    }
+}
+
+// In words.
+extension ClipCut {
+    package var paceText: String {
+        func text(_ number: Double) -> String { String(format: "%.4g", number) }
+        switch pace ?? .stride(1) {
+        case .stride(let stride): return "stride \(text(stride))"
+        case .rates([]): return "the same times"
+        case .rates(let rates): return "\(Phrase.list(rates.map(text))) fps"
+        }
+    }
+
+    /// Such as `16 frames at stride 3, centre crop to 256×256`.
+    package var formatText: String {
+        let length = frames.map { CountText.text($0, "frame") } ?? "each video's length"
+        let part =
+            switch window {
+            case .crop: "centre crop"
+            case .stretch: "stretched"
+            case .pad: "padded"
+            case .shortSide: "fitted by the short side"
+            case nil: "fitted like the first frames"
+            }
+        var size = "each video's size"
+        if let width, let height { size = "\(width)×\(height)" }
+        return "\(length) at \(paceText), \(part) to \(size)"
+    }
+
+    var text: String {
+        guard self != .uncut else { return "uncut" }
+        return offset == 0 ? formatText : "\(formatText), offset \(offset)"
+    }
+}
