@@ -94,6 +94,10 @@ public struct PlanResolver: Sendable {
         plan.designNotes = notes
         plan.notices = try versionNotices(for: sources.suite) + notes
 
+        if columns.contains(where: \.readsImageWindow) {
+            let windows = try clips.findImageWindows()
+            if windows.contains(where: { $0 != nil }) { plan.imageWindows = windows }
+        }
         plan.cuts = clips.cuts
         plan.realClips = clips.pairs?.contents
         plan.clipGaps = clips.pairs?.gaps
@@ -124,6 +128,7 @@ public struct PlanResolver: Sendable {
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.matchPairs = clips.matchPairs
+        resolved.findImageWindows = clips.findImageWindows
         resolved.areMetricsChosen = configuration.metrics != nil
         resolved.excludesImages = sources.excludesImages
 

@@ -77,7 +77,8 @@ struct PlannedInputs {
                 ? nil : rate ?? resolved.plan.suite.settings.framesPerSecond,
             inputs: (unit.inputs ?? inputs(of: unit)).values,
             name: String(name.split(separator: "/").last ?? ""),
-            sample: unit.sample, frames: resolved.plan.frameSelection(of: unit))
+            sample: unit.sample, frames: resolved.plan.frameSelection(of: unit),
+            imageWindow: resolved.plan.imageWindow(of: unit))
     }
 
     /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
@@ -136,11 +137,13 @@ struct ScoredFile {
     /// The id of its sample.
     var sample: String
     var frames: FrameSelection
+    var imageWindow: ImageWindow?
 
     func key(for metric: MetricInfo) -> ScoreKey {
+        var read = inputs.restricted(to: metric.readInputs)
+        if let imageWindow, metric.readsImageWindow { read.image? += " \(imageWindow.id)" }
         var key = ScoreKey(
-            metric, video: content, assumedRate: assumedRate,
-            inputs: inputs.restricted(to: metric.readInputs),
+            metric, video: content, assumedRate: assumedRate, inputs: read,
             name: metric.program == nil ? nil : name)
         key.frames = frames.restricted(to: metric, reading: metric.readInputs)
         return key

@@ -188,6 +188,8 @@ public struct ResolvedPlan: Sendable {
     var pairs: VideoPairs?
     /// Matches the real clips when only a row of an earlier command needs them.
     var matchPairs: (@Sendable () throws -> VideoPairs)?
+    /// Likewise for `RunPlan.imageWindows`.
+    var findImageWindows: (@Sendable () throws -> [ImageWindow?])?
     /// What is known about the reference clips before the first video.
     var clipWarnings: [String] = []
     /// The finished videos of folders and manifests.

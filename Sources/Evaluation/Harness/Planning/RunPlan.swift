@@ -89,6 +89,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     public var reference: PlannedReference?
     /// nil unless the references are the samples' own videos, and in plans of earlier versions.
     var cuts: CutRules?
+    /// By the position of the system; nil if all metrics read whole input images.
+    var imageWindows: [ImageWindow?]?
     /// Numbers of files found, used and left out. Not part of the plan's hash.
     public var files: FileCounts?
     /// What identifies the real clip of each sample, for metrics of pairs. Not part of the plan's hash.
@@ -118,7 +120,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
             arithmetic, metricArithmetic, promptSource, promptIssues, command, words, directory,
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
-            omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts, wrongStarts
+            omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts, wrongStarts,
+            imageWindows
     }
 
     public init(
@@ -387,10 +390,11 @@ extension RunPlan {
         var stopping: [String]?
         var networkArithmetic: String?
         var cuts: String?
+        var imageWindows: [ImageWindow?]?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs, frames, stopping, networkArithmetic, cuts
+                reference, inputs, frames, stopping, networkArithmetic, cuts, imageWindows
         }
     }
 
@@ -426,7 +430,7 @@ extension RunPlan {
                 stopping: stopping.map {
                     $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
                         + ($0.clearsMargin == true ? ["clears the margin"] : []) + statedBaseline
-                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id)
+                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id, imageWindows: imageWindows)
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }

@@ -83,7 +83,7 @@ extension FramePlanner {
             }
             let alignment = try Self.align(own, with: theirs, selection, fitting, name: name)
             result.pairings[video.address] = alignment.pairing
-            let isCropped = mayCropReference && own.hasOtherShape(than: theirs)
+            let isCropped = mayCropReference && own.size.hasOtherShape(than: theirs.size)
             for kind in [alignment.remark, isCropped ? .aspectRatio : nil].compactMap(\.self) {
                 remarks.append(Remark(kind: kind, name: name, video: own, reference: theirs))
             }
@@ -169,9 +169,11 @@ extension VideoHeader {
         width = window.width
         height = window.height
     }
+}
 
+extension ReferenceWindow.Size {
     /// Whether the aspect ratios differ by more than rounding a side explains.
-    func hasOtherShape(than other: VideoHeader) -> Bool {
+    func hasOtherShape(than other: Self) -> Bool {
         let products = [width * other.height, height * other.width].sorted()
         return 100 * products[1] > 102 * products[0]
     }

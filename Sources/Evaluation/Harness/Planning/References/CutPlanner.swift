@@ -181,13 +181,12 @@ extension CutPlanner {
             if mayBeCut, !areAllCut { rule.acceptsCutVideos = true }
         }
 
-        let modelFit = planned.abilities?.firstFrame?.fit.rawValue ?? planned.custom?.declaredFit
-        if let stated = selection.referenceFit {
-            rule.fit = stated == .stretch ? .stretch : .crop
+        if let stated = selection.statedFit {
+            rule.fit = stated
         } else if configuration.fitting.matchesSize {
             rule.fit = .crop
-        } else if let modelFit {
-            rule.fit = ReferenceWindow.Fit(rawValue: modelFit)
+        } else if let fit = planned.imageFit {
+            rule.fit = fit
             rule.checksWindow =
                 planned.custom != nil || selection.crop != nil || selection.referenceCrop != nil
         }

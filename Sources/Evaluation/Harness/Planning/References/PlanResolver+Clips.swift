@@ -9,7 +9,9 @@ struct PlannedClips {
     var reference: PlanResolver.Reference
     /// nil unless a metric compares each video with its own clip.
     var pairs: VideoPairs?
+    /// These read files, so they are called only for a metric that needs them.
     var matchPairs: @Sendable () throws -> VideoPairs
+    var findImageWindows: @Sendable () throws -> [ImageWindow?]
 }
 
 extension PlanResolver {
@@ -39,16 +41,18 @@ extension PlanResolver {
             try reference.requireOneStride(frames.frames, for: sources.selection.metrics)
         }
         try reference.require(for: sources.selection.metrics)
-        let matchPairs = {
-            @Sendable [
-                matching = sources.matching, samples = sources.samples,
-                suite = sources.suite, own, frames
-            ] in
+        let suite = sources.suite
+        let samples = sources.samples
+        let findImageWindows = { @Sendable [frames, systems = variants.systems] in
+            try frames.imageWindows(of: systems, members, in: suite)
+        }
+        let matchPairs = { @Sendable [matching = sources.matching, own, frames] in
             try VideoPairs(
                 matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
-            pairs: sources.selection.reads(.realClip) ? try matchPairs() : nil, matchPairs: matchPairs)
+            pairs: sources.selection.reads(.realClip) ? try matchPairs() : nil, matchPairs: matchPairs,
+            findImageWindows: findImageWindows)
     }
 }

@@ -204,10 +204,15 @@ extension RowCarrier {
             }
         }
         if read.contains(.realClip) { try matchClips() }
+        let windows = metric.readsImageWindow ? try resolved?.findImageWindows?() : nil
         let matches = try targets.indices.compactMap { index -> Part.Match? in
             let target = targets[index]
+            func hasSameWindow(_ theirs: RunUnit) -> Bool {
+                guard let windows, target.stated.contains(.firstFrame) else { return true }
+                return windows[target.unit.system] == source.run.plan.imageWindow(of: theirs)
+            }
             let fitting = source.videos(like: target, of: plan.systems[target.unit.system].id).filter {
-                target.accepts(source.run.inputs(of: $0), reading: read, from: source)
+                hasSameWindow($0) && target.accepts(source.run.inputs(of: $0), reading: read, from: source)
                     && source.run.plan.frameSelection(of: $0, for: metric)
                         == plan.frameSelection(of: target.unit, for: metric)
             }

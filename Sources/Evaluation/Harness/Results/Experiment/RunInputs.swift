@@ -268,6 +268,11 @@ extension RunInputs {
         } else if plan.hasOtherCuts(than: old.plan) {
             changes.append(PlanChange(.samples, "other reference clips: \(plan.reference?.title ?? "none")"))
         }
+        if changes.isEmpty, plan.imageWindows != old.plan.imageWindows, plan.systems == old.plan.systems,
+            plan.metrics == old.plan.metrics
+        {
+            changes.append(PlanChange(.samples, "other parts of the input images"))
+        }
         return changes
     }
 

@@ -263,7 +263,7 @@ struct SetEvaluation {
         var cautions: [SetValue.Caution] = []
         if Set(ours.map(\.size)) != Set(theirs.map(\.size)) {
             var text = "videos of \(sizes(ours)) are compared with videos of \(sizes(theirs))"
-            if theirs.contains(where: { ours.allSatisfy($0.hasOtherShape) }) {
+            if theirs.contains(where: { ours.map(\.size).allSatisfy($0.size.hasOtherShape) }) {
                 text += "; the references have another shape, and are not cropped to match"
             }
             cautions.append(.init("Sizes differ", text))

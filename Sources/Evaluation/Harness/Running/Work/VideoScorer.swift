@@ -141,7 +141,10 @@ struct VideoScorer {
         let rate = unit.file?.framesPerSecond ?? pass.file.framesPerSecond
         try keepFindings(of: pass, unit, sha256: content, fileRate: rate)
         try keepPairFindings(of: pass, beside: real, video.inputs, frames)
-        var features = try features(of: sample, video.inputs, pass.metadata, frames, for: scored)
+        var features = FeaturesAtHand(
+            sample: sample, metadata: pass.metadata, frames: frames,
+            image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
+            prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
         if let pairing = resolved.pairs?.pairing(of: unit), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(inVideoOf: pass.metadata.frames ?? 0)
         }
@@ -212,19 +215,35 @@ struct VideoScorer {
         }
     }
 
-    /// With the features of the input image and of the prompt, as far as the video has them.
-    private func features(
-        of sample: Sample, _ inputs: VideoInputs, _ metadata: VideoMetadata, _ frames: KnownFeatures,
-        for metrics: [MetricDescriptor]
-    ) throws -> FeaturesAtHand {
-        FeaturesAtHand(
-            sample: sample, metadata: metadata, frames: frames,
-            image: try inputs.image.map { image in
-                try reader.cache.features(metrics.flatMap(\.imageFeatures), of: .image(image)) {
-                    try reader.networks.feature($0, of: firstFrame(of: sample, hash: image))
-                }
-            },
-            prompt: try reader.features(metrics.flatMap(\.promptFeatures), ofTextsIn: inputs))
+    /// Of the part of the input image that the model saw; nil without an image.
+    private func imageFeatures(
+        _ keys: [FeatureKey], of sample: Sample, _ video: ScoredFile, _ pass: FeatureReader.Pass,
+        at path: String
+    ) throws -> KnownFeatures? {
+        guard let hash = video.inputs.image else { return nil }
+        guard let window = video.imageWindow, !keys.isEmpty else {
+            return try reader.cache.features(keys, of: .image(hash)) {
+                try reader.networks.feature($0, of: firstFrame(of: sample, hash: hash))
+            }
+        }
+        func startOfVideo() throws -> RGBImage {
+            let first =
+                try pass.shown[0]
+                ?? reader.decoder.decode(path, content: video.content) { try MediaDecoder().image(at: path) }
+            return try pass.view.frames([first], from: 0, of: path)[0]
+        }
+        do {
+            let whole = try firstFrame(of: sample, hash: hash)
+            let size = ReferenceWindow.Size(width: pass.metadata.width, height: pass.metadata.height)
+            let part = try window.part(of: whole, for: size, firstFrame: startOfVideo)
+            return try reader.cache.features(keys, of: .image(part?.contentHash ?? hash)) {
+                try reader.networks.feature($0, of: part ?? whole)
+            }
+        } catch  where !error.endsRun {
+            // An image that cannot be read costs only the metrics that need it.
+            return Dictionary(
+                uniqueKeysWithValues: Set(keys).map { ($0, KnownFeature(tensor: .failure(error))) })
+        }
     }
 
     private func firstFrame(of sample: Sample, hash: String) throws -> RGBImage {

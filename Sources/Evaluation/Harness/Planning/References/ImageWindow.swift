@@ -1,0 +1,114 @@
+import Benchmarks
+import Files
+import Generators
+import Hashing
+import Media
+import Metrics
+import Store
+
+/// The part of its input images that a variant saw. ISIM and the I2V metrics compare its videos with that part.
+struct ImageWindow: Sendable, Hashable, Codable {
+    /// nil if each video's first frame decides.
+    var fit: ReferenceWindow.Fit?
+    /// The user's crop of the real videos. It applies to an image if the video's first frame shows that part.
+    var crop: FrameCrop?
+
+    /// Part of the keys of scores.
+    var id: String { "window \(fit?.rawValue ?? "found") of \(crop?.description ?? "all")" }
+
+    /// The part in the shape of the video; nil for the whole image.
+    ///
+    /// It keeps the image's resolution, as the whole image does for a model of that shape. Otherwise cropping would raise a score.
+    func part(of image: RGBImage, for size: ReferenceWindow.Size, firstFrame: () throws -> RGBImage) throws
+        -> RGBImage?
+    {
+        var area: RGBImage?
+        if let crop, let cropped = try? image.cropped(to: crop, of: "") {
+            let frame = try firstFrame()
+            if WindowMatch(frame, real: cropped).distance < WindowMatch(frame, real: image).distance {
+                area = cropped
+            }
+        }
+        let source = area ?? image
+        guard changes(.init(of: source), for: size) else { return area }
+
+        func fitOfFirstFrame() throws -> ReferenceWindow.Fit? {
+            let match = WindowMatch(try firstFrame(), real: source)
+            return match.likeness == .unrelated ? nil : match.bestFits.first
+        }
+        guard let fit = try fit ?? fitOfFirstFrame() else { return area }
+        let shape: ReferenceWindow.Fit = fit == .stretch ? .crop : fit
+        return fit.frame(source, size: shape.windowSize(in: .init(of: source), for: size))
+    }
+
+    /// Whether a video of this size shows anything but the whole, undistorted image.
+    fileprivate func changes(_ image: ReferenceWindow.Size, for video: ReferenceWindow.Size) -> Bool {
+        image.hasOtherShape(than: video) || fit == .shortSide && image.width < image.height
+    }
+}
+
+extension FramePlanner {
+    /// By the position of the system; nil for one that saw all its images whole.
+    func imageWindows(
+        of systems: [PlannedSystem], _ members: [SampleRecord], in suite: any Suite
+    ) throws -> [ImageWindow?] {
+        // VBench-I2V prescribes its images, and has them in each shape.
+        guard suite.id != PublishedResults.TableID.vbenchSuite else { return systems.map { _ in nil } }
+        let decoder = try makeDecoder()
+        let samples = Dictionary(
+            uniqueKeysWithValues: members.filter { $0.imageHash != nil }.map { ($0.id, $0.sample) })
+        let own = suite.finishedVideos(of: members.map(\.sample))
+        var images: [String: InputImage] = [:]
+        func imageSize(of video: Video) -> ReferenceWindow.Size? {
+            let listed = own[video.place].flatMap { $0.image == nil ? nil : $0 }
+            guard let sample = listed ?? samples[video.address.sample] else { return nil }
+            let name = sample.image ?? sample.id
+            images[name] =
+                images[name]
+                ?? InputImage(of: sample, in: suite) {
+                    try decoder?.firstFrame(of: $0, in: suite) ?? suite.firstFrame(of: $0)
+                }
+            return images[name]?.pixels.map { .init(width: $0.width, height: $0.height) }
+        }
+
+        var reader = VideoHeader.Reader { decoder }
+        return try systems.enumerated().map { position, system in
+            let selection = frames.systems[position]
+            let window = ImageWindow(
+                fit: system.imageFit ?? selection.statedFit,
+                crop: selection.referenceCrop)
+            let isDrawn = system.system.kind == .reference && suite.definition.source == .procedural
+            let isNeeded = try videos.contains { video in
+                guard video.address.system == position, let image = imageSize(of: video) else { return false }
+                let isSizeKnown = video.path != nil || system.size != nil || isDrawn
+                guard isSizeKnown, window.crop == nil, selection.crop != .auto else { return true }
+                var format = try video.expected ?? video.path.flatMap { try reader.header(of: $0) }
+                format?.apply(rate: nil, crop: selection.crop)
+                return format.map { window.changes(image, for: $0.size) } ?? false
+            }
+            return isNeeded ? window : nil
+        }
+    }
+}
+
+extension PlannedSystem {
+    /// How the model says that it fits its input image.
+    var imageFit: ReferenceWindow.Fit? {
+        (abilities?.firstFrame?.fit.rawValue ?? custom?.declaredFit).flatMap(ReferenceWindow.Fit.init)
+    }
+}
+
+extension FrameSelection {
+    var statedFit: ReferenceWindow.Fit? {
+        referenceFit.flatMap { ReferenceWindow.Fit(rawValue: $0.rawValue) }
+    }
+}
+
+extension MetricInfo {
+    /// A custom metric gets the whole image.
+    var readsImageWindow: Bool { program == nil && neededInputs.contains(.firstFrame) }
+}
+
+extension RunPlan {
+    func imageWindow(of unit: RunUnit) -> ImageWindow? { imageWindows?[unit.system] }
+}
