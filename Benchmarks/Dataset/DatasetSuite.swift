@@ -59,13 +59,16 @@ package struct DatasetSuite: Suite {
     /// - Parameters:
     ///   - selected: the samples of a run.
     ///   - properties: reads the header of a video.
-    package func warnings(about selected: [Sample], properties: (String) throws -> MediaProperties)
+    package func alterations(of selected: [Sample], properties: (String) throws -> MediaProperties)
         -> [String]
     {
         let reencoding = release.reencodingWarning(
             videos: selected.compactMap(\.reference), title: title, properties: properties)
-        return [scopeWarning, reencoding, release.caution].compactMap(\.self)
+        return [scopeWarning, reencoding].compactMap(\.self)
     }
+
+    /// What to know about any copy of the dataset.
+    package var caution: String? { release.caution }
 
     private func unusable(_ findings: [DatasetFinding]) -> SuiteError {
         .incomplete(suite: definition.id, data: folder, samples: samples.count, findings.map(\.text))

@@ -127,10 +127,16 @@ extension ReportContent {
         reference = contents.lazy.compactMap(\.reference).first
         referenceHash = contents.lazy.compactMap(\.referenceHash).first
         referenceCuts = contents.flatMap(\.referenceCuts).uniqued()
-        referenceAssumptions = contents.flatMap(\.referenceAssumptions).uniqued()
-        referenceMetrics = contents.flatMap(\.referenceMetrics).uniqued()
-        assumedVariants = contents.flatMap(\.assumedVariants).uniqued()
-        wrongStarts = contents.flatMap(\.wrongStarts).uniqued()
+        facts = contents.flatMap { content in
+            // What holds for all variants of one run does not hold for those of the others.
+            content.facts.map { fact in
+                var fact = fact
+                if fact.variants.isEmpty { fact.variants = content.systems.map(\.id) }
+                return fact
+            }
+        }.uniqued()
+        hasOtherReferences = contents.contains(where: \.hasOtherReferences)
+        for content in contents { pixelStorage.merge(content.pixelStorage) { first, _ in first } }
         notes = contents.flatMap(\.notes).uniqued()
         if Set(contents.map { ($0.margins ?? Margins()).text }).count > 1 {
             margins = nil

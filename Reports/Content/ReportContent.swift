@@ -57,14 +57,12 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var videoForms: [String] = []
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
-    /// What was assumed about that; a note begins with each. Tables print them beside the affected metrics.
-    package var referenceAssumptions: [String] = []
-    /// Ids of those metrics.
-    package var referenceMetrics: [String] = []
-    /// Ids of the variants that the assumptions are about; empty for all.
-    package var assumedVariants: [String] = []
-    /// Ids of the variants with videos that do not start from their input images.
-    package var wrongStarts: [String] = []
+    /// What the run has found about its scores. `notes` has their notes.
+    package var facts: [ScoreFact] = []
+    /// Whether the references were given apart from the test set.
+    package var hasOtherReferences = false
+    /// By the id of the system, as far as it is known.
+    package var pixelStorage: [String: PixelStorage] = [:]
     /// By the id of their system.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.

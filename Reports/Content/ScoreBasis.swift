@@ -4,6 +4,8 @@ package struct ScoreBasis: Sendable, Hashable {
     package var values: [BasisDifference.Kind: String]
     /// nil if the metric reads no real videos, or if their cut is unknown.
     package var cut: ClipCut?
+    /// The options that chose other frames or pixels than the usual ones, as the user would type them.
+    package var frameOptions: [String] = []
     /// The run that has the score. Options that one command gives its models are meant to differ.
     package var run: String?
     /// Whether the generator's settings ask for this number of frames.

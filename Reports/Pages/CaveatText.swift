@@ -34,9 +34,16 @@ struct CaveatText {
             let owners =
                 variants.count < context.content.systems.count ? " of \(list(variants.map(name)))" : ""
             return "No values of \(metrics): failed for all videos\(owners)."
-        case .wrongStart:
+        case .found(let fact):
+            let variants = alike.flatMap(\.variants).uniqued()
+            let others = context.content.systems.filter { $0.competes && !variants.contains($0.id) }
+            let namesVariants = !variants.isEmpty && (!others.isEmpty || fact == .wrongStart)
+            let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
+            return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
+        case .storedDifferently(let own, let theirs):
             return
-                "Not comparable: videos of \(list(alike[0].variants.map(name))) do not start from their input images."
+                "The videos are stored differently (\(list(alike[0].variants.map(name))): \(own.rawValue); "
+                + "\(list(alike[0].others.map(name))): \(theirs.rawValue)), which can affect every metric."
         case .unlike(let first):
             var differences: [BasisDifference] = []
             for case .unlike(let difference) in kinds { differences.append(difference) }
@@ -55,7 +62,6 @@ struct CaveatText {
             var count = 0
             for case .cropped(let videos) in kinds { count += videos }
             return "Black bars were cropped from \(CountText.text(count, "video"))."
-        case .assumption(let text): return "\(metrics): \(text)."
         case .notRanked: return unranked(alike)
         case .separateSamples: return "Not ranked: only models that share samples are compared."
         case .sharedSamples: return "Means are over the samples that all ranked \(context.noun)s have."

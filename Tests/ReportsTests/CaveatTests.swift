@@ -19,6 +19,8 @@ struct CaveatTests {
         case partialSet = "n = 7 videos"
         case cropped = "bars were cropped"
         case assumption = "stride 1 is assumed"
+        case storedDifferently = "stored differently"
+        case subset = "12 of 80 samples"
         case notRanked = "6 of 12 samples"
         case separateSamples = "only models that share samples"
         case sharedSamples = "samples that all ranked"
@@ -41,12 +43,14 @@ struct CaveatTests {
                     case .copy: .copy
                     }
                 case .failed: .failed
-                case .wrongStart: .wrongStart
+                case .found(.wrongStart): .wrongStart
+                case .found(.subset): .subset
+                case .storedDifferently: .storedDifferently
                 case .unlike(let difference): difference.kind == .size ? .size : .length
                 case .unequalSets: .unequalSets
                 case .partialSet: .partialSet
                 case .cropped: .cropped
-                case .assumption: .assumption
+                case .found: .assumption
                 case .notRanked: .notRanked
                 case .separateSamples: .separateSamples
                 case .sharedSamples: .sharedSamples
@@ -100,7 +104,12 @@ struct CaveatTests {
                 content.scores[index].value = nil
                 content.scores[index].status = .failed
             }
-        case .wrongStart: content.wrongStarts = [faulty]
+        case .wrongStart: content.facts = [ScoreFact(.wrongStart, variants: [faulty])]
+        case .subset: content.facts = [ScoreFact(.subset(samples: 12, total: 80, changesMix: true))]
+        case .storedDifferently:
+            for system in systems {
+                content.pixelStorage[system.id] = system.id == faulty ? .lossless : .compressed
+            }
         case .size, .length:
             let values = fault == .size ? ["64×64", "32×32"] : ["16", "8"]
             for index in content.scores.indices {
@@ -113,8 +122,7 @@ struct CaveatTests {
         case .cropped:
             content.crops = [.init(video: content.scores[own[0]].video, area: "8x4+0+2", width: 8, height: 8)]
         case .assumption:
-            content.referenceAssumptions = [fault.rawValue]
-            content.referenceMetrics = [flicker]
+            content.facts = [ScoreFact(.assumedStride(1), metrics: [flicker])]
         case .stoppedEarly:
             content.stopping = StoppingRule(
                 metrics: [flicker], systems: systems, seed: 0, order: (0..<samples).map { "s\($0)" })
@@ -302,7 +310,7 @@ struct CaveatTests {
     @Test(arguments: [Fault.assumption, .wrongStart]) func itGoesWithItsHiddenVariant(fault: Fault) throws {
         var content = Self.content(with: fault)
         let ids = content.systems.map(\.id)
-        content.assumedVariants = [ids[1]]
+        content.facts[0].variants = [ids[1]]
         let grid = try PlantedScores.report(content).grid
         #expect(grid.caveats(in: .init(variants: [ids[0], ids[1]])).contains { Fault($0.kind) == fault })
         #expect(!grid.caveats(in: .init(variants: [ids[0], ids[2]])).contains { Fault($0.kind) == fault })

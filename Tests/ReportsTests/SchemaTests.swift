@@ -17,11 +17,11 @@ struct SchemaTests {
             .filter {
                 ![
                     "timelines", "sequences", "mainMetrics", "videoForms", "chosenCategories",
-                    "metricsOutsideSubset", "hasTimesOfWholeSet", "assumedVariants", "wrongStarts",
+                    "metricsOutsideSubset", "hasTimesOfWholeSet", "facts",
                 ].contains($0)
             }
             .filter { !["sampleGroups", "groupingNotes", "storedVideos", "hasRecordedFactors"].contains($0) }
-            .filter { !["referenceCuts", "referenceAssumptions", "referenceMetrics"].contains($0) }
+            .filter { !["referenceCuts", "hasOtherReferences", "pixelStorage"].contains($0) }
             .map { $0 == "systems" ? "variants" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }

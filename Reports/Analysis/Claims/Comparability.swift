@@ -44,11 +44,6 @@ package struct Comparability {
     /// Demo and random weights say nothing about the published model, not even roughly.
     var hasStandInWeights: Bool { Provenance.warnings.contains { obstacles.contains(.weights($0)) } }
 
-    /// Runs store the checks of their datasets only as sentences.
-    static func isAboutDataset(_ note: String) -> Bool {
-        note.contains("not comparable with") && note.contains("published ones")
-    }
-
     /// Of all values of a table.
     init(all parts: [Comparability]) {
         obstacles = parts.flatMap(\.obstacles).uniqued()
@@ -65,7 +60,7 @@ package struct Comparability {
             if set.videos > content.suite.samples, let published = Self.publishedSamples[content.suite.id] {
                 obstacles.append(.setSize(found: set.videos, published: published))
             }
-            if set.basis.values[.reference] != nil, content.reference?.contains("of the samples") == false {
+            if set.basis.values[.reference] != nil, content.hasOtherReferences {
                 obstacles.append(.otherReferences)
             }
         }
@@ -116,7 +111,7 @@ package struct Comparability {
         if let published = Self.publishedSamples[suite.id], suite.samples != published {
             obstacles.append(.samples(found: suite.samples, published: published, testSet: suite.title))
         }
-        if content.notes.contains(where: Self.isAboutDataset) { obstacles.append(.alteredDataset) }
+        if content.facts.contains(where: { $0.kind == .alteredDataset }) { obstacles.append(.alteredDataset) }
     }
 
     private mutating func addScoring(of system: System, in metrics: [MetricInfo], _ report: Report) {
@@ -140,11 +135,7 @@ package struct Comparability {
             let basis =
                 content.set(system.id, metric.id)?.basis
                 ?? report.aggregates.all(system.id, metric.id).first?.basis
-            // Any but the usual frames are described by the options that chose them.
-            let options = [basis?.values[.frames], basis?.values[.crop]].compactMap(\.self).filter {
-                $0.contains("--")
-            }
-            obstacles += options.map(Obstacle.frameOptions)
+            obstacles += (basis?.frameOptions ?? []).map(Obstacle.frameOptions)
         }
     }
 

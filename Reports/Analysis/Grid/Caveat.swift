@@ -7,16 +7,15 @@ package struct Caveat: Sendable, Hashable {
         case defect(ModelDefect)
         /// The metric has failed for all videos of the variants.
         case failed
-        /// Some videos of the variants do not start from their input images.
-        case wrongStart
+        case found(ScoreFact.Kind)
+        /// The files of the variants and of the others keep their pixels in these two ways.
+        case storedDifferently(PixelStorage, PixelStorage)
         case unlike(BasisDifference)
         /// A distribution metric was computed on sets of these two sizes.
         case unequalSets([Int])
         /// A distribution metric uses only so many of the videos.
         case partialSet(videos: Int)
         case cropped(videos: Int)
-        /// About the reference clips, as the run has recorded it.
-        case assumption(String)
         case notRanked(reason: String, lacksSamples: Bool)
         /// Some variants have no sample in common with others.
         case separateSamples
@@ -45,7 +44,7 @@ package struct Caveat: Sendable, Hashable {
     /// Whether a reader has to know it before any result.
     package var invalidates: Bool {
         switch kind {
-        case .status, .failed, .wrongStart, .unlike, .unequalSets: true
+        case .status, .failed, .found(.wrongStart), .storedDifferently, .unlike, .unequalSets: true
         case .defect(let defect): defect.disqualifies
         default: false
         }
@@ -75,10 +74,10 @@ struct CaveatSearch {
         if let status = content.provenance.suiteStatus, status.caution != nil {
             found.append(Caveat(kind: .status(status)))
         }
-        if !content.wrongStarts.isEmpty {
-            found.append(Caveat(kind: .wrongStart, variants: content.wrongStarts))
-        }
-        found += forEachMetric(defects) + failures + forEachMetric(differences)
+        let facts = facts
+        found += facts.filter(\.invalidates)
+        found += forEachMetric(defects) + failures + forEachMetric(differences) + storage
+        found += facts.filter { !$0.invalidates }
         found += ofVariants + forEachMetric(ofSamples) + forEachMetric(ofSets)
         found += content.metricsOutsideSubset.map { Caveat(kind: .notInSubset, metric: $0) }
         return found
@@ -93,6 +92,29 @@ struct CaveatSearch {
             return search(metric, scored).map {
                 Caveat(kind: $0.kind, variants: $0.variants, others: $0.others, metric: metric.id)
             }
+        }
+    }
+
+    private var facts: [Caveat] {
+        let blank = aggregates.defects.filter { $0.kind == .blank }.map(\.variant)
+        return content.facts.flatMap { fact -> [Caveat] in
+            if fact.kind == .blankFrames, fact.variants.allSatisfy(blank.contains) { return [] }
+            guard let metrics = fact.metrics else {
+                return [Caveat(kind: .found(fact.kind), variants: fact.variants)]
+            }
+            let scored = metrics.filter { metric in
+                content.systems.contains { aggregates.group(system: $0.id, metric: metric) != nil }
+            }
+            return scored.map { Caveat(kind: .found(fact.kind), variants: fact.variants, metric: $0) }
+        }
+    }
+
+    private var storage: [Caveat] {
+        let groups = content.systems.filter(\.competes).map(\.id).grouped { content.pixelStorage[$0] }
+        return groups.allPairs.compactMap { sides in
+            guard let own = content.pixelStorage[sides[0][0]], let theirs = content.pixelStorage[sides[1][0]]
+            else { return nil }
+            return Caveat(kind: .storedDifferently(own, theirs), variants: sides[0], others: sides[1])
         }
     }
 
@@ -170,11 +192,6 @@ struct CaveatSearch {
 
     private func ofSamples(in metric: MetricInfo, of variants: [String]) -> [Caveat] {
         var found: [Caveat] = []
-        if content.referenceMetrics.contains(metric.id) {
-            found += content.referenceAssumptions.map {
-                Caveat(kind: .assumption($0), variants: content.assumedVariants)
-            }
-        }
         if content.isSequential(metric.id) { found.append(Caveat(kind: .stoppedEarly)) }
 
         guard let common = aggregates.common[metric.id] else { return found }

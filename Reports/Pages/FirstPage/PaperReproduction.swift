@@ -175,7 +175,10 @@ extension ReproducedTable {
         }
         for values in measured.grouped(by: \.source.name) {
             let scope = ResultScope(variants: values.map(\.system.id), metrics: values.map(\.metric.id))
-            sentences += values[0].source.context.caveatSentences(scope, except: FirstPage.isStatedElsewhere)
+            sentences += values[0].source.context.caveatSentences(scope) { caveat in
+                if case .found(let fact) = caveat.kind, fact.isSaidByComparability { return true }
+                return FirstPage.isStatedElsewhere(caveat)
+            }
         }
         let noisy = measured.filter { $0.source.context.report.isNoise($0.metric) }.map(\.metric).uniqued(
             by: \.id)

@@ -124,10 +124,10 @@ struct SetUp {
 
     private var notes: [Block] {
         var all = suites.flatMap { $0.content.notes + ($0.content.files ?? []).flatMap(\.notes) }.uniqued()
-        if isOfPaper { all.removeAll { Comparability.isAboutDataset($0) || $0.hasPrefix("Sizes differ") } }
-        // These stand below the table.
-        let assumptions = suites.flatMap(\.content.referenceAssumptions)
-        all.removeAll { note in assumptions.contains(where: note.hasPrefix) }
+        let said = suites.flatMap(\.content.facts).filter {
+            $0.kind.isSaidByCaveat || isOfPaper && $0.kind.isSaidByComparability
+        }
+        all.removeAll(where: said.compactMap(\.note).contains)
         var texts = all.prefix(Self.mostNotes).map { Phrase.start(of: $0, words: 60) }
         if all.count > Self.mostNotes {
             texts.append("The details have \(CountText.text(all.count - Self.mostNotes, "more note"))")

@@ -70,6 +70,9 @@ struct SummaryTable {
             switch caveat.kind {
             // Commands print these above the table.
             case .status, .unlike, .failed: true
+            // The other facts are among their notes.
+            case .found(.wrongStart), .found(.assumedStride), .found(.assumedCut): false
+            case .found: true
             default: false
             }
         }

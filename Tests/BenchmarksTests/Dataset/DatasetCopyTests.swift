@@ -17,7 +17,7 @@ struct DatasetCopyTests {
     }
 
     private func warnings(_ suite: DatasetSuite) -> [String] {
-        suite.warnings(about: suite.samples) { try MediaDecoder().head(of: $0).properties }
+        suite.alterations(of: suite.samples) { try MediaDecoder().head(of: $0).properties }
     }
 
     /// Annotations in the form of `MSRVTT_data.json`, which marks every video as `train`.
@@ -165,7 +165,7 @@ struct DatasetCopyTests {
         try folder.write("video,object\ncat,cat\n", to: "object_labels.csv")
         let suite = try open("i2v-bench")
         #expect(suite.samples.map(\.prompt) == ["a cat"])
-        #expect(warnings(suite).contains { $0.contains("layout of I2V-Bench is unverified") })
+        #expect(suite.caution?.contains("layout of I2V-Bench is unverified") == true)
         try folder.write("[]", to: "second.json")
         #expect(errorText { _ = try open("i2v-bench") }.hasSuffix("name the right one with --annotations"))
     }

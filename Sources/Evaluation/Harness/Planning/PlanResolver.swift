@@ -87,9 +87,7 @@ public struct PlanResolver: Sendable {
         plan.files = sources.files
         for note in sources.selection.notes + (clips.pairs?.notes ?? []) { plan.files?.note(note) }
         if let summary = sources.matchSummary { plan.files?.replaceExplanations(with: summary) }
-        let warnings = try datasetWarnings(of: sources.suite, about: sources.samples)
-        plan.datasetWarnings = (warnings + systems.compactMap(\.importWarning)).unlessEmpty
-        plan.wrongStarts = systems.indices.filter { systems[$0].importWarning != nil }.unlessEmpty
+        try addFacts(to: &plan, sources, clips)
         let notes = sources.notes + clips.variants.notes
         plan.designNotes = notes
         plan.notices = try versionNotices(for: sources.suite) + notes
@@ -112,7 +110,8 @@ public struct PlanResolver: Sendable {
         var plan = plan
         var reference = clips.reference
         clips.frames.complete(
-            &plan, reference: &reference.source, pairNotes: clips.pairs?.alignment.notes ?? [])
+            &plan, reference: &reference.source,
+            pairNotes: clips.pairs?.alignment.facts.compactMap(\.note) ?? [])
         let referenceClips = try ClipTable(plan, planner: clips.frames)
         if let referenceClips { reference.cut(to: referenceClips) }
         plan.reference = reference.planned
@@ -124,7 +123,7 @@ public struct PlanResolver: Sendable {
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
         resolved.settingWarnings = (sources.generators?.warnings ?? []) + resolved.programWarnings
-        resolved.clipWarnings = referenceClips?.warnings ?? []
+        resolved.clipWarnings = (referenceClips?.warnings ?? []) + plan.avoidableFacts
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.matchPairs = clips.matchPairs
@@ -155,16 +154,6 @@ public struct PlanResolver: Sendable {
             column.unavailable = absence
         }
         return column
-    }
-
-    /// How the copy of a dataset differs from its release; empty for other suites.
-    private func datasetWarnings(of suite: any Suite, about samples: [Sample]) throws -> [String] {
-        guard let dataset = suite as? DatasetSuite else { return [] }
-        let decoder = try guardedDecoder()
-        return dataset.warnings(about: samples) { path in
-            func read() throws -> MediaProperties { try suite.decoder.head(of: path).properties }
-            return try decoder?.decode(path, content: FileHash.of(path), read) ?? read()
-        }
     }
 
     /// After a suite's version was raised, the same command starts a new run. This says how to continue the old one.

@@ -101,6 +101,10 @@ public struct RunPlan: Sendable, Hashable, Codable {
     var datasetWarnings: [String]?
     /// Positions of the systems with videos that do not start from their input images. Not part of the plan's hash.
     package var wrongStarts: [Int]?
+    /// What planning has found about the scores; nil in plans of earlier versions. Not part of the plan's hash.
+    var facts: [ScoreFact]?
+    /// Of finished videos, by the position of their system. Not part of the plan's hash.
+    var pixelStorage: [Int: PixelStorage]?
     /// Which frames are scored; nil for the defaults.
     var frames: PlannedFrames?
     /// What the files' headers have shown about frame rates and sizes. Not part of the plan's hash.
@@ -121,7 +125,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
             omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts, wrongStarts,
-            imageWindows
+            imageWindows, facts, pixelStorage
     }
 
     public init(
@@ -248,7 +252,7 @@ extension RunPlan {
     }
 
     /// The same as notes of the report, which adds the full stop itself.
-    package var warningNotes: [String] { warnings.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 } }
+    package var warningNotes: [String] { warnings.map(\.withoutFullStop) }
 
     /// The command of a report must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {

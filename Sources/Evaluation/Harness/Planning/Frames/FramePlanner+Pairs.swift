@@ -10,7 +10,7 @@ struct PlannedPairs: Sendable {
     /// The positions of the systems whose stride depends on a length that only their videos will tell.
     fileprivate(set) var awaitingLength: Set<Int> = []
     /// What readers of the scores should know about it.
-    fileprivate(set) var notes: [String] = []
+    fileprivate(set) var facts: [ScoreFact] = []
 
     func pairing(of video: PlannedFrames.Address) -> FramePairing {
         var anySeed = video
@@ -30,6 +30,7 @@ extension FramePlanner {
         enum Kind { case byTime, equalLength, shortReference, unknownRate, aspectRatio }
 
         var kind: Kind
+        var variant: String
         var name: String
         var video: VideoHeader
         var reference: VideoHeader
@@ -85,10 +86,11 @@ extension FramePlanner {
             result.pairings[video.address] = alignment.pairing
             let isCropped = mayCropReference && own.size.hasOtherShape(than: theirs.size)
             for kind in [alignment.remark, isCropped ? .aspectRatio : nil].compactMap(\.self) {
-                remarks.append(Remark(kind: kind, name: name, video: own, reference: theirs))
+                remarks.append(
+                    Remark(kind: kind, variant: video.system.id, name: name, video: own, reference: theirs))
             }
         }
-        result.notes = remarks.grouped(by: \.kind).map(Self.note)
+        result.facts = remarks.grouped(by: \.kind).map(Self.fact)
         return result
     }
 
@@ -128,6 +130,16 @@ extension FramePlanner {
             return Alignment(pairing: byIndex, remark: .shortReference)
         }
         return Alignment(pairing: byTime, remark: .byTime)
+    }
+
+    private static func fact(_ remarks: [Remark]) -> ScoreFact {
+        let kind: ScoreFact.Kind =
+            switch remarks[0].kind {
+            case .byTime: .pairedByTime
+            case .equalLength, .shortReference, .unknownRate: .pairedByIndex
+            case .aspectRatio: .croppedReferences
+            }
+        return ScoreFact(kind, variants: remarks.map(\.variant).uniqued(), note: note(remarks))
     }
 
     private static func note(_ remarks: [Remark]) -> String {

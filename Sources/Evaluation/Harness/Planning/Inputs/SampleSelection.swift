@@ -9,6 +9,8 @@ struct SampleSelection {
     /// What was decided about samples and input images.
     var notes: [String] = []
     var stopping: StoppingPlanner?
+    /// nil unless `--limit` or `--skip` leaves samples out.
+    var subset: ScoreFact.Kind?
 
     var samples: [Sample] { places.map(\.sample) }
 
@@ -22,7 +24,7 @@ extension PlanResolver {
         let usual = configuration.metrics ?? suite.definition.metrics
         let ofImages = configuration.metrics == nil ? suite.definition.imageMetrics ?? [] : []
         let all = try metrics(usual + ofImages, timeLimit: configuration.timeLimit)
-        var chosen = SampleSelection(metrics: all, places: try select(configuration, from: suite, for: all))
+        var chosen = try select(configuration, from: suite, for: all)
         if let skip = configuration.skip, skip > 0 {
             chosen.notes.append("--skip leaves out the samples that --limit \(skip) selects")
         }
@@ -76,7 +78,7 @@ extension PlanResolver {
     /// The selected samples that at least one metric uses.
     private func select(
         _ configuration: RunConfiguration, from suite: any Suite, for metrics: [any Metric]
-    ) throws -> [Place] {
+    ) throws -> SampleSelection {
         let names = suite.categoryCounts.map(\.name)
         if let odd = configuration.categories.first(where: { !names.contains($0) }) {
             throw RunnerError.unknownName(kind: RunnerError.category, odd, names)
@@ -96,6 +98,7 @@ extension PlanResolver {
         }
         var places: [Place] = suite.samples.enumerated().map { ($0, $1) }
         places.removeAll { !used.contains($0.sample.category) }
+        let all = places.map(\.sample)
         let skip = configuration.skip ?? 0
         guard places.isEmpty || skip < places.count else {
             throw RunnerError.option(
@@ -112,7 +115,22 @@ extension PlanResolver {
                 found: "\(CountText.text(suite.samples.count, "sample")) before --limit and --categories",
                 categories: names)
         }
-        return places
+        return SampleSelection(
+            metrics: metrics, places: places, subset: Self.subset(places.map(\.sample), of: all))
+    }
+
+    private static func subset(_ chosen: [Sample], of all: [Sample]) -> ScoreFact.Kind? {
+        guard chosen.count < all.count else { return nil }
+        let counts = Dictionary(grouping: chosen, by: \.category).mapValues(\.count)
+        let changesOfShares = all.grouped(by: \.category).map { members in
+            let share = Double(counts[members[0].category] ?? 0) / Double(chosen.count)
+            return abs(share - Double(members.count) / Double(all.count))
+        }
+        // Rounding to whole samples moves a little weight between the categories anyway.
+        let movedWeight = changesOfShares.reduce(0, +) / 2
+        return .subset(
+            samples: chosen.count, total: all.count,
+            changesMix: changesOfShares.count > 1 ? movedWeight > 0.05 : nil)
     }
 
     /// Takes one sample of every category, then a second of every category and so on, in the suite's order.

@@ -196,25 +196,31 @@ extension ClipTable.Variant {
         return Set(hints).count == 1 ? hints[0] : nil
     }
 
-    /// nil unless the model's settings or the real videos contradict the stride.
-    func strideWarning(about model: String) -> String? {
-        let asLong = cuts.sources.values.count { length != nil && $0.header?.frames == length }
-        if 2 * asLong > cuts.sources.count {
-            guard let stride = rule.stride, stride > 1, !hasCutVideos else { return nil }
-            return
-                "\(CountText.text(asLong, "real video is", "real videos are")) only as long as the generated ones, "
-                + "and too short for \(strideText); if they are cut already, use --reference-stride 1"
-        }
-        guard rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own) else {
-            return nil
-        }
+    private var videosOfSameLength: Int {
+        cuts.sources.values.count { length != nil && $0.header?.frames == length }
+    }
+    private var seemsCutAlready: Bool { 2 * videosOfSameLength > cuts.sources.count }
+
+    /// nil unless the real videos contradict the stride.
+    var strideAdvice: String? {
+        guard seemsCutAlready, !hasCutVideos, let stride = rule.stride, stride > 1 else { return nil }
         return
-            "\(model) generates at stride \(FrameNoteText.number(own)), but the options cut its reference clips at "
+            "\(CountText.text(videosOfSameLength, "real video is", "real videos are")) only as long as the generated ones, "
+            + "and too short for \(strideText); if they are cut already, use --reference-stride 1"
+    }
+
+    /// nil unless the model's settings contradict it.
+    func otherStride(than model: System) -> ScoreFact? {
+        guard !seemsCutAlready, rule.strideOrigin == .option, let own = rule.modelStride, pace != .stride(own)
+        else { return nil }
+        let note =
+            "\(model.title) generates at stride \(FrameNoteText.number(own)), but the options cut its reference clips at "
             + "\(strideText), so they show other moments"
+        return ScoreFact(.otherStride(own), variants: [model.id], note: note)
     }
 
     /// nil unless most first frames contradict the window.
-    func windowWarning(about model: String) -> String? {
+    func otherWindow(than model: System) -> ScoreFact? {
         guard let fit, let bestFit, 2 * votes(for: fit) < matches.count else { return nil }
         let remedy: String
         if 2 * votes(for: bestFit) <= matches.count {
@@ -226,7 +232,7 @@ extension ClipTable.Variant {
             remedy = "they match without --match-size, --reference-fit and the script's image_fit"
         }
         let wrong = matches.count - votes(for: fit)
-        return
-            "\(model): \(wrong) of \(CountText.text(matches.count, "first frame")) do not match their reference clips; \(remedy)"
+        let kind = ScoreFact.Kind.otherWindow(videos: wrong, checked: matches.count)
+        return ScoreFact(kind, variants: [model.id], note: "\(model.title): \(kind.text()); \(remedy)")
     }
 }

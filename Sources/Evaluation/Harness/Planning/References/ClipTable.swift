@@ -102,8 +102,12 @@ extension ClipTable {
 
     /// The cut in one line.
     var summary: String {
+        let startsElsewhere = (plan.facts ?? []).contains {
+            if case .otherInputFrame = $0.kind { true } else { false }
+        }
         let texts = models.map { model in
             let offset = model.rule.offset
+            if startsElsewhere { return "\(model.cut.formatText), from frame \(offset)" }
             let start =
                 offset == 0 ? "the input frame" : "the input frame \(offset > 0 ? "+" : "−") \(abs(offset))"
             return "\(model.cut.formatText), from \(start)"
@@ -124,7 +128,7 @@ extension ClipTable {
     var title: String { "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)" }
 
     /// Ids of the metrics that an assumed stride applies to.
-    var metricsAtStride: [String] {
+    private var metricsAtStride: [String] {
         plan.metrics.filter { $0.readsReferences && !(cuts.pairsByRate && $0.describesSets != true) }.map(
             \.id)
     }
@@ -135,44 +139,39 @@ extension ClipTable {
         return competing.isEmpty ? Array(models.indices) : competing
     }
 
-    /// The positions of the systems that `assumption` is about.
-    var systemsWithAssumedStride: [Int] {
-        if models.contains(where: \.hasCutVideos) { return movingSystems }
-        return movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
-    }
-
-    struct Assumption {
-        /// Tables print only this, because the readers of a paper cannot follow the advice.
-        var fact: String
-        var advice: String
-
-        var note: String { "\(fact); \(advice)" }
-    }
-
     /// nil if every stride is stated or cannot matter.
-    var assumption: Assumption? {
+    private var assumption: ScoreFact? {
         guard !metricsAtStride.isEmpty else { return nil }
-        if models.contains(where: \.hasCutVideos) {
-            return Assumption(
-                fact:
-                    "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
-                    + "read at stride 1", advice: "--reference-stride sets the stride")
+        func fact(_ kind: ScoreFact.Kind, about systems: [Int], advice: String) -> ScoreFact {
+            let owners = systems.count < movingSystems.count ? " of \(names(systems))" : ""
+            return ScoreFact(
+                kind, variants: systems.map { plan.systems[$0].id }, metrics: metricsAtStride,
+                note: "\(kind.text(owners: owners)); \(advice)")
         }
-        let assumed = systemsWithAssumedStride
-        guard let first = assumed.first else { return nil }
+        if models.contains(where: \.hasCutVideos) {
+            return fact(.assumedCut, about: movingSystems, advice: "--reference-stride sets the stride")
+        }
 
-        let scope = assumed.count < movingSystems.count ? " of \(names(assumed))" : ""
+        let assumed = movingSystems.filter { models[$0].rule.strideOrigin == .assumed && !models[$0].isUncut }
+        guard let first = assumed.first, let stride = models[first].rule.stride else { return nil }
         let advice =
             models[first].strideHint ?? "if one generated frame spans N real frames, add --reference-stride N"
-        return Assumption(
-            fact: "\(models[first].strideText) is assumed for the reference clips\(scope)", advice: advice)
+        return fact(.assumedStride(stride), about: assumed, advice: advice)
     }
+
+    private var misfits: [ScoreFact] {
+        let found = zip(models, plan.systems).flatMap { model, system in
+            [model.otherStride(than: system), model.otherWindow(than: system)].compactMap(\.self)
+        }
+        let metrics = plan.metrics.filter(\.readsReferences).map(\.id)
+        return found.map { ScoreFact($0.kind, variants: $0.variants, metrics: metrics, note: $0.note) }
+    }
+
+    var facts: [ScoreFact] { misfits + [assumption].compactMap(\.self) }
 
     /// For the report, whose metrics name the real videos that were too short.
     var notes: [String] {
-        let ofModels = zip(models, plan.systems).flatMap { model, system in
-            [model.strideWarning(about: system.title), model.windowWarning(about: system.title)]
-        }
+        let ofModels = models.map(\.strideAdvice) + misfits.map(\.note)
         return (ofModels + [differences, assumption?.note, unusedRate]).compactMap(\.self).uniqued()
     }
 

@@ -7,6 +7,8 @@ struct PlannedClips {
     var frames: FramePlanner
     var cuts: CutRules?
     var reference: PlanResolver.Reference
+    /// The samples whose input image is not the frame at which their clip starts.
+    var otherInputFrames: [String]
     /// nil unless a metric compares each video with its own clip.
     var pairs: VideoPairs?
     /// These read files, so they are called only for a metric that needs them.
@@ -21,7 +23,7 @@ extension PlanResolver {
     ) throws -> PlannedClips {
         var variants = variants
         var frames = try FramePlanner(sources, variants, members, configuration, makeDecoder: guardedDecoder)
-        let links = try ReferenceLinks(sources, members, frames, configuration)
+        var links = try ReferenceLinks(sources, members, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
         var own = try planner.plan(links.files, variants)
         if sources.scoresRealClips {
@@ -50,8 +52,10 @@ extension PlanResolver {
             try VideoPairs(
                 matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
+        let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
+            otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
             pairs: sources.selection.reads(.realClip) ? try matchPairs() : nil, matchPairs: matchPairs,
             findImageWindows: findImageWindows)
     }

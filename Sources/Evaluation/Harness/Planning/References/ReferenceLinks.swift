@@ -120,6 +120,34 @@ struct ReferenceLinks {
         }
     }
 
+    /// The linked samples whose listed input image is not a frame at which their clips start.
+    mutating func samplesWithOtherInputFrame() throws -> [String] {
+        let starts = startFrames
+        return try members.filter { member in
+            guard member.sample.image != nil, let real = files[member.id] else { return false }
+            return try fact("other frame", ofImageOf: member, in: real) {
+                try Self.isOtherFrame(than: starts, $0)
+            } == true
+        }.map(\.id)
+    }
+
+    /// Resizing and compression also change an image. So one that resembles the start is wrong only if a frame nearby is much closer.
+    private static func isOtherFrame(than starts: [Int], _ match: (Int) throws -> WindowMatch?) throws -> Bool
+    {
+        let noise: Float = 0.03
+        let reach = 32
+        var ofStarts: [WindowMatch] = []
+        var nearest = Float.infinity
+        for number in Set(starts.flatMap { max(0, $0 - reach)...$0 + reach }).sorted() {
+            guard let found = try match(number) else { break }
+            nearest = min(nearest, found.distance)
+            guard starts.contains(number) else { continue }
+            if found.distance <= noise { return false }
+            ofStarts.append(found)
+        }
+        return ofStarts.allSatisfy { $0.likeness < .similar || nearest < 0.5 * $0.distance }
+    }
+
     /// - Parameter find: gets a function that compares the image with the real frame of a number. Numbers must not decrease.
     private mutating func fact<Fact: Codable>(
         _ name: String, ofImageOf member: SampleRecord, in real: String,

@@ -3,7 +3,7 @@ import Media
 import Metrics
 import Store
 
-/// The notes of a report about frame rates, conditioning frames and what the frames show. They change no score.
+/// The facts and notes of a report about frame rates, conditioning frames and what the frames show. They change no score.
 struct FrameNotes {
     /// A scored video.
     private struct Video {
@@ -20,12 +20,14 @@ struct FrameNotes {
     /// The built-in metrics that have values.
     private let metrics: [MetricDescriptor]
 
+    private(set) var facts: [ScoreFact] = []
+
     private var plan: RunPlan { report.plan }
 
     /// FVD is said to miss most of a video from three times the frames that it reads.
     private static let clipFrames = 16
 
-    init(_ report: StoredRun) {
+    init(_ report: StoredRun) throws {
         self.report = report
         let plan = report.plan
         videos = report.units.compactMap { unit in
@@ -42,14 +44,19 @@ struct FrameNotes {
         metrics = (MetricRegistry.all + MetricRegistry.standIns).map(\.descriptor).filter {
             scored.contains($0.id)
         }
+        facts = try assumedRates + rateOfReference + unseenFrames + pairs() + pictures
     }
 
     var all: [String] {
-        get throws {
-            try options + (plan.frameNotes ?? []) + assumedRates + ratesOfModels + rateOfReference
-                + unseenFrames
-                + pairs() + pictures
-        }
+        options + (plan.frameNotes ?? []) + ratesOfModels + removedBars + facts.compactMap(\.note)
+    }
+
+    /// - Parameter text: follows the names of the videos in the note.
+    private func fact(_ kind: ScoreFact.Kind, of videos: [Video], in metrics: [String]? = nil, _ text: String)
+        -> ScoreFact
+    {
+        let variants = videos.map { plan.systems[$0.unit.system].id }.uniqued()
+        return ScoreFact(kind, variants: variants, metrics: metrics, note: "\(Self.subject(videos)): \(text)")
     }
 
     private static func subject(_ videos: [Video]) -> String { FrameNoteText.videos(videos.map(\.name)) }
@@ -98,15 +105,15 @@ extension FrameNotes {
         }
     }
 
-    private var assumedRates: [String] {
+    private var assumedRates: [ScoreFact] {
         let timed = metrics.filter(\.dependsOnFrameRate).map(\.id)
         let assumed = timed.isEmpty ? [] : videos.filter { rate(of: $0) == nil }
         guard !assumed.isEmpty else { return [] }
         let remedy = "; give the rate with --fps or in a manifest's column “fps”"
-        return [
-            "\(Self.subject(assumed)): arrays and folders of frames state no frame rate, so "
-                + "\(FrameNoteText.rates(assumed.map(\.file.framesPerSecond))) was assumed for \(timed.joined(separator: ", "))\(remedy)"
-        ]
+        let text =
+            "arrays and folders of frames state no frame rate, so "
+            + "\(FrameNoteText.rates(assumed.map(\.file.framesPerSecond))) was assumed for \(timed.joined(separator: ", "))\(remedy)"
+        return [fact(.assumedRate(assumed[0].file.framesPerSecond), of: assumed, in: timed, text)]
     }
 
     private var ratesOfModels: [String] {
@@ -128,37 +135,39 @@ extension FrameNotes {
         metrics.filter { !Set($0.features).isDisjoint(with: [.i3dTATS, .i3dStyleGANV, .c3dLogits]) }
     }
 
-    private var rateOfReference: [String] {
+    private var rateOfReference: [ScoreFact] {
         let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
         let members = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
-        guard plan.cuts == nil, plan.isReferenceRateUnknown != true,
+        guard plan.cuts == nil, plan.frames?.shared.referenceStride == nil,
+            plan.isReferenceRateUnknown != true,
             let theirs = Self.median(members.map(\.metadata.framesPerSecond))
         else { return [] }
         let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
         guard let first = different.first else { return [] }
-        let stride = theirs / first.rate * (plan.frames?.shared.referenceStride ?? 1)
+        let stride = theirs / first.rate
         let hasStride = stride >= 1 && plan.suite.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
-        return [
+        let note =
             "the frame rate differs from the reference's (\(different.map(\.text).joined(separator: ", ")), reference "
-                + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "
-                + "reads cover different times"
-                + (hasStride
-                    ? "; --reference-stride \(FrameNoteText.number(stride)) reads the reference at the same rate"
-                    : "")
+            + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "
+            + "reads cover different times"
+            + (hasStride
+                ? "; --reference-stride \(FrameNoteText.number(stride)) reads the reference at the same rate"
+                : "")
+        return [
+            ScoreFact(.otherReferenceRate, variants: different.map(\.model), metrics: compared, note: note)
         ]
     }
 
-    private var unseenFrames: [String] {
+    private var unseenFrames: [ScoreFact] {
         let long = videos.filter { $0.file.frames >= 3 * Self.clipFrames }
         let lengths = long.map(\.file.frames)
         guard !clipMetrics.isEmpty, let shortest = lengths.min(), let longest = lengths.max() else {
             return []
         }
         let length = shortest == longest ? "\(longest)" : "\(shortest) to \(longest)"
-        return [
-            "\(Self.subject(long)): \(clipMetrics.map(\.id).joined(separator: ", ")) saw only the first "
-                + "\(Self.clipFrames) of \(length) frames"
-        ]
+        let ids = clipMetrics.map(\.id)
+        let text = "\(ids.joined(separator: ", ")) saw only the first \(Self.clipFrames) of \(length) frames"
+        return [fact(.unseenFrames(after: Self.clipFrames), of: long, in: ids, text)]
     }
 }
 
@@ -217,7 +226,7 @@ extension FrameNotes {
     }
 
     /// Bars that the input image has too are not the model's.
-    private var scoredBars: [String] {
+    private var scoredBars: [ScoreFact] {
         // The note on panels has the better crop.
         let found = having { $0.panel == nil ? $0.insideBars : nil }.filter { found in
             let video = found.video
@@ -232,42 +241,46 @@ extension FrameNotes {
         let isUncropped = found.allSatisfy { $0.video.selection.crop == nil }
         let remedies = [isUncropped ? "--crop auto" : nil, isUniform(found) ? advice(.crop, found) : nil]
             .compactMap(\.self)
-        return [
-            "\(Self.subject(found.map(\.video))): the frames have black bars or other padding, which raise flickering "
-                + "and consistency scores"
-                + (remedies.isEmpty ? "" : "; \(remedies.joined(separator: " or ")) scores only the picture")
-        ]
+        let text =
+            "the frames have black bars or other padding, which raise flickering "
+            + "and consistency scores"
+            + (remedies.isEmpty ? "" : "; \(remedies.joined(separator: " or ")) scores only the picture")
+        return [fact(.bars, of: found.map(\.video), text)]
     }
 
-    private var pictures: [String] {
-        var notes = having(\.blank).grouped(by: \.value).map { found in
+    private var pictures: [ScoreFact] {
+        var facts = having(\.blank).grouped(by: \.value).map { found in
             let colour = found[0].value == .black ? "black" : "one plain colour"
-            let remedy = plan.suite.id == "videos" ? "; skip such files with --exclude PATTERN" : ""
-            return
-                "\(Self.subject(found.map(\.video))): all or most frames are \(colour), as after a failed generation. "
+            let areFinished = found.allSatisfy { plan.systems[$0.video.unit.system].kind == .imported }
+            let remedy = areFinished ? "; skip such files with --exclude PATTERN" : ""
+            let text =
+                "all or most frames are \(colour), as after a failed generation. "
                 + "Such videos are counted, and can get the best flickering and consistency scores\(remedy)"
+            return fact(.blankFrames, of: found.map(\.video), text)
         }
-        notes += removedBars + scoredBars
+        facts += scoredBars
         let panels = having(\.panel)
         if !panels.isEmpty {
-            notes.append(
-                "\(Self.subject(panels.map(\.video))): the frames seem to show the input or the ground truth side by side "
-                    + "with the video; \(advice(.crop, panels)) scores only the video's panel"
-                    + (isUniform(panels) ? "" : ", but crops the model's other videos in the same way"))
+            let text =
+                "the frames seem to show the input or the ground truth side by side "
+                + "with the video; \(advice(.crop, panels)) scores only the video's panel"
+                + (isUniform(panels) ? "" : ", but crops the model's other videos in the same way")
+            facts.append(fact(.panels, of: panels.map(\.video), text))
         }
         let repeating = having(\.repeatsFrames)
         if !repeating.isEmpty {
-            notes.append(
-                "\(Self.subject(repeating.map(\.video))): frames are repeated throughout, as after a conversion to a higher "
-                    + "frame rate, which raises flickering and consistency scores; score the original files")
+            let text =
+                "frames are repeated throughout, as after a conversion to a higher "
+                + "frame rate, which raises flickering and consistency scores; score the original files"
+            facts.append(fact(.repeatedFrames, of: repeating.map(\.video), text))
         }
-        return notes
+        return facts
     }
 
-    private func pairs() throws -> [String] {
+    private func pairs() throws -> [ScoreFact] {
         let paired = plan.metrics.filter { $0.neededInputs.contains(.realClip) && $0.carriedFrom == nil }
         guard let metric = paired.first else { return [] }
-        let ids = Set(paired.map(\.id))
+        let ids = paired.map(\.id)
         let scored = videos.filter { video in
             report.scores[video.unit.video]?.contains { ids.contains($0.metric) && $0.status == .finished }
                 == true
@@ -290,13 +303,14 @@ extension FrameNotes {
         }
         let shifted = confirmed { found in found.value.shift.map { $0 + (found.video.selection.offset ?? 0) }
         }
-        var notes: [String] = []
+        var facts: [ScoreFact] = []
         if !shifted.isEmpty {
-            notes.append(
-                "\(Self.subject(shifted.map(\.video))): the frames seem shifted against the reference's, as when only "
-                    + "predicted frames are saved; \(advice(.referenceOffset, shifted)) aligns them")
+            let text =
+                "the frames seem shifted against the reference's, as when only "
+                + "predicted frames are saved; \(advice(.referenceOffset, shifted)) aligns them"
+            facts.append(fact(.shiftedFrames, of: shifted.map(\.video), in: ids, text))
         }
-        guard ids.contains(where: { !$0.hasSuffix("with-first") }) else { return notes }
+        guard ids.contains(where: { !$0.hasSuffix("with-first") }) else { return facts }
         let leading = confirmed(
             { found in
                 found.value.leading.flatMap {
@@ -316,12 +330,13 @@ extension FrameNotes {
             let frames = most == 1 ? "frame equals" : "\(most) frames equal"
             // Models are comparable only on the same frames.
             let all = advice(option, found.map { Found(video: $0.video, value: most) }, isForAll: true)
-            notes.append(
-                "\(Self.subject(found.map(\.video))): the \(end) \(frames) the reference, or nearly, which improves "
-                    + "paired metrics; if the model was given \(most == 1 ? "it" : "them"), use \(all)")
+            let text =
+                "the \(end) \(frames) the reference, or nearly, which improves "
+                + "paired metrics; if the model was given \(most == 1 ? "it" : "them"), use \(all)"
+            facts.append(fact(.givenFrames, of: found.map(\.video), in: ids, text))
         }
         note(leading, "first", .conditioningFrames)
         note(trailing, "last", .lastConditioningFrames)
-        return notes
+        return facts
     }
 }

@@ -20,8 +20,9 @@ extension StoredRun {
         own.sample = ownSample ?? unit.sample
         let selection = plan.frameSelection(of: own, for: metric)
         var basis = format(of: unit, crop: selection.crop)
-        basis.values[.frames] = selection.timeText
-        basis.values[.crop] = selection.cropText
+        basis.values[.frames] = selection.timeText ?? "the default"
+        basis.values[.crop] = selection.cropText ?? "the whole frame"
+        basis.frameOptions = [selection.timeText, selection.cropText].compactMap(\.self)
         basis.values[.images] = read.image
         basis.values[.prompts] = read.prompt
         basis.values[.labels] = read.labelText
@@ -78,7 +79,7 @@ extension StoredRun {
             // Two models may be the panels of one file.
             let video = ReportContent.StoredVideo(
                 sample: unit.sample, seed: seed(unit),
-                contents: "\(file.sha256) \(selection.timeText) \(selection.cropText)",
+                contents: "\(file.sha256) \(selection.timeText ?? "") \(selection.cropText ?? "")",
                 format: format(of: unit, crop: selection.crop))
             videos[plan.systems[unit.system].id, default: []].append(video)
         }
@@ -92,6 +93,7 @@ extension StoredRun {
         where all.contains(where: { $0.values[kind] != nil }) {
             basis.values[kind] = Set(all.compactMap { $0.values[kind] }).sorted().joined(separator: ", ")
         }
+        basis.frameOptions = all.flatMap(\.frameOptions).uniqued()
         basis.cut = all.first?.cut
         let bars = all.compactMap { $0.values[.bars].flatMap { Int($0) } }
         if !bars.isEmpty { basis.values[.bars] = "\(bars.reduce(0, +) / bars.count)" }
@@ -148,7 +150,7 @@ extension StoredRun {
 
 extension FrameSelection {
     /// The options that choose frames, without those that state a default.
-    fileprivate var timeText: String {
+    fileprivate var timeText: String? {
         var selection = self
         selection.crop = nil
         selection.referenceCrop = nil
@@ -156,15 +158,15 @@ extension FrameSelection {
         if offset == 0 { selection.offset = nil }
         if lastConditioningFrames == 0 { selection.lastConditioningFrames = nil }
         if conditioningFrames == 1, selection.offset == nil { selection.conditioningFrames = nil }
-        return selection.isDefault ? "the default" : selection.text
+        return selection.isDefault ? nil : selection.text
     }
 
-    fileprivate var cropText: String {
+    fileprivate var cropText: String? {
         var selection = FrameSelection()
         selection.crop = crop
         selection.referenceCrop = referenceCrop
         selection.referenceFit = referenceFit
-        return selection.isDefault ? "the whole frame" : selection.text
+        return selection.isDefault ? nil : selection.text
     }
 }
 

@@ -121,7 +121,7 @@ extension StoredRun {
     /// What a reader who compares with published numbers has to know.
     var deviations: [String] {
         var found: [String] = []
-        if isGenerating, ![VideoEncoding.ffv1, .pngFolder].map(\.label).contains(plan.encoding) {
+        if isGenerating, !plan.encodesLosslessly {
             found.append(
                 "Scores are computed from the stored files (\(plan.encoding)), not from the sampler's "
                     + "pixels.")

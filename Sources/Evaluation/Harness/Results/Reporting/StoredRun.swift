@@ -225,13 +225,14 @@ package struct StoredRun {
     func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
+        let frames = try FrameNotes(self)
         var content = ReportContent(
             title: suite.title, suite: suite, systems: rows,
             metrics: plan.metrics.map(column), scores: units.expected.flatMap(scores(of:)),
             setValues: setValues, setGaps: setGaps, reference: plan.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            notes: try notes + packageNotes + FrameNotes(self).all, provenance: provenance, files: try files()
+            notes: try notes + packageNotes + frames.all, provenance: provenance, files: try files()
         )
         content.provenance.machine += try packageText
         let grouping = SampleGrouping(self)
@@ -246,10 +247,12 @@ package struct StoredRun {
         try addClipValues(to: &content)
         content.referenceHash = hashOfReferenceClips
         content.referenceCuts = [referenceClips?.summary].compactMap(\.self)
-        content.referenceAssumptions = [referenceClips?.assumption?.fact].compactMap(\.self)
-        content.referenceMetrics = referenceClips?.metricsAtStride ?? []
-        content.assumedVariants = (referenceClips?.systemsWithAssumedStride ?? []).map { plan.systems[$0].id }
-        content.wrongStarts = (plan.wrongStarts ?? []).map { plan.systems[$0].id }
+        content.facts = scoreFacts(with: frames)
+        content.pixelStorage = pixelStorage
+        let advice = Set(content.pixelStorage.values).count > 1 ? plan.storageAdvice : nil
+        let furtherNotes = ((plan.facts ?? []).map(\.note) + [advice]).compactMap(\.self)
+        content.notes += furtherNotes.filter { !content.notes.contains($0) }
+        content.hasOtherReferences = plan.reference?.paths != nil && plan.cuts == nil
         content.videoForms = videoForms
         content.storedVideos = storedVideos
         content.crops = automaticCrops

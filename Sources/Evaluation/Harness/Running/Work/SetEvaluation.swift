@@ -1,4 +1,3 @@
-import Benchmarks
 import Foundation
 import Hashing
 import Media
@@ -131,7 +130,9 @@ struct SetEvaluation {
             value.looks = nil
         }
         var reading: [SetValue.Caution] = []
-        if let real, resolved.plan.cuts == nil { reading += Self.differences(of: videos, from: real) }
+        if let real, resolved.plan.cuts == nil {
+            reading += SetDifference.all(of: videos.members, from: real.members).map(\.caution)
+        }
         if metric.isCompared { reading += references.cautions(for: descriptor) }
         let withoutVideo = (omitted ?? []).filter { resolved.plan.cuts?.sources[$0] == nil }
         if !withoutVideo.isEmpty {
@@ -238,42 +239,6 @@ struct SetEvaluation {
         if let reason = sets.omission(of: system, resolved.planned(metric)) { throw leftOut(reason) }
     }
 
-    /// Another size, shape or length than the reference's moves distances between sets by itself.
-    private static func differences(of videos: StoredFeatureSet, from real: StoredFeatureSet) -> [SetValue
-        .Caution]
-    {
-        func formats(_ set: StoredFeatureSet) -> [VideoHeader] {
-            set.members.map(\.metadata).map {
-                VideoHeader(
-                    width: $0.width, height: $0.height, frames: $0.areImages == true ? nil : $0.frames)
-            }.uniqued()
-        }
-        func sizes(_ formats: [VideoHeader]) -> String {
-            let sizes = formats.map(\.size.description).uniqued()
-            return sizes.count > 1 ? "\(sizes.count) sizes" : sizes.first ?? "no size"
-        }
-        func lengths(_ formats: [VideoHeader]) -> String? {
-            let lengths = formats.compactMap(\.frames)
-            guard let shortest = lengths.min(), let longest = lengths.max() else { return nil }
-            return shortest == longest ? CountText.text(longest, "frame") : "\(shortest) to \(longest) frames"
-        }
-        let ours = formats(videos)
-        let theirs = formats(real)
-
-        var cautions: [SetValue.Caution] = []
-        if Set(ours.map(\.size)) != Set(theirs.map(\.size)) {
-            var text = "videos of \(sizes(ours)) are compared with videos of \(sizes(theirs))"
-            if theirs.contains(where: { ours.map(\.size).allSatisfy($0.size.hasOtherShape) }) {
-                text += "; the references have another shape, and are not cropped to match"
-            }
-            cautions.append(.init("Sizes differ", text))
-        }
-        if let own = lengths(ours), let other = lengths(theirs), own != other {
-            cautions.append(
-                .init("Lengths differ", "videos of \(own) are compared with references of \(other)"))
-        }
-        return cautions
-    }
 }
 
 extension ReferenceSet {

@@ -1,0 +1,53 @@
+/// What planning or scoring has found that changes the meaning of some scores. It becomes a `Caveat` of every table that shows them.
+package struct ScoreFact: Sendable, Hashable, Codable {
+    /// Plans store some of these, so cases and labels keep their names.
+    package enum Kind: Sendable, Hashable, Codable {
+        // The samples.
+        case alteredDataset
+        /// `--limit` or `--skip` chose them. `changesMix` is nil for a single category.
+        case subset(samples: Int, total: Int, changesMix: Bool?)
+
+        // The videos.
+        case wrongStart
+        case assumedRate(Double)
+        case repeatedFrames, blankFrames, bars, panels
+        /// The metric reads only so many frames of much longer videos.
+        case unseenFrames(after: Int)
+
+        // The reference clips.
+        case assumedStride(Double)
+        case assumedCut
+        /// The model generates at this stride, and its clips have another.
+        case otherStride(Double)
+        case otherWindow(videos: Int, checked: Int)
+        /// So many input images are not the frame at which their clip starts.
+        case otherInputFrame(samples: Int)
+        case pairedByTime, pairedByIndex, croppedReferences, shiftedFrames, givenFrames
+
+        // References that are read as they are.
+        case separateReferences(videos: Int)
+        case unusedReferences(videos: Int)
+        case otherReferenceSize(isOtherShape: Bool)
+        case otherReferenceLength, otherReferenceRate
+    }
+
+    package var kind: Kind
+    /// Ids of the variants; empty for all.
+    package var variants: [String]
+    /// Ids of the metrics; nil for all.
+    package var metrics: [String]?
+    /// For the report's notes: the same with examples and advice, which the readers of a table do not need.
+    package var note: String?
+
+    package init(_ kind: Kind, variants: [String] = [], metrics: [String]? = nil, note: String? = nil) {
+        self.kind = kind
+        self.variants = variants
+        self.metrics = metrics
+        self.note = note
+    }
+}
+
+/// How a file keeps its pixels. Converting to YUV changes scores even at the highest bit rate.
+package enum PixelStorage: String, Sendable, Codable {
+    case lossless, compressed, palette
+}

@@ -1,0 +1,74 @@
+import Foundation
+
+extension ScoreFact.Kind {
+    /// Without a capital and a full stop.
+    ///
+    /// - Parameter owners: such as ` of “SEINE”`; empty if it holds for all variants.
+    package func text(owners: String = "") -> String {
+        func number(_ value: Double) -> String { String(format: "%.4g", value) }
+        switch self {
+        case .alteredDataset: return "this is an incomplete or altered copy of the dataset"
+        case .subset(let samples, let total, let changesMix):
+            let count =
+                "only \(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "is" : "are") used"
+            guard let changesMix else { return count }
+            return changesMix
+                ? "\(count), and their mix of categories differs from the test set's"
+                : "\(count), with the test set's mix of categories"
+        case .wrongStart: return "not comparable: videos\(owners) do not start from their input images"
+        case .assumedRate(let rate): return "\(number(rate)) fps is assumed for videos\(owners)"
+        case .repeatedFrames:
+            return "frames are repeated in videos\(owners), which raises flickering and consistency scores"
+        case .blankFrames: return "some videos\(owners) are mostly blank"
+        case .bars: return "videos\(owners) are scored with their letterbox bars"
+        case .panels: return "videos\(owners) seem to have several panels, which are scored together"
+        case .unseenFrames(let count):
+            return "only the first \(count) frames of much longer videos\(owners) are read"
+        case .assumedStride(let stride):
+            return "stride \(number(stride)) is assumed for the reference clips\(owners)"
+        case .assumedCut:
+            return
+                "the real videos are only as long as the generated ones, so they are assumed to be cut already and are "
+                + "read at stride 1"
+        case .otherStride(let stride):
+            return
+                "the videos\(owners) have stride \(number(stride)), so their reference clips show other moments"
+        case .otherWindow(let videos, let checked):
+            return
+                "\(videos) of \(CountText.text(checked, "first frame"))\(owners) do not match their reference clips"
+        case .otherInputFrame(let samples):
+            return
+                "in \(CountText.text(samples, "sample")), the input image is not the frame at which the reference clip starts"
+        case .pairedByTime: return "frames\(owners) are paired with their references by time"
+        case .pairedByIndex:
+            return "frames\(owners) are paired by number, although the references may have another frame rate"
+        case .croppedReferences: return "the references are cropped to the shape of the videos\(owners)"
+        case .shiftedFrames: return "frames\(owners) seem shifted against their references"
+        case .givenFrames: return "some scored frames\(owners) seem to be copies of the reference"
+        case .separateReferences(let videos):
+            return "compared with a separate set of \(CountText.text(videos, "reference video"))"
+        case .unusedReferences(let videos):
+            return "\(CountText.text(videos, "reference video")) could not be used"
+        case .otherReferenceSize(let isOtherShape):
+            return "the references have another \(isOtherShape ? "shape" : "size") than the videos\(owners)"
+        case .otherReferenceLength: return "the references have another length than the videos\(owners)"
+        case .otherReferenceRate: return "the references have another frame rate than the videos\(owners)"
+        }
+    }
+
+    /// Whether its note adds nothing that the reader of the first page needs.
+    var isSaidByCaveat: Bool {
+        switch self {
+        case .assumedStride, .assumedCut, .subset: true
+        default: false
+        }
+    }
+
+    /// Whether a page that compares with the paper says it among the reasons against that comparison.
+    var isSaidByComparability: Bool {
+        switch self {
+        case .alteredDataset, .otherReferenceSize, .subset: true
+        default: false
+        }
+    }
+}

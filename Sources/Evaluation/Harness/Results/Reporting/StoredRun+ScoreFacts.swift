@@ -1,0 +1,85 @@
+import Foundation
+import Media
+import Metrics
+import Reports
+import Statistics
+import Store
+
+// What the readers of a run's scores have to know, as values.
+extension StoredRun {
+    func scoreFacts(with frames: FrameNotes) -> [ScoreFact] {
+        // These were found before a report of several runs renamed the variants.
+        let names = Dictionary(zip(plannedIDs, plan.systems.map(\.id))) { first, _ in first }
+        var facts = (plan.facts ?? plan.factsInSentences) + (referenceClips?.facts ?? [])
+        for index in facts.indices { facts[index].variants = facts[index].variants.map { names[$0] ?? $0 } }
+
+        if let systems = plan.wrongStarts {
+            facts.append(ScoreFact(.wrongStart, variants: systems.map { plan.systems[$0].id }))
+        }
+        if plan.suite.isSuperseded { facts.append(ScoreFact(.alteredDataset, note: plan.warningNotes.first)) }
+        return facts + frames.facts + factsOfSets
+    }
+
+    private var factsOfSets: [ScoreFact] {
+        guard plan.cuts == nil, !sets.isEmpty else { return [] }
+        let videoSets = videoSets
+        return sets.flatMap { score, details -> [ScoreFact] in
+            guard let metric = MetricRegistry.sets.first(where: { $0.descriptor.id == score.metric }),
+                metric.isCompared
+            else { return [] }
+            func fact(_ kind: ScoreFact.Kind, note: String? = nil) -> ScoreFact {
+                ScoreFact(
+                    kind, variants: [plan.systems[score.system].id], metrics: [score.metric], note: note)
+            }
+            let drawn =
+                plan.reference?.kind == .realClips ? plan.systems.firstIndex { $0.kind == .reference } : nil
+            guard let real = details.reference ?? drawn.map({ videoSets.set(of: $0, metric).members }) else {
+                return []
+            }
+
+            let differences = SetDifference.all(
+                of: videoSets.set(of: score.system, metric).members, from: real)
+            var facts = differences.map { fact($0.kind, note: $0.caution.description) }
+            let unused = details.unreadReferences?.count ?? 0
+            if unused > 0 { facts.append(fact(.unusedReferences(videos: unused))) }
+            if plan.reference?.paths != nil, real.count + unused != plan.selection.count,
+                real.allSatisfy({ $0.metadata.areImages != true })
+            {
+                facts.append(fact(.separateReferences(videos: real.count)))
+            }
+            return facts
+        }
+    }
+
+    /// By the id of the system.
+    var pixelStorage: [String: PixelStorage] {
+        var storage: [String: PixelStorage] = [:]
+        for unit in units.filter({ $0.file != nil }).uniqued(by: \.system) {
+            let system = plan.systems[unit.system]
+            // A script may return files of its own, which are kept as they are.
+            let known = plan.pixelStorage?[unit.system] ?? PixelStorage(nameOf: unit.file?.path ?? "")
+            storage[system.id] =
+                known ?? (system.kind == .generated && plan.encodesLosslessly ? .lossless : nil)
+        }
+        return storage
+    }
+}
+
+extension RunPlan {
+    /// Up to version 0.5.0, plans kept these facts only as sentences. No other code reads our own words.
+    fileprivate var factsInSentences: [ScoreFact] {
+        let ofPairs: KeyValuePairs<String, ScoreFact.Kind> = [
+            "paired metrics compare frames of the same time": .pairedByTime,
+            "paired metrics compare frames by number": .pairedByIndex,
+            "paired metrics assume equal rates": .pairedByIndex,
+            "so the reference was cropped": .croppedReferences,
+        ]
+        let altered = (datasetWarnings ?? []).filter { $0.contains("not comparable with published ones") }
+        var facts = altered.map { ScoreFact(.alteredDataset, note: $0.withoutFullStop) }
+        for note in frameNotes ?? [] {
+            guard let kind = ofPairs.first(where: { note.contains($0.key) })?.value else { continue }
+            facts.append(ScoreFact(kind, metrics: metricIDs(reading: .realClip), note: note))
+        }
+        return facts
+    }
+}

@@ -1,0 +1,49 @@
+import Benchmarks
+import Metrics
+import Reports
+import Statistics
+
+/// Another size, shape or length than the reference's moves distances between sets by itself.
+struct SetDifference {
+    var kind: ScoreFact.Kind
+    var caution: SetValue.Caution
+
+    static func all(of videos: [SetMember], from real: [SetMember]) -> [SetDifference] {
+        func formats(_ set: [SetMember]) -> [VideoHeader] {
+            set.map(\.metadata).map {
+                VideoHeader(
+                    width: $0.width, height: $0.height, frames: $0.areImages == true ? nil : $0.frames)
+            }.uniqued()
+        }
+        func sizes(_ formats: [VideoHeader]) -> String {
+            let sizes = formats.map(\.size.description).uniqued()
+            return sizes.count > 1 ? "\(sizes.count) sizes" : sizes.first ?? "no size"
+        }
+        func lengths(_ formats: [VideoHeader]) -> String? {
+            let lengths = formats.compactMap(\.frames)
+            guard let shortest = lengths.min(), let longest = lengths.max() else { return nil }
+            return shortest == longest ? CountText.text(longest, "frame") : "\(shortest) to \(longest) frames"
+        }
+        let ours = formats(videos)
+        let theirs = formats(real)
+
+        var differences: [SetDifference] = []
+        if Set(ours.map(\.size)) != Set(theirs.map(\.size)) {
+            var text = "videos of \(sizes(ours)) are compared with videos of \(sizes(theirs))"
+            let isOtherShape = theirs.contains { ours.map(\.size).allSatisfy($0.size.hasOtherShape) }
+            if isOtherShape {
+                text += "; the references have another shape, and are not cropped to match"
+            }
+            differences.append(
+                SetDifference(
+                    kind: .otherReferenceSize(isOtherShape: isOtherShape),
+                    caution: .init("Sizes differ", text)))
+        }
+        if let own = lengths(ours), let other = lengths(theirs), own != other {
+            let text = "videos of \(own) are compared with references of \(other)"
+            differences.append(
+                SetDifference(kind: .otherReferenceLength, caution: .init("Lengths differ", text)))
+        }
+        return differences
+    }
+}
