@@ -301,13 +301,19 @@ extension FrameNotes {
                 }
             }
         }
-        let shifted = confirmed { found in found.value.shift.map { $0 + (found.video.selection.offset ?? 0) }
+        let exact = confirmed { found in
+            guard let shift = found.value.shift, found.value.isShiftEstimated != true else { return nil }
+            return shift + (found.video.selection.offset ?? 0)
         }
+        let shifted = exact.isEmpty ? confirmed(\.value.shift) : exact
         var facts: [ScoreFact] = []
         if !shifted.isEmpty {
+            let remedy =
+                exact.isEmpty
+                ? "state the real frame that they start with in --reference-offset"
+                : "\(advice(.referenceOffset, exact)) aligns them"
             let text =
-                "the frames seem shifted against the reference's, as when only "
-                + "predicted frames are saved; \(advice(.referenceOffset, shifted)) aligns them"
+                "the frames seem shifted against the reference's, as when only predicted frames are saved; \(remedy)"
             facts.append(fact(.shiftedFrames, of: shifted.map(\.video), in: ids, text))
         }
         guard ids.contains(where: { !$0.hasSuffix("with-first") }) else { return facts }
