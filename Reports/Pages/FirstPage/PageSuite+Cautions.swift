@@ -20,7 +20,16 @@ extension PageSuite {
 
     var pendingVideos: Int { Set(content.scores.filter { $0.cause == .plain(.pending) }.map(\.video)).count }
 
-    var failedVideos: Set<ReportContent.VideoKey> { Set(content.allFailures.map(\.video)) }
+    /// Those that could not be generated or read.
+    var failedVideos: Set<ReportContent.VideoKey> {
+        let metrics = Set(content.metrics.map(\.id))
+        return Set(content.failures.filter { !metrics.contains($0.stage) }.map(\.video))
+    }
+
+    /// Those that exist, but for which some metric has failed.
+    var videosLackingScores: Set<ReportContent.VideoKey> {
+        Set(content.allFailures.map(\.video)).subtracting(failedVideos)
+    }
 
     private var unfinished: Finding? {
         let count = pendingVideos
@@ -82,7 +91,9 @@ extension PageSuite {
     }
 
     private var failures: Finding? {
-        let videos = failedVideos
+        let lost = failedVideos
+        let lacking = videosLackingScores
+        let videos = lost.isEmpty ? lacking : lost
         let gaps = warnings { $0 == .failed }
         guard !videos.isEmpty else { return problem(.failures, "Some metrics could not be computed.", gaps) }
         let failed = Set(videos.map(\.system))
@@ -90,16 +101,21 @@ extension PageSuite {
         let owner = owners.count == 1 && content.systems.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }
-        let place = metrics.count == stages.count ? " in \(names(metrics))" : ""
+        let place = lost.isEmpty ? " in \(names(metrics))" : ""
+        var sentences = ["The means leave them out."]
+        if !lost.isEmpty, !lacking.isEmpty {
+            sentences.append(
+                "\(CountText.text(lacking.count, "other video lacks", "other videos lack")) a score in \(names(metrics))."
+            )
+        }
         return Finding(
-            kind: .failures,
-            title: "\(fraction(videos.count)) failed\(place)\(owner).",
-            text: (["The means leave them out."] + gaps).joined(separator: " "))
+            kind: .failures, title: "\(fraction(videos.count)) failed\(place)\(owner).",
+            text: (sentences + gaps).joined(separator: " "))
     }
 
     /// Models that lack many samples for another reason than failures.
     private var shortage: Finding? {
-        let failed = Set(failedVideos.map(\.system))
+        let failed = Set(content.allFailures.map(\.video.system))
         let short = (context.report.ranking?.systems.apart ?? []).filter {
             $0.isShort && !failed.contains($0.system)
         }

@@ -84,12 +84,16 @@ struct SetUp {
 
     private var videos: String {
         let gaps = suites.flatMap { suite -> [String] in
-            let reason =
-                suite.content.failureGroups.first.map { " (\(Phrase.start(of: $0.reason, words: 45)))" } ?? ""
-            let failed = suite.failedVideos.count
+            func count(_ videos: Set<ReportContent.VideoKey>, _ verb: String) -> String? {
+                let groups = suite.content.failureGroups
+                guard let commonest = groups.first(where: { $0.videos.contains(where: videos.contains) })
+                else { return nil }
+                return
+                    "\(suite.fraction(videos.count)) \(verb)\(place(suite)) (\(Phrase.start(of: commonest.reason, words: 45)))"
+            }
             let stopping = EarlyStopping(suite.context.report)
             return [
-                failed > 0 ? "\(suite.fraction(failed)) failed\(place(suite))\(reason)" : nil,
+                count(suite.failedVideos, "failed"), count(suite.videosLackingScores, "lacked a score"),
                 suite.pendingVideos > 0
                     ? "\(suite.fraction(suite.pendingVideos)) are not scored yet\(place(suite))" : nil,
                 stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(place(suite))" },
