@@ -124,4 +124,27 @@ struct PlanOptionTests {
         #expect(problems.map(\.line) == [0, 0, 0])
         #expect(try folder.problems("systems: consisti2v\nsuites: demo\nimages: m").map(\.first) == ["3"])
     }
+
+    /// The settings of each model, with the factors in their order.
+    private func settings(of run: RunConfiguration) -> [[String]] {
+        func text(_ setting: GivenSetting) -> String {
+            "\(setting.name)=" + setting.values.map(\.text).joined(separator: ",")
+        }
+        return run.generators.map { model in
+            let winners = SettingResolver(run).winners(for: model)
+            let fixed = winners.filter { !$0.isFactor }
+            return winners.filter(\.isFactor).map(text) + fixed.map(text).sorted()
+        }
+    }
+
+    @Test(arguments: [
+        ("systems: [consisti2v, diffusers_i2v]", [[], ["steps=2"]]),
+        ("systems: [consisti2v, diffusers_i2v], options: {steps: 5}", [["steps=5"], ["steps=2"]]),
+        ("systems: consisti2v, options: {steps: 5}", [["steps=2"]]),
+    ])
+    func anOptionOfACustomModelSparesTheBundledOne(fields: String, expected: [[String]]) throws {
+        var overrides = PlanOverrides()
+        overrides.modelOptions = ["steps=2"]
+        #expect(settings(of: try run("{suites: demo, \(fields)}", overrides)) == expected)
+    }
 }

@@ -84,8 +84,6 @@ public struct PlanOverrides: Sendable {
 
         return (fixed + factors).map { given in
             var setting = given
-            // Like all `options` of a plan, it goes to every model that has it.
-            setting.isForCustomModels = false
             setting.values = given.values.map { value in
                 value.isDefault ? value : .init(parsing: Self.withFullPath(value.text, of: given.name))
             }

@@ -7,15 +7,19 @@ import Yams
 extension SweepPlanReader {
     /// The settings for all models: the plan's, unless the command line replaces them, and then those of the command line.
     func commonSettings(_ fields: PlanFields, for models: [ChosenGenerator]) -> [GivenSetting] {
+        let given = commandLineSettings(for: models)
+        // Bundled models keep the plan's value of a setting that only custom models are given.
+        let replaced = given.filter { !$0.isForCustomModels }.map(\.name)
         let own = settings(
             in: fields, weightsField: "generator_weights", origin: .plan, for: models,
-            except: Set(givenSettings.map(\.name) + givenValues.fixedSettings))
+            except: Set(replaced + givenValues.fixedSettings))
 
         guard !models.isEmpty || givenSettings.isEmpty else {
             problems.add(Self.noModelTakesOptions, at: PlanProblem.commandLine)
             return own
         }
-        let declared = givenSettings.compactMap { setting -> GivenSetting? in
+        let declared = given.compactMap { setting -> GivenSetting? in
+            if setting.isForCustomModels { return setting }
             if let option = Self.option(like: setting.name, of: models) {
                 return checked(setting, as: option)
             }
@@ -32,6 +36,17 @@ extension SweepPlanReader {
             return checked(setting, as: GeneratorOption(option.name, .text, help: ""))
         }
         return own + declared + named
+    }
+
+    /// `--generator-option` tells custom models from bundled ones. In a plan with one kind, it is a setting like any other.
+    private func commandLineSettings(for models: [ChosenGenerator]) -> [GivenSetting] {
+        let hasBundledModel = models.contains { $0.bundled?.descriptor.isControl == false }
+        if hasBundledModel, models.hasCustomModel { return givenSettings }
+        return givenSettings.map { given in
+            var setting = given
+            setting.isForCustomModels = false
+            return setting
+        }
     }
 
     private static let noModelTakesOptions = "options: no model under “systems” takes them"
