@@ -147,4 +147,33 @@ struct PlanOptionTests {
         overrides.modelOptions = ["steps=2"]
         #expect(settings(of: try run("{suites: demo, \(fields)}", overrides)) == expected)
     }
+
+    @Test(
+        arguments: [
+            "negative_prompt: x", "negative_prompt: [x, y]", "generator_weights: demo",
+            "options: {num_frames: 9}",
+            "options: {text_guidance: [1, 2], steps: 5, negative_prompt: 'null'}",
+        ],
+        [
+            "negative-prompt=a,", "negative_prompt=a,b", "text-guidance=3,null",
+            "generator-weights=demo,synthetic",
+        ])
+    func thePrintedPlanHasTheSettingsOfTheCommand(field: String, factor: String) throws {
+        let plan = "{suites: demo, systems: [consisti2v, diffusers_i2v], \(field)}"
+        var overrides = PlanOverrides()
+        overrides.vary = ["frames=4,8", factor]
+        overrides.modelOptions = ["steps=2"]
+        let printed = try source(plan, overrides).text(suites: SuiteRegistry())
+        #expect(try settings(of: run(printed)) == settings(of: run(plan, overrides)))
+    }
+
+    @Test func whatNoPlanCanExpressIsNotPrinted() throws {
+        let plan =
+            "{suites: [demo, {suite: demo, name: b, options: {steps: 3}}], systems: [consisti2v, diffusers_i2v]}"
+        var overrides = PlanOverrides()
+        overrides.modelOptions = ["steps=2"]
+        let source = try source(plan, overrides)
+        #expect(throws: RunnerError.self) { try source.text(suites: SuiteRegistry()) }
+        #expect(try SweepEvaluation(plan: folder.file, overrides: overrides).plan.suites.count == 2)
+    }
 }

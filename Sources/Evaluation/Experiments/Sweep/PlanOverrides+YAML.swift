@@ -61,22 +61,14 @@ extension PlanOverrides {
         generators.contains { GeneratorRegistry.ids.spelt(like: $0) == nil }
     }
 
-    /// A plan that means the same without these overrides. It is only printed; the reader takes the values themselves.
-    func written(into plan: Node, suites: SuiteRegistry) throws -> Node {
+    /// The plan with the keys of the command line. `MergedSettings` writes the settings of models.
+    func writingKeys(into plan: Node, suites: SuiteRegistry) -> Node {
         guard var fields = plan.mapping else { return plan }
-        for option in PlanOption.all where !option.isOfSuite && values.replacedNames.contains(option.name) {
+        for option in PlanOption.all where option.isCommon && values.replacedNames.contains(option.name) {
             fields[option.key] = nil
         }
         let given = fullValues
-        fields.set(given.of { !$0.isOfSuite })
-
-        for name in values.fixedSettings { fields["options"]?.mapping?[name] = nil }
-        var common = fields["options"]?.mapping ?? [:]
-        for setting in try settings() {
-            let nodes = setting.values.map { Node($0.isDefault ? "null" : $0.text) }
-            common.set(setting.name, setting.isFactor ? Node(nodes) : nodes[0])
-        }
-        if !common.isEmpty { fields["options"] = .mapping(common) }
+        fields.set(given.of(\.isCommon))
 
         guard !values.of(\.isOfSuite).isEmpty else { return .mapping(fields) }
         let entries = fields.suiteEntries
@@ -88,6 +80,11 @@ extension PlanOverrides {
         fields["suites"] = Node(completed)
         return .mapping(fields)
     }
+}
+
+extension PlanOption {
+    /// Whether it holds for all test sets and is no setting of models.
+    var isCommon: Bool { !isOfSuite && !Self.settingNames.contains(name) }
 }
 
 // The values of the command line, beside a plan.
@@ -121,7 +118,7 @@ extension SuiteRegistry {
 
 extension Node.Mapping {
     /// With a name written out as `suite: NAME`. A plan of folders needs none, and has one without fields.
-    fileprivate var suiteEntries: [Node] {
+    var suiteEntries: [Node] {
         let listed = self["suites"] ?? .mapping([:])
         let entries = listed.sequence.map(Array.init) ?? [listed]
         return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("suite"), $0)])) }

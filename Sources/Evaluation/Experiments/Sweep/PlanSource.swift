@@ -60,12 +60,17 @@ package struct PlanSource: Sendable {
     }
 
     /// The plan as YAML, to be saved and edited.
+    ///
+    /// - Throws: `RunnerError` for settings that cannot be read, or that no plan can express.
     package func text(suites: SuiteRegistry) throws -> String {
         let original = try originalText()
         guard !overrides.words.isEmpty else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }
-        let plan = try overrides.written(into: root(suites), suites: suites)
+        var reader = try reader(suites, allowsMissingDatasets: true)
+        reader.allowsMissingWeights = true
+        let withSettings = try MergedSettings(reader: reader).written(into: root(suites))
+        let plan = overrides.writingKeys(into: withSettings, suites: suites)
         return try comment.joined() + Yams.serialize(node: plan, width: -1, allowUnicode: true)
     }
 

@@ -85,7 +85,8 @@ public struct SweepEvaluation: Sendable {
             selected.first { $0.name == entry.name } ?? entry
         }
         wholeCommand = ["i2vbench", "sweep", source.name] + options + whole.overrides.words
-        wholeText = try whole.text(suites: suites)
+        // Where no plan can express the options, the recorded command still has them.
+        wholeText = try (try? whole.text(suites: suites)) ?? whole.originalText()
         changingOptions = source.overrides.affectingResults.words
 
         let root =

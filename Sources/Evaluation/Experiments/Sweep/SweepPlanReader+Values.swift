@@ -9,12 +9,9 @@ import Harness
 extension SweepPlanReader {
     /// What holds for all test sets. The settings of models are read with their `options`.
     func commonValues(_ fields: PlanFields) -> PlanValues {
-        func isCommon(_ option: PlanOption) -> Bool {
-            !option.isOfSuite && !PlanOption.settingNames.contains(option.name)
-        }
         let replaced = givenValues.replacedNames
-        let own = fields.values { isCommon($0) && !replaced.contains($0.name) }
-        let values = checked(own.replaced(by: givenValues.of(isCommon)))
+        let own = fields.values { $0.isCommon && !replaced.contains($0.name) }
+        let values = checked(own.replaced(by: givenValues.of(\.isCommon)))
 
         if let quality = values["crf"], values["lossless"] != nil {
             problems.add("crf cannot be combined with “lossless: true”; remove one", at: quality.line)
@@ -89,7 +86,7 @@ extension SweepPlanReader {
             guard case .path(let path) = source, PathKind(at: path) == nil else { return nil }
             return path
         }
-        guard let path = missing.first else { return choice.description }
+        guard !allowsMissingWeights, let path = missing.first else { return choice.description }
         if text.value.contains("/"), text.line != PlanProblem.commandLine {
             problems.add("\(name): \(path) does not exist (paths are relative to the plan)", at: text.line)
         } else if text.line == PlanProblem.commandLine {

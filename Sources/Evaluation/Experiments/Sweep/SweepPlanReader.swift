@@ -22,6 +22,8 @@ struct SweepPlanReader {
     /// What the command line puts in place of the plan's keys and `options`, with full paths.
     let givenValues: PlanValues
     let givenSettings: [GivenSetting]
+    /// Whether weights may be absent, as in a plan that is printed for another machine.
+    var allowsMissingWeights = false
     let problems = PlanProblems()
 
     /// - Throws: `RunnerError.plan` with every problem.
@@ -36,6 +38,22 @@ struct SweepPlanReader {
     /// As much of the plan as can be read in spite of its problems.
     func draft(_ root: Node) -> SweepPlan? {
         PlanFields(root, "the plan", known: Self.fields, problems: problems).map(plan)
+    }
+
+    /// The settings for all models, the weakest first. Other parts of the plan may have problems.
+    ///
+    /// - Throws: `RunnerError.plan` if a setting cannot be read.
+    func readCommonSettings(_ root: Node) throws -> [GivenSetting] {
+        guard let fields = PlanFields(root, "the plan", known: Self.fields, problems: problems) else {
+            return []
+        }
+        let models = systems(fields).generators.map(\.choice)
+        let otherProblems = problems.list.count
+        let settings = commonSettings(fields, for: models)
+        guard problems.list.count == otherProblems else {
+            throw RunnerError.plan(file: file, problems: problems.list.uniqued())
+        }
+        return settings
     }
 
     private func plan(_ fields: PlanFields) -> SweepPlan {

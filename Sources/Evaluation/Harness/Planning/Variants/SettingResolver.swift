@@ -39,7 +39,12 @@ package struct SettingResolver {
 
     /// The strongest value of each setting, in the order in which the settings were first given.
     package func winners(for choice: ChosenGenerator) -> [GivenSetting] {
-        all(for: choice).grouped(by: \.key).compactMap(\.last)
+        Self.winners(among: all(for: choice))
+    }
+
+    /// - Parameter settings: the weakest first.
+    package static func winners(among settings: [GivenSetting]) -> [GivenSetting] {
+        settings.grouped(by: \.key).compactMap(\.last)
     }
 
     /// Every choice of weights that a model runs with.

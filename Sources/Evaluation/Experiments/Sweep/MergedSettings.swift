@@ -1,0 +1,144 @@
+import Benchmarks
+import Files
+import Generators
+import Harness
+import Yams
+
+/// Writes the settings that models get from a plan and the command line together, for `--print-plan`.
+///
+/// The reader merges them and `SettingResolver` picks the winners, as for a sweep. This type only finds their places in the plan.
+struct MergedSettings {
+    let reader: SweepPlanReader
+
+    func written(into root: Node) throws -> Node {
+        let hasSettings = !reader.givenSettings.isEmpty || !reader.givenValues.fixedSettings.isEmpty
+        guard hasSettings, var fields = root.mapping else { return root }
+        let settings = try reader.readCommonSettings(root)
+        guard let plan = reader.draft(root) else { return root }
+
+        let common = settings.filter { !needsEntryOfModel($0, in: plan) }
+        let stronger = settingsForTestSets(among: common)
+        write(SettingResolver.winners(among: common.filter { !stronger.contains($0) }), into: &fields)
+        if !stronger.isEmpty { try write(stronger, intoTestSetsOf: &fields, plan) }
+        if common.count < settings.count, let entries = fields["systems"]?.sequence {
+            fields["systems"] = Node(try withOwnSettings(Array(entries), of: plan))
+        }
+        return .mapping(fields)
+    }
+
+    /// Whether a setting of custom models would reach a bundled one from the plan's `options`.
+    private func needsEntryOfModel(_ setting: GivenSetting, in plan: SweepPlan) -> Bool {
+        guard setting.isForCustomModels else { return false }
+        return plan.run.generators.contains { $0.bundled?.settingName(like: setting.name) != nil }
+    }
+
+    /// A custom model may take `--steps` for the plan's `num_inference_steps`, which only the running program can tell. Where
+    /// that is possible, the command line's settings go to the test sets, whose options replace the plan's in the same way.
+    private func settingsForTestSets(among settings: [GivenSetting]) -> [GivenSetting] {
+        func hasUsualName(_ setting: GivenSetting) -> Bool {
+            GeneratorRegistry.all.contains { $0.settingName(like: setting.name) != nil }
+        }
+        let ofPlan = settings.filter { $0.origin == .plan }
+        let added = settings.filter { ofPlan.map(\.name).spelt(like: $0.name) == nil }
+        let mayBeAliases = added.contains(where: hasUsualName) && !ofPlan.allSatisfy(hasUsualName)
+        return mayBeAliases ? added : []
+    }
+
+    private func write(
+        _ settings: [GivenSetting], intoTestSetsOf fields: inout Node.Mapping, _ plan: SweepPlan
+    ) throws {
+        var entries = fields.suiteEntries
+        guard entries.count == plan.suites.count else {
+            throw RunnerError.plan(file: plan.file, problems: reader.problems.list.uniqued())
+        }
+        for (index, suite) in plan.suites.enumerated() {
+            var options: Node.Mapping = [:]
+            for setting in SettingResolver.winners(among: settings + suite.settings) {
+                options[setting.name] = setting.node
+            }
+            entries[index].mapping?["options"] = .mapping(options)
+        }
+        fields["suites"] = Node(entries)
+    }
+
+    private func write(_ settings: [GivenSetting], into fields: inout Node.Mapping) {
+        let withKeys = PlanOption.all.filter { PlanOption.settingNames.contains($0.name) }
+        for option in withKeys { fields[option.key] = nil }
+
+        var options: Node.Mapping = [:]
+        for setting in settings {
+            // Factors stay together, because their order is that of the variants' names.
+            let hasOneValue = !setting.isFactor && !setting.values[0].isDefault
+            if hasOneValue, let option = withKeys.first(where: { $0.name == setting.name }) {
+                fields[option.key] = setting.node
+            } else {
+                options[setting.name] = setting.node
+            }
+        }
+        fields["options"] = options.isEmpty ? nil : .mapping(options)
+    }
+
+    /// - Parameter entries: those of `systems`.
+    private func withOwnSettings(_ entries: [Node], of plan: SweepPlan) throws -> [Node] {
+        var customModels = plan.run.generators.filter { $0.bundled == nil }
+        return try entries.map { entry in
+            var fields = entry.mapping ?? Node.Mapping([(Node("system"), entry)])
+            guard let model = customModels.first, let name = fields["system"]?.string,
+                reader.program(name) == model.id
+            else { return entry }
+            customModels.removeFirst()
+
+            var options = fields["options"]?.mapping ?? [:]
+            for setting in try ownSettings(of: model, in: plan) { options[setting.name] = setting.node }
+            guard !options.isEmpty else { return entry }
+            fields["options"] = .mapping(options)
+            return .mapping(fields)
+        }
+    }
+
+    private func ownSettings(of model: ChosenGenerator, in plan: SweepPlan) throws -> [GivenSetting] {
+        let byTestSet = plan.configurations().map { run in
+            SettingResolver(run).winners(for: model).filter { needsEntryOfModel($0, in: plan) }
+        }
+        guard let example = byTestSet.joined().first else { return [] }
+        func refusal(_ advice: String) -> RunnerError {
+            .option(
+                "--print-plan", expected: "options that a plan can express",
+                found: "--generator-option \(example.name)=\(example.values[0].text)", advice: advice)
+        }
+        guard Set(byTestSet).count == 1 else {
+            throw refusal("Only some test sets replace it with their own value; print the plan without it.")
+        }
+        // Such entries are named after their options.
+        let isRepeated = plan.run.generators.count { $0.id == model.id && $0.name == model.name } > 1
+        guard !isRepeated else { throw refusal("Give each entry of \(model.id.fileName) a “name”.") }
+        return byTestSet[0]
+    }
+}
+
+extension GivenSetting {
+    fileprivate var node: Node {
+        let nodes = values.map { value -> Node in
+            if value.isDefault { return Node("null") }
+            return value.parsed.node(writtenAs: value.text)
+        }
+        return isFactor ? Node(nodes) : nodes[0]
+    }
+}
+
+extension OptionValue {
+    /// YAML that is read as this value again.
+    fileprivate func node(writtenAs text: String) -> Node {
+        switch self {
+        case .table(let table):
+            let entries = table.sorted { $0.key < $1.key }.map { name, value in
+                (Node(name), value.node(writtenAs: value.text))
+            }
+            return .mapping(Node.Mapping(entries))
+        case .text where OptionValue(parsing: text) != self || Node.Scalar(text).isNull:
+            return Node(text, .implicit, .singleQuoted)
+        default:
+            return Node(text)
+        }
+    }
+}
