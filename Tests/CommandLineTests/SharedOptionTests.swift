@@ -78,4 +78,25 @@ struct SharedOptionTests {
         #expect(
             try FileManager.default.contentsOfDirectory(atPath: script.project.path("other")) == ["0.npy"])
     }
+
+    @Test func otherMetricsReachShardsJobsAndThePrintedPlan() throws {
+        try script.project.write(
+            "{suites: [{suite: A, metrics: [clipsim]}], systems: [model.py], metrics: [psnr]}",
+            to: "plan.yaml")
+        try script.sweep("--metrics flicker --shard 1/2", out: "first")
+        try script.sweep("--metrics flicker --shard 2/2", out: "second")
+        try script.run("merge plan.yaml first second --metrics flicker --out merged")
+
+        let jobs = try script.project.run(
+            line: "slurm submit plan.yaml --array 2 --metrics flicker --dry-run")
+        #expect(jobs.output.ranges(of: "--metrics flicker").count == 2)
+
+        let printed = try script.project.run(line: "sweep plan.yaml --metrics flicker --print-plan")
+        try script.project.write(printed.output, to: "plan.yaml")
+        try script.sweep()
+        let query = "SELECT metric || value FROM current_scores ORDER BY sample"
+        let scores: [String] = try script.column(query)
+        #expect(scores.count == 3)
+        #expect(try script.column(query, in: "merged") == scores)
+    }
 }

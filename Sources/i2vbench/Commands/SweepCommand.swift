@@ -82,8 +82,8 @@ struct SweepCommand: ShortHelpCommand {
 
     func validate() throws {
         try require(
-            shard == nil || narrowing.part.isWhole,
-            "--shard cannot be combined with --suite, --row or --metrics; write a smaller plan instead.")
+            shard == nil || narrowing.isWhole,
+            "--shard cannot be combined with --suite or --row; write a smaller plan instead.")
     }
 
     func run() throws {
@@ -92,7 +92,8 @@ struct SweepCommand: ShortHelpCommand {
         var sweep = try options.evaluation(allowsMissingDatasets: work.dryRun)
         sweep.part = part
         if noPaper { sweep.plan.paper = nil }
-        sweep.filter = narrowing.part
+        sweep.filter.suites = narrowing.suites
+        sweep.filter.systems = narrowing.systems.names
         sweep.plan.run.batch = sharing.batch
         work.apply(to: &sweep.context)
         sweep.withPublished = published.withPublished
@@ -107,8 +108,9 @@ struct SweepCommand: ShortHelpCommand {
 
     private func printPlanText() throws {
         try require(
-            narrowing.part.isWhole, "--print-plan cannot be combined with --suite, --row or --metrics.")
-        print(try options.source.text(suites: options.own.registry()), terminator: "")
+            narrowing.isWhole, "--print-plan cannot be combined with --suite or --row.")
+        let text = try options.source.text(suites: options.own.registry(), metrics: options.chosenMetrics)
+        print(text, terminator: "")
     }
 
     private func show(_ results: SweepReport, of sweep: SweepEvaluation) throws {
@@ -204,12 +206,7 @@ struct PlanPartOptions: ParsableArguments {
 
     @OptionGroup var systems: SystemOption
 
-    @Option(help: .value("a,b", "Metrics to use instead of the plan's, separated by commas."))
-    var metrics: String?
-
-    var part: PlanFilter {
-        PlanFilter(suites: suites, systems: systems.names, metrics: metrics.map(HarnessOptions.list))
-    }
+    var isWhole: Bool { suites.isEmpty && systems.names.isEmpty }
 }
 
 struct SystemOption: ParsableArguments {

@@ -38,6 +38,9 @@ struct SweepOptions: ParsableArguments {
         ))
     var generator: String?
 
+    @Option(help: .value("a,b", "Metrics to use instead of the plan's, separated by commas."))
+    var metrics: String?
+
     @OptionGroup var common: CommonOptions
     @OptionGroup var models: ModelOptions
     @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
@@ -47,6 +50,14 @@ struct SweepOptions: ParsableArguments {
     @OptionGroup(title: "Sampling") var sampling: DeclaredOptions<OptionsBesideRate>
 
     var own: SuiteOptions { common.own }
+    var chosenMetrics: [String]? { metrics.map(HarnessOptions.list) }
+
+    /// The options that change the plan, for another command on it.
+    var overridingWords: [String] {
+        guard let metrics else { return source.overrides.words }
+        return source.overrides.words + ["--metrics", metrics]
+    }
+
     private var tables: [String] { table.flatMap(HarnessOptions.list) }
 
     /// `--fps` with numbers alone is read like the sampling options: the last one counts, and the plan checks its range.
@@ -86,6 +97,7 @@ struct SweepOptions: ParsableArguments {
             source, folder: out, suites: own.registry(), options: SuiteOptions.completing([]) + own.words,
             allowsMissingDatasets: allowsMissingDatasets)
         evaluation.threads = computing.workers.count
+        evaluation.filter.metrics = chosenMetrics
         return evaluation
     }
 }

@@ -124,6 +124,20 @@ extension Node.Mapping {
         return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("suite"), $0)])) }
     }
 
+    /// - Parameter metrics: as the command line names them, with paths relative to the working directory.
+    mutating func replaceMetrics(with metrics: [String]) {
+        let names = metrics.map { name in
+            let isProgram = MetricRegistry.ids(named: name).isEmpty && PathKind(at: name) == .file
+            return isProgram ? PlanOverrides.fullPath(name) : name
+        }
+        self["metrics"] = Node(names.uniqued().map { Node($0) })
+
+        var entries = suiteEntries
+        guard entries.contains(where: { $0["metrics"] != nil }) else { return }
+        for index in entries.indices { entries[index].mapping?["metrics"] = nil }
+        self["suites"] = Node(entries)
+    }
+
     /// The key is new, so that errors do not name the line of the old value.
     fileprivate mutating func set(_ name: String, _ value: Node) {
         self[name] = nil

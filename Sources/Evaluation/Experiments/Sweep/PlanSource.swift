@@ -61,16 +61,18 @@ package struct PlanSource: Sendable {
 
     /// The plan as YAML, to be saved and edited.
     ///
+    /// - Parameter metrics: in place of those of the plan and its test sets.
     /// - Throws: `RunnerError` for settings that cannot be read, or that no plan can express.
-    package func text(suites: SuiteRegistry) throws -> String {
+    package func text(suites: SuiteRegistry, metrics: [String]? = nil) throws -> String {
         let original = try originalText()
-        guard !overrides.words.isEmpty else { return original }
+        guard !overrides.words.isEmpty || metrics != nil else { return original }
         // Only the opening comment survives the way through the parser.
         let comment = original.split(separator: "\n").prefix { $0.hasPrefix("#") }.map { $0 + "\n" }
         var reader = try reader(suites, allowsMissingDatasets: true)
         reader.allowsMissingWeights = true
         let withSettings = try MergedSettings(reader: reader).written(into: root(suites))
-        let plan = overrides.writingKeys(into: withSettings, suites: suites)
+        var plan = overrides.writingKeys(into: withSettings, suites: suites)
+        if let metrics { plan.mapping?.replaceMetrics(with: metrics) }
         return try comment.joined() + Yams.serialize(node: plan, width: -1, allowUnicode: true)
     }
 
