@@ -79,13 +79,17 @@ package struct Margins: Sendable, Hashable {
         return .absolute(width / metric.scale)
     }
 
+    func isShared(by metrics: [MetricInfo]) -> Bool {
+        Set(metrics.uniqued(by: \.id).map(shownMargin)).count <= 1
+    }
+
     /// `±1 %` if the metrics share a margin, otherwise `±1 % (PSNR: ±0.5)`.
     package func words(for metrics: [MetricInfo]) -> String {
         func words(_ margin: EquivalenceMargin) -> String { "±" + margin.text.replacing("%", with: " %") }
         let metrics = metrics.uniqued(by: \.id)
         let used = metrics.map(shownMargin)
         let general = if case .given(let margin) = general { margin } else { used.first ?? .standard }
-        guard Set(used).count > 1 else { return words(used.first ?? general) }
+        guard !isShared(by: metrics) else { return words(used.first ?? general) }
         let common = used.contains(general) ? general : used[0]
         let exceptions = zip(metrics, used).filter { $1 != common }.map { "\($0.title): \(words($1))" }
         return "\(words(common)) (\(exceptions.joined(separator: ", ")))"

@@ -77,7 +77,7 @@ import Testing
             try obstacles { $0.setValues[0].result.videos = 4096 } == [.setSize(found: 4096, published: 2048)]
         )
         #expect(
-            try obstacles { $0.setValues[0].basis = ScoreBasis([.crop: "--crop left"]) } == [
+            try obstacles { $0.setValues[0].basis.frameOptions = ["--crop left"] } == [
                 .frameOptions("--crop left")
             ])
         #expect(try obstacles { $0.provenance.suiteStatus = .outdated } == [.status(.outdated)])

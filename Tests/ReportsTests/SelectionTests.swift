@@ -253,4 +253,23 @@ struct SelectionTests {
         // A marker is 8 pixels wide.
         for (left, right) in zip(markers, markers.dropFirst()) { #expect(right.x - left.x > 16) }
     }
+
+    @Test func aCaptionKeepsALevelThatHasTheSeparatorOfSubtitles() throws {
+        let systems = [("1", "1"), ("1", "2"), ("2", "1"), ("2", "2")].flatMap { cfg, steps in
+            ["a · b", "a · c"].map { style in
+                var system = System(id: "M (\(cfg), \(steps), \(style))")
+                system.model = "M"
+                system.settings = [
+                    VariantSetting("cfg", cfg, level: cfg), VariantSetting("steps", steps, level: steps),
+                    VariantSetting("style", style, level: style),
+                ]
+                return system
+            }
+        }
+        let results = SelectedResults(try PlantedScores.report(PlantedScores.content(systems, samples: 2)))
+        let chart = try #require(results.charts.first { $0.name == "heat-map-subject-consistency" })
+        let text = try chart.figure.files(in: .markdown, ExcerptOptions(name: "map")).text
+        let caption = try #require(text.split(separator: "Stronger colour").last)
+        #expect(caption.contains("a · "))
+    }
 }

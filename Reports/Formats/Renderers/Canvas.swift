@@ -1,7 +1,21 @@
+/// How to read a chart: a line below its title, or sentences in a paper's caption.
+struct ChartSubtitle {
+    let line: String
+    let sentences: [String]
+
+    /// - Parameters:
+    ///   - inCaption: replaces an explanation that cannot stand as a sentence.
+    ///   - labels: where the numbers come from, such as the test set and the kind of weights.
+    init(_ explanation: String, inCaption: String? = nil, labels: [String]) {
+        line = ([explanation] + labels).joined(separator: " · ")
+        sentences = ([inCaption ?? explanation] + labels).map { $0.withCapital + "." }
+    }
+}
+
 /// A chart that can be laid out for any width.
 protocol Drawing: Sendable {
     var title: String { get }
-    var subtitle: String { get }
+    var subtitle: ChartSubtitle { get }
     /// Alternative text.
     var description: String { get }
 

@@ -19,7 +19,7 @@ enum SVGRenderer {
             """
         let titles = [
             text(drawing.title, (20, 30), .start, style: "title"),
-            text(drawing.subtitle, (20, 50), .start, style: "muted"),
+            text(drawing.subtitle.line, (20, 50), .start, style: "muted"),
         ]
         let lines = [head] + (hasTitle ? titles : []) + canvas.elements.map(element) + ["</svg>"]
         return lines.joined(separator: "\n") + "\n"

@@ -9,7 +9,7 @@ struct CategoryChart: Drawing {
     }
 
     var title: String
-    var subtitle: String
+    var subtitle: ChartSubtitle
     var axisTitle: String
     var description: String
     /// Empty for the models that the chart does not show.

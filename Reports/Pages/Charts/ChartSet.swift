@@ -80,30 +80,30 @@ struct ChartSet {
 
     private mutating func overTime(_ measure: FrameMeasure) -> Chart? {
         guard report.drifts.contains(where: { $0.metric == measure.metric.id }) else { return nil }
-        let label = Self.label([measure.metric.weights] + report.content.systems.map(\.weights))
-        let chart = DriftChart(measure, report, label: label)
+        let labels = Self.labels([measure.metric.weights] + report.content.systems.map(\.weights))
+        let chart = DriftChart(measure, report, labels: labels)
         return Chart(chart, path: names.path("drift-" + measure.id))
     }
 
     /// A heat map if two settings vary, and a curve if one ordered setting does.
     private mutating func overFactors(_ metric: MetricInfo) -> Chart? {
         let varied = report.design.variedSettings
-        let label = Self.label([metric.weights] + report.content.systems.map(\.weights))
+        let labels = Self.labels([metric.weights] + report.content.systems.map(\.weights))
         if varied.count > 1,
-            let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, label: label)
+            let map = FactorHeatMap(metric, rows: varied[0], columns: varied[1], report, labels: labels)
         {
             return Chart(map, path: names.path("heat-map-" + metric.id))
         }
         guard let factor = varied.first(where: \.isOrdered),
-            let curve = FactorCurve(metric, over: factor, report, label: label)
+            let curve = FactorCurve(metric, over: factor, report, labels: labels)
         else { return nil }
         let prefix = factor.kind == .checkpoint ? "checkpoints" : "by-\(factor.name)"
         return Chart(curve, path: names.path("\(prefix)-\(metric.id)"))
     }
 
     /// Marks what was made with weights that say nothing about a published model.
-    static func label(_ weights: [Provenance?]) -> String {
-        Provenance.warning(weights).map { " · \($0.words)" } ?? ""
+    static func labels(_ weights: [Provenance?]) -> [String] {
+        Provenance.warning(weights).map { [$0.words] } ?? []
     }
 
     /// The values of sets over 1/N, with the lines that end at infinitely many videos.
@@ -122,11 +122,12 @@ struct ChartSet {
                 interceptError: value.limitError.map { $0 * scale })
         }
         guard !series.isEmpty else { return nil }
-        let label = Self.label([metric.weights] + found.map(\.system.weights))
+        let labels = Self.labels([metric.weights] + found.map(\.system.weights))
         let hasLine = series.contains { $0.intercept != nil }
         let chart = ExtrapolationChart(
             title: "\(metric.title) and the number of videos",
-            subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : "") + label,
+            subtitle: "means over subsets" + (hasLine ? ", with a straight line over 1/N" : ""),
+            labels: labels,
             axisTitle: metric.titleWithUnit, series: series, decimals: metric.decimals)
         return Chart(
             chart, path: names.path("extrapolation-" + metric.id),
@@ -150,7 +151,8 @@ struct ChartSet {
         }
         let chart = CategoryChart(
             title: metric.title + " by category",
-            subtitle: "means over videos" + Self.label([metric.weights] + scored.map(\.weights)),
+            subtitle: ChartSubtitle(
+                "means over videos", labels: Self.labels([metric.weights] + scored.map(\.weights))),
             axisTitle: metric.titleWithUnit,
             description:
                 "Points: \(metric.title) of \(Phrase.quoted(scored.map(\.title))), by category and over all "
@@ -166,7 +168,7 @@ struct ChartSet {
         let first = curves[0]
         let systems = content.systems.filter { system in curves.contains { $0.system == system.id } }
         let used = content.curves.filter { $0.id == first.id }.map(\.weights)
-        let chart = DriftChart(curves, content, label: Self.label(used + systems.map(\.weights)))
+        let chart = DriftChart(curves, content, labels: Self.labels(used + systems.map(\.weights)))
         return Chart(
             chart, path: names.path("curve-" + first.id),
             caption: "\(first.title): means over \(DriftChart.videos(curves.flatMap(\.counts))) per model.")

@@ -125,7 +125,7 @@ struct CostTradeOff {
                 y: (mean ?? .nan) * metric.scale)
         }
         let front = ParetoFront.places(points.map { (x: -$0.x, y: metric.sign * $0.y) })
-        let label = ChartSet.label([metric.weights] + entries.map(\.system.weights))
+        let weights = ChartSet.labels([metric.weights] + entries.map(\.system.weights))
         let description =
             "Points: \(unit) per video, \(metric.title). "
             + points.map {
@@ -134,7 +134,7 @@ struct CostTradeOff {
             .prefix(Self.mostDescribed).joined(separator: " ")
         var chart = ScatterChart(
             title: "\(metric.title) against cost",
-            subtitle: "line: the best value at each cost" + label,
+            subtitle: ChartSubtitle("line: the best value at each cost", labels: weights),
             horizontalTitle: "\(unit.withCapital) per video",
             verticalTitle: metric.titleWithUnit,
             description: description, points: points, front: front, colours: roles, shapes: [],

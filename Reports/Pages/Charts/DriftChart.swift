@@ -50,7 +50,7 @@ struct DriftChart: Drawing {
 
     let description: String
     let title: String
-    let subtitle: String
+    let subtitle: ChartSubtitle
     private let systems: [System]
     private let countsFrames: Bool
     private var panels: [Panel]
@@ -58,8 +58,8 @@ struct DriftChart: Drawing {
     /// More bands would hide the lines.
     private static let mostBands = 5
 
-    /// - Parameter label: says which weights are not the official ones.
-    init(_ measure: FrameMeasure, _ report: Report, label: String) {
+    /// - Parameter labels: say which weights are not the official ones.
+    init(_ measure: FrameMeasure, _ report: Report, labels: [String]) {
         let metric = measure.metric
         let own = report.drifts.filter { $0.metric == metric.id }
         let motion = report.drifts.filter { $0.metric == FrameSeries.motionMetric }
@@ -71,9 +71,9 @@ struct DriftChart: Drawing {
         }
         systems = report.content.systems
         title = metric.title + " over time"
-        subtitle =
+        subtitle = ChartSubtitle(
             "means over \(Self.videos(estimates.map(\.videos)))"
-            + (hasBands ? ", with pointwise \(report.confidence) intervals" : "") + label
+                + (hasBands ? ", with pointwise \(report.confidence) intervals" : ""), labels: labels)
         description = (["Lines over seconds: \(metric.title)."] + ends).joined(separator: " ")
         countsFrames = false
         panels = [Panel(metric, own, hasBands: hasBands)]
@@ -85,7 +85,7 @@ struct DriftChart: Drawing {
     /// For curves that come without their videos. They have no frame rate, so they are drawn over frames.
     ///
     /// - Parameter curves: of one kind, a model each.
-    init(_ curves: [MeanCurve], _ content: ReportContent, label: String) {
+    init(_ curves: [MeanCurve], _ content: ReportContent, labels: [String]) {
         let lines = curves.map { curve in
             let points = curve.values.enumerated().compactMap { index, value in
                 value.map { Point(time: Double(curve.firstFrame - 1 + index), mean: $0) }
@@ -99,7 +99,8 @@ struct DriftChart: Drawing {
         }
         systems = content.systems
         title = curves[0].title
-        subtitle = "means over \(Self.videos(curves.flatMap(\.counts))) per model" + label
+        subtitle = ChartSubtitle(
+            "means over \(Self.videos(curves.flatMap(\.counts))) per model", labels: labels)
         description =
             "Lines over frames: \(curves[0].title), for \(Phrase.quoted(names)). "
             + ends.joined(separator: " ")

@@ -29,13 +29,18 @@ package struct ExtrapolationChart: Drawing {
     }
 
     package var title: String
-    package var subtitle: String
+    var subtitle: ChartSubtitle
     package var axisTitle: String
     package var series: [Series]
     package var decimals: Int
 
-    package init(title: String, subtitle: String, axisTitle: String, series: [Series], decimals: Int = 2) {
-        (self.title, self.subtitle, self.axisTitle) = (title, subtitle, axisTitle)
+    package init(
+        title: String, subtitle: String, labels: [String] = [], axisTitle: String, series: [Series],
+        decimals: Int = 2
+    ) {
+        self.title = title
+        self.subtitle = ChartSubtitle(subtitle, labels: labels)
+        self.axisTitle = axisTitle
         (self.series, self.decimals) = (series, decimals)
     }
 

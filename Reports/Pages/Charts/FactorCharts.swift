@@ -62,14 +62,14 @@ struct FactorCurve: Drawing {
     private let metric: MetricInfo
     private let factor: Factor
     private let factorTitle: String
-    let subtitle: String
+    let subtitle: ChartSubtitle
     private let lines: [Line]
     private let constants: [Constant]
 
     /// Returns nil if no line has two points.
     ///
-    /// - Parameter label: says which weights were used.
-    init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, label: String) {
+    /// - Parameter labels: say which weights were used.
+    init?(_ metric: MetricInfo, over factor: Factor, _ report: Report, labels: [String]) {
         self.metric = metric
         self.factor = factor
         factorTitle = report.design.titles[factor.name] ?? factor.name
@@ -107,7 +107,8 @@ struct FactorCurve: Drawing {
         let total = all.count + others.count
         let omitted = total > shown ? "; \(shown) of \(total) lines" : ""
         let dashed = constants.isEmpty ? "" : "; dashed: not varied"
-        subtitle = "with \(report.confidence) confidence intervals" + dashed + omitted + label
+        let explanation = "with \(report.confidence) confidence intervals" + dashed + omitted
+        subtitle = ChartSubtitle(explanation, inCaption: "shown " + explanation, labels: labels)
     }
 
     var variants: [String]? { lines.flatMap(\.points).map(\.variant) + constants.map(\.variant) }
@@ -181,7 +182,7 @@ struct FactorHeatMap: Drawing {
     private let rows: Factor
     private let columns: Factor
     private let names: FactorNames
-    let subtitle: String
+    let subtitle: ChartSubtitle
     let variants: [String]?
     /// Unscaled means, by row and column.
     private let values: [[Double?]]
@@ -189,7 +190,7 @@ struct FactorHeatMap: Drawing {
     private static let top = 104.0
 
     /// Returns nil if fewer than two cells have a value.
-    init?(_ metric: MetricInfo, rows: Factor, columns: Factor, _ report: Report, label: String) {
+    init?(_ metric: MetricInfo, rows: Factor, columns: Factor, _ report: Report, labels: [String]) {
         guard let slice = Slice.all(along: [rows, columns], in: report.design).first else { return nil }
         self.metric = metric
         self.rows = rows
@@ -208,7 +209,8 @@ struct FactorHeatMap: Drawing {
             }
         }
         let shade = metric.measuresQuality ? "better" : "higher"
-        subtitle = "stronger colour is \(shade)" + (slice.title.isEmpty ? "" : "; \(slice.title)") + label
+        subtitle = ChartSubtitle(
+            "stronger colour is \(shade)" + (slice.title.isEmpty ? "" : "; \(slice.title)"), labels: labels)
         guard values.joined().count(where: { $0 != nil }) > 1 else { return nil }
     }
 

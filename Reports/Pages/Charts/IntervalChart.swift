@@ -16,7 +16,7 @@ struct IntervalChart: Drawing {
     }
 
     var title: String
-    var subtitle: String
+    var subtitle: ChartSubtitle
     var rows: [String]
     var panels: [String]
     /// By row and panel.

@@ -19,7 +19,7 @@ struct OverviewChart: Drawing {
     }
 
     let title = "Overview of the metrics"
-    let subtitle: String
+    let subtitle: ChartSubtitle
     let description: String
     let variants: [String]?
     private let series: [String]
@@ -98,10 +98,10 @@ extension OverviewChart {
         guard families.reduce(0, { $0 + $1.rows.count }) > 1 else { return nil }
         variants = ranked
         series = content.systems.map { ranked.contains($0.id) ? $0.title : "" }
-        subtitle =
+        subtitle = ChartSubtitle(
             "Each row has its own scale; lines are \(report.confidence) confidence intervals"
-            + (noisy.isEmpty ? "" : "; without noisy metrics")
-            + ChartSet.label(content.metrics.map(\.weights) + content.systems.map(\.weights))
+                + (noisy.isEmpty ? "" : "; without noisy metrics"),
+            labels: ChartSet.labels(content.metrics.map(\.weights) + content.systems.map(\.weights)))
         description =
             "For every metric, the values of \(Phrase.quoted(ranked.map(content.title(of:)))) with their "
             + "intervals, better values to the right. The numbers are in the summary table."

@@ -10,7 +10,7 @@ struct ScatterChart: Drawing {
     }
 
     var title: String
-    var subtitle: String
+    var subtitle: ChartSubtitle
     var horizontalTitle: String
     var verticalTitle: String
     var description: String

@@ -55,14 +55,14 @@ struct TradeOff {
     func chart(_ files: inout FileNames, _ report: Report) -> Chart {
         let names = FactorNames(report.content.systems, report.design)
         let factors = report.design.factors.filter { $0.kind == .setting }
-        func level(_ entry: Entry, _ place: Int) -> String? {
+        func level(_ entry: Entry, _ place: Int, separator: String = " = ") -> String? {
             guard place < factors.count else { return nil }
             return report.design.level(of: entry.system.id, in: factors[place]).map {
-                "\(names.title(of: factors[place])) = \($0)"
+                names.title(of: factors[place]) + separator + $0
             }
         }
         func name(_ entry: Entry) -> String {
-            let levels = factors.indices.compactMap { level(entry, $0)?.replacing(" = ", with: " ") }
+            let levels = factors.indices.compactMap { level(entry, $0, separator: " ") }
             let removals = entry.system.removedComponents.map { "w/o \($0)" }.joined(separator: ", ")
             let parts = levels + (removals.isEmpty ? [] : [entry.system.paperRow?.label ?? removals])
             return levels.isEmpty ? entry.system.title : parts.joined(separator: ", ")
@@ -70,9 +70,9 @@ struct TradeOff {
         let colours = entries.map { level($0, 0) ?? $0.system.title }.uniqued()
         let shapes = entries.compactMap { level($0, 1) }.uniqued()
         let places = [colours, shapes].map { Dictionary(uniqueKeysWithValues: zip($0, 0...)) }
-        let weights = Provenance.warning(
+        let labels = ChartSet.labels(
             [motion.weights, consistency.weights] + entries.map(\.system.weights))
-        let label = weights.map { " · \($0.words)" } ?? ""
+        let legend = ChartSubtitle("the line is the Pareto front", labels: labels)
         let title = "\(consistency.title) against motion"
         let values = entries.map { entry in
             "\(entry.system.title): \(NumberFormat.cell(entry.motion, of: motion)), "
@@ -82,7 +82,8 @@ struct TradeOff {
             "Points: \(motion.title), \(consistency.title). \(values.joined(separator: " ")) On the Pareto front: "
             + Phrase.quoted(front.map { entries[$0].system.title }) + "."
         let chart = ScatterChart(
-            title: title, subtitle: "Means over videos; line: best combinations of both" + label,
+            title: title,
+            subtitle: ChartSubtitle("Means over videos; line: best combinations of both", labels: labels),
             horizontalTitle: motion.title + motion.unitSuffix + " → more motion",
             verticalTitle: consistency.titleWithUnit, description: description,
             points: entries.map { entry in
@@ -93,7 +94,7 @@ struct TradeOff {
             }, front: front, colours: colours, shapes: shapes, variants: entries.map(\.system.id))
         return Chart(
             chart, path: files.path("grid-" + consistency.id),
-            caption: "\(title): one point for each \(names.noun); the line is the Pareto front\(label).")
+            caption: "\(title): one point for each \(names.noun); \(legend.line).")
     }
 }
 

@@ -11,10 +11,7 @@ package struct ChartFigure: Excerpt {
 
     package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let width = options.width ?? .column
-        let details = drawing.subtitle.split(separator: " · ").map { part in
-            (part.hasPrefix("with ") ? "Shown \(part)" : String(part).withCapital) + "."
-        }
-        let explanation = (details + facts).joined(separator: " ")
+        let explanation = (drawing.subtitle.sentences + facts).joined(separator: " ")
         let caption = options.title(otherwise: drawing.title + ".") + " " + explanation
         let svg = SVGRenderer.render(drawing, width: TikZRenderer.pixels(for: width), hasTitle: false)
         let image = ExcerptFiles(svg, .svg, options)

@@ -280,7 +280,8 @@ extension CategoryResults {
         if categories.omitted > 0 { rows.append(CategoryChart.Row(title: categories.gap, values: [])) }
         rows += categories.last.map(row) + [row(nil)]
         return CategoryChart(
-            title: metric.title + " by category", subtitle: "means over videos" + suite.chartLabel,
+            title: metric.title + " by category",
+            subtitle: ChartSubtitle("means over videos", labels: suite.chartLabels),
             axisTitle: metric.titleWithUnit, description: metric.title + " by category",
             series: systems.map { suite.labels[$0.id] }, rows: rows, variants: systems.map(\.id))
     }

@@ -335,12 +335,9 @@ extension MainTable {
 
     private func table(legend: [String], caveats: [String], details: String?) -> Table {
         var table = grid.explained(nil)
-        var bold = boldLegend(of: table)
         let unranked = measures.filter { measure in !systems.contains { cell(measure, $0).emphasis == .best }
         }
-        if !bold.isEmpty, !unranked.isEmpty, suites.count == 1 {
-            bold = ["\(bold[0].dropLast()) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
-        }
+        let bold = boldLegend(of: table, except: suites.count == 1 ? unranked : [])
         let sentences = legend + bold + directions + caveats
         table.note = [.text(sentences.joined(separator: " "))] + table.explanation
         if let omitted {
@@ -399,12 +396,12 @@ extension MainTable {
         suites.caveats(except: isStated)
     }
 
-    func boldLegend(of table: Table) -> [String] {
+    func boldLegend(of table: Table, except unranked: [Measure] = []) -> [String] {
         guard table.rows.joined().contains(where: { $0.emphasis == .best }) else { return [] }
-        return [
-            suites[0].context.report.bold == .ties
-                ? "Bold: best, or not significantly worse." : "Bold: best value."
-        ]
+        let meaning =
+            suites[0].context.report.bold == .ties ? "best, or not significantly worse" : "best value"
+        guard !unranked.isEmpty else { return ["Bold: \(meaning)."] }
+        return ["Bold: \(meaning) (not marked for \(Phrase.names(unranked.map(\.metric))))."]
     }
 
     /// - Parameters:
@@ -414,13 +411,12 @@ extension MainTable {
         let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
         let isSelected = suites[0].context.report.selection.variants != nil
         let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
-        let margin = compared.first?.margin(of: measures.map(\.metric)) ?? ""
-        let isOneMargin = margin.hasPrefix("±")
+        let margin = compared.first?.sharedMargin(of: measures.map(\.metric))
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
             .movesMore: "moves significantly more", .movesLess: "moves significantly less",
             .different: "significantly different",
-            .equivalent: isOneMargin ? "equivalent within \(margin)" : Self.equivalence,
+            .equivalent: margin.map { "equivalent within \($0)" } ?? Self.equivalence,
             .identical: "identical videos",
             .undecided: "undecided",
         ]
@@ -518,8 +514,13 @@ extension PageSuite {
 
     /// `±1 %`, or words if the metrics have different margins.
     func margin(of metrics: [MetricInfo]) -> String {
-        let words = content.pageMargins.words(for: metrics)
-        return words.contains("(") ? "each metric's margin" : words
+        sharedMargin(of: metrics) ?? "each metric's margin"
+    }
+
+    /// `±1 %`; nil if the metrics have different margins.
+    fileprivate func sharedMargin(of metrics: [MetricInfo]) -> String? {
+        let margins = content.pageMargins
+        return margins.isShared(by: metrics) ? margins.words(for: metrics) : nil
     }
 
     func reasonForNoTest(in metric: MetricInfo) -> String {

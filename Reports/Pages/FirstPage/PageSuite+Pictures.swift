@@ -8,8 +8,8 @@ extension PageSuite {
     static let chartPath = "assets/first-page.svg"
 
     /// The end of a subtitle. A chart may be seen without its page.
-    var chartLabel: String {
-        (name.map { " · " + $0 } ?? "") + ChartSet.label(metrics.map(\.weights) + systems.map(\.weights))
+    var chartLabels: [String] {
+        [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + systems.map(\.weights))
     }
 
     /// Quality against cost, a curve over an ordered setting, the effects of the compared changes, the means of several models, or the drift of one.
@@ -19,7 +19,6 @@ extension PageSuite {
         let featured = (findings.compactMap(\.metric) + metrics.usualFirst).uniqued().filter {
             !context.report.isNoise($0)
         }
-        let label = chartLabel
         // A curve or a front would join values of different samples.
         let hasBlocks = reference == .withinBlock
         let ordered = hasBlocks ? [] : design.variedSettings.filter(\.isOrdered)
@@ -31,7 +30,7 @@ extension PageSuite {
         }
         if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first,
             let metric = findings.first(where: { $0.factor == factor })?.metric ?? featured.first,
-            let curve = FactorCurve(metric, over: factor, context.report, label: label)
+            let curve = FactorCurve(metric, over: factor, context.report, labels: chartLabels)
         {
             return Chart(curve, path: Self.chartPath)
         }
@@ -41,7 +40,7 @@ extension PageSuite {
             chart.description = "Drift over time"
             return chart
         }
-        guard let chart = effectsChart ?? meansChart(featured, label) else { return nil }
+        guard let chart = effectsChart ?? meansChart(featured) else { return nil }
         return Chart(chart, path: Self.chartPath)
     }
 
@@ -74,9 +73,9 @@ extension PageSuite {
         let level = NumberFormat.short(100 - 100 * Comparison.level)
         return IntervalChart(
             title: title,
-            subtitle:
-                "lines: simultaneous \(level) % intervals; shaded: too small to matter; each row has its own scale"
-                + chartLabel,
+            subtitle: ChartSubtitle(
+                "lines: simultaneous \(level) % intervals; shaded: too small to matter; each row has its own scale",
+                labels: chartLabels),
             rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right is higher)" },
             panels: panels,
             points: rows.map { metric in contrasts.map { test($0, metric).map { point(of: $0, in: metric) } }
@@ -96,13 +95,14 @@ extension PageSuite {
         return point
     }
 
-    private func meansChart(_ featured: [MetricInfo], _ label: String) -> IntervalChart? {
+    private func meansChart(_ featured: [MetricInfo]) -> IntervalChart? {
         let panels = metrics.filter(featured.prefix(Self.mostPanels).contains)
         guard !panels.isEmpty else { return nil }
         return IntervalChart(
             title:
                 "\(Phrase.list(panels.map(name), atMost: 2, of: "metric").withCapital) by \(context.rowNoun)",
-            subtitle: "means with \(context.report.confidence) confidence intervals" + label,
+            subtitle: ChartSubtitle(
+                "means with \(context.report.confidence) confidence intervals", labels: chartLabels),
             rows: systems.map { labels[$0.id] }, panels: panels.map(\.titleWithArrow),
             points: systems.map { system in
                 panels.map { metric in
