@@ -47,7 +47,7 @@ public struct Report: Sendable {
 
     @Boxed private var boxedContent: ReportContent
     /// Before any selection.
-    @Boxed private var wholeContent: ReportContent
+    private var wholeContent: ReportContent { analysis.content }
     @Boxed private var shownDesign: Design
     @Boxed private var shownRanking: Ranking?
     private var shownComparisons: Deferred<Comparisons>?
@@ -74,9 +74,12 @@ public struct Report: Sendable {
     {
         try content.validate()
         let content = content.withFactors
-        analysis = ReportAnalysis(content, bootstrap, isRanked: isRanked)
-        boxedContent = content
-        wholeContent = content
+        self.init(ReportAnalysis(content, bootstrap, isRanked: isRanked))
+    }
+
+    private init(_ analysis: ReportAnalysis) {
+        self.analysis = analysis
+        boxedContent = analysis.content
         shownDesign = analysis.design
         shownRanking = analysis.ranking
         shownComparisons = analysis.ranking?.comparisons
@@ -97,6 +100,18 @@ public struct Report: Sendable {
         return report
     }
 
+    /// The report that findings come from; nil if no metric was carried over, or if the selection asks for one.
+    var withoutCarriedMetrics: Report? {
+        guard let requested = analysis.requested,
+            wholeContent.carriedMetrics.isDisjoint(with: selection.metrics ?? [])
+        else { return nil }
+        var report = Report(requested)
+        report.keepsUsualDecimals = keepsUsualDecimals
+        report.bold = bold
+        report.style = style
+        return report.showing(selection)
+    }
+
     /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
     var withAllVariants: Report { showing(selection.withAllVariants) }
 
@@ -109,7 +124,7 @@ public struct Report: Sendable {
 
     /// The test that sentences and marks rest on; nil if the variants cannot be compared.
     func test(_ contrast: VariantContrast, _ metric: MetricInfo) -> Assessment? {
-        ranking?.evidence.test(contrast, in: metric.withNeutralMotion)
+        ranking?.evidence(for: metric).test(contrast, in: metric.withNeutralMotion)
     }
 
     /// Whether a metric's values are mostly noise. They are then neither quoted nor charted.
@@ -165,6 +180,8 @@ public struct Report: Sendable {
             report.videoDecimals[metric.id] = metric.decimals
             report.content.metrics[place].decimals = whole.decimals(for: metric)
         }
+        // Files for programs keep the order in which the metrics were computed.
+        if selection.metrics == nil { report.content = report.content.withCarriedMetricsLast }
         return report
     }
 

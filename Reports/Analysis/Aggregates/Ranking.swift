@@ -5,7 +5,11 @@ package struct Ranking: Sendable {
     package let systems: RankedSystems
     /// Means over the samples that the ranked systems share.
     @Boxed private(set) var aggregates: Aggregates
+    /// The tests of the requested metrics.
     package let evidence: Evidence
+    /// Carried metrics are corrected for the requested ones too, but take nothing from their error rate.
+    private let evidenceOfAllMetrics: Evidence
+    private let carriedMetrics: Set<String>
     /// Only files and the details need these.
     let comparisons: Deferred<Comparisons>
     /// By metric: the best systems, and why there are none.
@@ -19,18 +23,20 @@ package struct Ranking: Sendable {
     private let bootstrap: ClusterBootstrap
     private var selection = Selection()
 
+    /// - Parameter requested: the ranking without the metrics that were carried over, if there are any.
     /// - Returns: nil where there is nothing to compare.
-    init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
+    init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap, requested: Ranking?) {
         guard content.systems.count > 1 else { return nil }
         self.content = content
         self.design = design
         self.bootstrap = bootstrap
-        systems = RankedSystems(content)
+        systems = requested?.systems ?? RankedSystems(content)
         let aggregates = Aggregates(
             content, CommonSamples.all(in: content, ranked: systems.ranked), bootstrap)
         self.aggregates = aggregates
-        let evidence = Evidence(content, design, aggregates)
-        self.evidence = evidence
+        carriedMetrics = content.carriedMetrics
+        evidenceOfAllMetrics = Evidence(content, design, aggregates)
+        evidence = requested?.evidence ?? evidenceOfAllMetrics
         comparisons = Deferred {
             Comparisons(content.metrics, in: nil, content, design, aggregates, bootstrap)
         }
@@ -62,11 +68,15 @@ package struct Ranking: Sendable {
 
     private mutating func findLeaders() {
         for metric in content.metrics {
+            let evidence = evidence(for: metric)
             leaders[metric.id] = Leaders(metric, in: nil, among: selection, content, aggregates) {
-                [evidence] in
                 evidence.test(of: $0, against: $1, in: metric.withNeutralMotion)
             }
         }
+    }
+
+    func evidence(for metric: MetricInfo) -> Evidence {
+        carriedMetrics.contains(metric.id) ? evidenceOfAllMetrics : evidence
     }
 
     package var hasLeaders: Bool { leaders.values.contains { !$0.systems.isEmpty } }

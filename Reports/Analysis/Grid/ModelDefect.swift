@@ -12,12 +12,15 @@ package struct ModelDefect: Sendable, Hashable {
     var inspected: Int
     /// Whether the variant has no rank in the metrics that reward the defect.
     var disqualifies = false
+    /// Ids of the metrics to which it does not apply, because only a carried metric has revealed it.
+    private(set) var sparedMetrics: Set<String> = []
 
     private static let metricsWithReferences: Set = [
         "fvd", "kvd", "fid", "kid", "cmmd", "precision", "recall", "psnr", "ssim", "lpips",
     ]
 
     func isRewarded(by metric: MetricInfo) -> Bool {
+        guard !sparedMetrics.contains(metric.id) else { return false }
         guard kind != .copy else { return Self.metricsWithReferences.contains(metric.name) }
         return Weakness.still.improves(metric) || metric.name == "isim_decay"
     }
@@ -32,6 +35,19 @@ package struct ModelDefect: Sendable, Hashable {
 
     /// The defects that more than a tenth of a variant's videos have. From half of them on, a defect disqualifies.
     static func all(in content: ReportContent) -> [ModelDefect] {
+        guard let requested = content.withoutCarriedMetrics else { return revealed(by: content) }
+        var defects = revealed(by: requested)
+        for var defect in revealed(by: content) {
+            if defects.contains(where: { $0.kind == defect.kind && $0.variant == defect.variant }) {
+                continue
+            }
+            defect.sparedMetrics = Set(requested.metrics.map(\.id))
+            defects.append(defect)
+        }
+        return defects
+    }
+
+    private static func revealed(by content: ReportContent) -> [ModelDefect] {
         let variants = content.systems.filter(\.competes).map(\.id)
         let timelines = Dictionary(grouping: content.timelines, by: \.video.system)
         var found = copies(in: content).filter { variants.contains($0.variant) }

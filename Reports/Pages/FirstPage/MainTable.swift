@@ -7,6 +7,10 @@ package struct MainTable {
         /// nil on the page of a single suite.
         var name: String?
         var context: ReportContext
+
+        fileprivate func measures(_ metrics: [MetricInfo], at index: Int) -> [Measure] {
+            metrics.map { Measure(source: index, suite: name, metric: $0, isCarried: context.isCarried($0)) }
+        }
     }
 
     /// One metric of one suite.
@@ -14,6 +18,8 @@ package struct MainTable {
         fileprivate var source: Int
         package var suite: String?
         package var metric: MetricInfo
+        /// Whether it is from an earlier command. It then decides nothing but its own cells.
+        fileprivate var isCarried: Bool
     }
 
     enum Layout {
@@ -86,7 +92,7 @@ package struct MainTable {
     init(whole sources: [Source], design: Design) {
         let systems = Self.systems(of: sources)
         let measures = sources.enumerated().flatMap { index, source in
-            source.context.content.metrics.map { Measure(source: index, suite: source.name, metric: $0) }
+            source.measures(source.context.content.metrics, at: index)
         }
         self.init(sources, measures, systems, VariantLabels(systems, design), .named)
     }
@@ -103,9 +109,10 @@ package struct MainTable {
         let comparesModels = sources.contains { Set($0.context.design.variants.map(\.model)).count > 1 }
         let labels = VariantLabels(all, design, comparesModels: comparesModels)
         let candidates = sources.enumerated().map { index, source in
-            source.context.pageMetrics.map { Measure(source: index, suite: source.name, metric: $0) }
+            source.measures(source.context.pageMetrics, at: index)
         }
-        let byPriority = Self.byPriority(candidates, sources)
+        let requested = candidates.map { measures in measures.filter { !$0.isCarried } }
+        let byPriority = Self.byPriority(requested, sources) + candidates.joined().filter(\.isCarried)
         let count = selection.metrics == nil ? min(byPriority.count, Self.mostMeasures) : byPriority.count
         let measures = candidates.joined().filter(byPriority.prefix(count).contains)
         let systems = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
@@ -146,13 +153,22 @@ package struct MainTable {
         var essential: [String] = []
         var others: [String] = []
         for (index, source) in sources.enumerated() {
-            let metrics = measures.filter { $0.source == index }.map(\.metric)
+            let metrics = measures.filter { $0.source == index && !$0.isCarried }.map(\.metric)
             essential += source.context.essentialSystems(for: metrics)
             others += source.context.variantsByRank(in: metrics)
         }
         let count = min(mostSystems, max(selectedSystems, Set(essential).count))
         let ids = Set((essential + others).uniqued().prefix(count))
         return all.filter { ids.contains($0.id) }
+    }
+
+    /// The suites without the metrics that were carried over.
+    var requestedSuites: [PageSuite] {
+        suites.map { suite in
+            let metrics = suite.metrics.filter { !suite.context.isCarried($0) }
+            return PageSuite(
+                suite.name, suite.context.requested, metrics: metrics, columns: systems, labels: labels)
+        }
     }
 
     private var fits: Bool { grid.narrowestWidth <= Self.width }
@@ -204,9 +220,9 @@ extension MainTable {
         }
     }
 
-    /// Those behind the marks.
+    /// Those behind the marks of the requested metrics.
     var claims: [Claim] {
-        measures.flatMap { measure in
+        measures.filter { !$0.isCarried }.flatMap { measure in
             let suite = suites[measure.source]
             let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
             return changes.compactMap { suite.claim($0, measure.metric) }
@@ -324,7 +340,7 @@ extension MainTable {
 
     /// Why a large difference is undecided beside a small one that is significant; nil if none is.
     var reasonForPuzzlingMark: String? {
-        for suite in suites {
+        for suite in requestedSuites {
             let reason = suite.reasonForPuzzlingMark(quotesDifferences: false) { metric in
                 suite.variants.compactMap { suite.change(to: $0, in: metric)?.contrast }
             }
@@ -444,6 +460,10 @@ extension MainTable {
         if !explained.isEmpty {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
+        }
+        let carried = measures.filter(\.isCarried).map(\.metric).uniqued(by: \.id)
+        if !explained.isEmpty, !carried.isEmpty {
+            sentences.append("Carried over, and not part of the findings: \(Phrase.names(carried)).")
         }
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         if used.contains(.untested) {

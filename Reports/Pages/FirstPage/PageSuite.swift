@@ -75,7 +75,7 @@ struct PageSuite {
         let isChain =
             zip(variants, variants.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }
-        let isSequential = metrics.contains { context.content.isSequential($0.id) }
+        let isSequential = metrics.contains { context.content.isSequential($0.id) && !context.isCarried($0) }
         if !context.sampleBlocks.isEmpty {
             reference = .withinBlock
         } else if let stated = context.content.statedBaseline, variants.contains(stated) {
@@ -91,8 +91,9 @@ struct PageSuite {
         }
     }
 
-    /// With all metrics and variants.
-    init(whole context: ReportContext) {
+    /// With all requested metrics and all variants.
+    init(whole shown: ReportContext) {
+        let context = shown.requested
         self.init(
             nil, context, metrics: context.scoredMetrics, columns: context.content.systems,
             labels: VariantLabels(context.content.systems, context.design))

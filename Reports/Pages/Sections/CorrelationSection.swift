@@ -14,7 +14,7 @@ struct CorrelationSection: ReportSection {
         func cell(_ row: Int, _ column: Int) -> Table.Cell {
             guard row != column else { return "·" }
             let pair = found.first {
-                $0.metric == metrics[min(row, column)].id && $0.other == metrics[max(row, column)].id
+                Set([$0.metric, $0.other]) == [metrics[row].id, metrics[column].id]
             }
             guard let value = column > row ? pair?.spearman : pair?.pearson else {
                 return Table.Cell(NumberFormat.missing)
