@@ -1,5 +1,6 @@
 import Foundation
 import Media
+import Reports
 import TestSupport
 import Testing
 
@@ -85,10 +86,10 @@ struct PaperFolderTests {
         #expect(!exists("paper/frames.tex"))
         #expect(!exists("paper/frames"))
 
-        // Nothing has failed, which only the results show.
+        // A table that cannot be made keeps its files. Names are not checked beforehand for a part of the plan.
         let table = try project.text("paper/main.tex")
-        try writePlan("tables: [{ table: failures, name: main }]")
-        try sweep(status: 2)
+        try writePlan("tables: [{ table: contrasts, name: main }]")
+        try sweep("--suite", "one", status: 2)
         #expect(try project.text("paper/main.tex") == table)
     }
 
@@ -158,5 +159,32 @@ struct PaperFolderTests {
         }
         #expect(errors.contains("differ in a component"))
         #expect(!exists("runs/plan/store.sqlite"))
+    }
+
+    @Test func everyNameIsRejectedBeforehandOrWritten() throws {
+        let flicker = MetricInfo(
+            id: "temporal_flickering", version: 1, title: "", direction: .higher, scale: 100, source: "")
+        let registry = ExcerptRegistry(ResultOutline(systems: [], metrics: [flicker], categories: nil))
+        var tables = registry.tables.flatMap(\.names)
+        var figures = registry.figures.flatMap(\.names)
+        func writeNames() throws {
+            let entries = figures.map { "{ figure: \($0), name: figure-\($0), suites: [one] }" }
+            try writePlan("tables: \(tables), figures: [\(entries.joined(separator: ", "))]")
+        }
+
+        try writeNames()
+        let errors = try sweep("--dry-run", status: 65).errors
+        let rejected = Set((tables + figures).filter { errors.contains("found “\($0)”") })
+        #expect(
+            rejected.isSuperset(of: [
+                "distribution-metrics", "stopping", "correlations", "vbench-scores", "extrapolation",
+            ]))
+
+        tables.removeAll(where: rejected.contains)
+        figures.removeAll(where: rejected.contains)
+        try writeNames()
+        try sweep()
+        for name in tables + figures.map({ "figure-" + $0 }) { #expect(exists("paper/\(name).tex")) }
+        #expect(try project.text("paper/failures.csv").split(whereSeparator: \.isNewline).count == 1)
     }
 }

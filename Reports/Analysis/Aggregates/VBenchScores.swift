@@ -39,16 +39,19 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         }
     }
 
+    static func isAsked(_ mode: VBenchDimension.Mode, by metrics: [MetricInfo]) -> Bool {
+        let asked = Set(metrics.map(\.id))
+        return [Part.quality, .semantic].contains { part in
+            dimensions(of: part).allSatisfy { !asked.isDisjoint(with: $0.metrics(mode)) }
+        }
+    }
+
     /// Of every model and protocol for which all dimensions of Quality or of Semantic were asked for.
     static func all(in content: ReportContent, _ aggregates: Aggregates, _ bootstrap: ClusterBootstrap)
         -> [VBenchScores]
     {
-        let asked = Set(content.metrics.map(\.id))
-        return VBenchDimension.Mode.allCases.flatMap { mode -> [VBenchScores] in
-            let isAsked = [Part.quality, .semantic].contains { part in
-                dimensions(of: part).allSatisfy { !asked.isDisjoint(with: $0.metrics(mode)) }
-            }
-            guard isAsked else { return [] }
+        VBenchDimension.Mode.allCases.flatMap { mode -> [VBenchScores] in
+            guard isAsked(mode, by: content.metrics) else { return [] }
             return content.systems.map { VBenchScores($0.id, mode, content, aggregates, bootstrap) }
                 .filter { !$0.dimensions.isEmpty }
         }

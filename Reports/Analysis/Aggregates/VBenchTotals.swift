@@ -72,6 +72,11 @@ public struct VBenchTotals: Sendable, Codable, Equatable {
     /// Fewest dimensions from which totals are of interest. Five are computed in most runs.
     private static let fewest = 6
 
+    static func isAsked(by metrics: [MetricInfo]) -> Bool {
+        let asked = Set(metrics.map(\.id))
+        return dimensions.count { asked.contains($0.metric) } >= fewest
+    }
+
     /// Of every system with most of the dimensions.
     public static func all(in content: ReportContent, _ aggregates: Aggregates) -> [VBenchTotals] {
         content.systems.map { VBenchTotals($0.id, aggregates) }

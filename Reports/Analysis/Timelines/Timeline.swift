@@ -78,7 +78,7 @@ struct FrameMeasure: Sendable {
             scale: 1, source: ""),
         .motion)
 
-    private init(_ metric: MetricInfo, _ curve: FrameCurve) {
+    init(_ metric: MetricInfo, _ curve: FrameCurve) {
         self.metric = metric
         self.curve = curve
         if let quantity = curve.quantity {

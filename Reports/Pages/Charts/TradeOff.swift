@@ -18,12 +18,18 @@ struct TradeOff {
     /// Metrics that say how much moves, the finest first.
     static let motionMetrics = ["dynamic_degree@flow", "dynamic_degree"]
     /// Metrics that say how well the picture keeps together.
-    private static let consistencyMetrics = [
+    static let consistencyMetrics = [
         "subject_consistency", "background_consistency", "i2v_subject", "isim_average",
         "motion_smoothness", "temporal_flickering",
     ]
 
     var systemsOnFront: Set<String> { Set(front.map { entries[$0].system.id }) }
+
+    static func isPossible(in design: Design, with metrics: [MetricInfo]) -> Bool {
+        let ids = Set(metrics.map(\.id))
+        let hasBothAxes = !ids.isDisjoint(with: motionMetrics) && !ids.isDisjoint(with: consistencyMetrics)
+        return hasBothAxes && design.factors.contains { $0.kind == .setting }
+    }
 
     /// One for each of the first two consistency metrics with values; none unless a setting varies and motion was measured.
     static func all(in report: Report) -> [TradeOff] {
@@ -37,7 +43,7 @@ struct TradeOff {
                 metric.id == id && systems.contains { mean(metric, $0) != nil }
             }
         }
-        guard systems.count > 1, design.factors.contains(where: { $0.kind == .setting }),
+        guard systems.count > 1, isPossible(in: design, with: report.content.metrics),
             let motion = motionMetrics.lazy.compactMap(scored).first
         else { return [] }
         return consistencyMetrics.compactMap(scored).prefix(2).map { consistency in

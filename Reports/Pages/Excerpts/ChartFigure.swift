@@ -9,6 +9,11 @@ package struct ChartFigure: Excerpt {
         self.facts = facts
     }
 
+    /// Stands for a chart for which the results have no values.
+    package static func empty(named name: String) -> ChartFigure {
+        ChartFigure(EmptyChart(title: name.replacing("-", with: " ").withCapital), facts: [])
+    }
+
     package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         let width = options.width ?? .column
         let explanation = (drawing.subtitle.sentences + facts).joined(separator: " ")
@@ -38,5 +43,17 @@ package struct ChartFigure: Excerpt {
             return files
         case .svg, .csv, .json: return image
         }
+    }
+}
+
+private struct EmptyChart: Drawing {
+    let title: String
+    let subtitle = ChartSubtitle("these results have no values for this chart", labels: [])
+    let description = "No values"
+
+    func draw(width: Double) -> Canvas {
+        var canvas = Canvas(width: width, height: Canvas.titleHeight + 60)
+        canvas.text(description, x: width / 2, y: Canvas.titleHeight + 30, anchor: .middle, style: .muted)
+        return canvas
     }
 }

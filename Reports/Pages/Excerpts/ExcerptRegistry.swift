@@ -1,16 +1,51 @@
 /// What is known of a test set before it has results.
 package struct ResultOutline {
+    /// What only a plan tells. The defaults rule nothing out.
+    package struct Plan {
+        package var mayStopEarly = true
+        package var mayShowPublishedTables = true
+        package var generatesSeveralVariants = true
+        package var hasVideos = false
+        /// A lower bound, because a folder may lack some samples.
+        package var fewestVideos = 0
+
+        package init() {}
+    }
+
+    package var plan = Plan()
+    /// Whether the table or the figure is in the plain style, and whether it shows every variant.
+    package var isPlain = true
+    package var showsAllVariants = false
     let systems: [System]
     let design: Design
     let metrics: [MetricInfo]
+    /// Also those that a selection hides. They still count in totals.
+    package var allMetrics: [MetricInfo]
     /// Their number; nil if the samples are not known yet.
     let categories: Int?
 
     package init(systems: [System], metrics: [MetricInfo], categories: Int?) {
         self.systems = systems
         self.metrics = metrics
+        allMetrics = metrics
         self.categories = categories
         design = Design(systems)
+    }
+
+    fileprivate var videoMetrics: [MetricInfo] { metrics.filter { $0.describesSets != true } }
+
+    /// The name of its table of variants and their levels; nil if they have no levels.
+    fileprivate var factorTable: String? {
+        guard !systems.variedComponents.isEmpty || !design.variedSettings.isEmpty else { return nil }
+        return FactorNames(systems, design).table.name
+    }
+
+    /// Whether heat maps take the place of the curves over a setting.
+    fileprivate var hasHeatMaps: Bool {
+        let settings = design.variedSettings
+        guard showsAllVariants, settings.count > 1 else { return false }
+        return design.variants.allSatisfy { variant in settings.allSatisfy { variant.levels[$0.name] != nil }
+        }
     }
 }
 
@@ -21,8 +56,27 @@ package struct ExcerptRegistry {
         case variants = "at least two variants"
         case components = "variants that differ in a component, as the folders `full` and `wo_frameinit` do"
         case factorial = "all eight combinations of three components"
-        case factors = "variants that differ in a setting or a component"
-        case settings = "variants that differ in a setting"
+        case changes = "variants that differ in a setting, or several models with components"
+        case settings = "variants that differ in a setting, other than checkpoints or a FrameInit grid"
+        case onlySettings =
+            "variants that differ in a setting; ablations, checkpoints and FrameInit grids have tables of their own"
+        case frameInitGrid = "a grid of FrameInit's settings"
+        case onlyCheckpoints = "several checkpoints, and no other factor"
+        case orderedSetting = "one varied setting, with numbers as levels; two settings have a `heat-map`"
+        case twoSettings = "variants that differ in two settings"
+        case tradeOff = "variants that differ in a setting, dynamic degree, and a metric of consistency"
+        case knownSettings = "a model with settings"
+        case generatedVariants = "at least two variants whose videos the plan generates"
+        case stoppingRule = "`until_decided` and at least two variants"
+        case distributionMetric = "a distribution metric, such as FVD"
+        case videoMetric = "a metric with values for single videos, unlike FVD"
+        case twoVideoMetrics = "two metrics with values for single videos, unlike FVD"
+        case fewVideos = "fewer videos; choose some with `samples`, or read scores.csv"
+        case vbench = "all metrics of VBench's Quality or Semantic score"
+        case vbenchLong = "all metrics of VBench-Long's Quality or Semantic score"
+        case vbenchI2V = "most metrics of VBench-I2V"
+        case published = "`with_published: true`, and no `until_decided`"
+        case noVideos = "a report without videos; use `drift` instead"
         case checkpoints = "several checkpoints"
         case categories = "at least two categories and a metric with values for single videos, unlike FVD"
         case seeds = "several seeds"
@@ -33,10 +87,31 @@ package struct ExcerptRegistry {
             case .variants: outline.design.variants.count > 1
             case .components: !outline.design.factors.components.isEmpty
             case .factorial: !outline.design.factorials.isEmpty
-            case .factors: !outline.design.factors.isEmpty
-            case .settings: !outline.design.variedSettings.isEmpty
+            case .changes: outline.factorTable != nil && outline.design.steps.contains { $0.component == nil }
+            case .settings:
+                !outline.design.variedSettings.isEmpty
+                    && ["variants", "ablation"].contains(outline.factorTable)
+            case .onlySettings: outline.factorTable == "variants"
+            case .frameInitGrid: outline.factorTable == "frameinit-grid"
+            case .onlyCheckpoints: outline.factorTable == "checkpoints"
+            case .orderedSetting:
+                outline.design.variedSettings.contains(where: \.isOrdered) && !outline.hasHeatMaps
+            case .twoSettings: outline.design.variedSettings.count > 1
+            case .tradeOff: TradeOff.isPossible(in: outline.design, with: outline.metrics)
+            case .knownSettings: !SettingsSummary(outline.systems, outline.design).section.isEmpty
+            case .generatedVariants: outline.plan.generatesSeveralVariants && Need.variants.isMet(by: outline)
+            case .stoppingRule: outline.plan.mayStopEarly && Need.variants.isMet(by: outline)
+            case .distributionMetric: outline.videoMetrics.count < outline.metrics.count
+            case .videoMetric: !outline.videoMetrics.isEmpty
+            case .twoVideoMetrics: outline.videoMetrics.count > 1
+            case .fewVideos: outline.plan.fewestVideos <= VideoSection.printedVideos
+            case .vbench: VBenchScores.isAsked(.short, by: outline.allMetrics)
+            case .vbenchLong: VBenchScores.isAsked(.long, by: outline.allMetrics)
+            case .vbenchI2V: VBenchTotals.isAsked(by: outline.allMetrics)
+            case .published: outline.plan.mayShowPublishedTables
+            case .noVideos: !outline.plan.hasVideos
             case .checkpoints: outline.design.variedSettings.contains { $0.kind == .checkpoint }
-            case .categories: outline.categories != 1 && outline.metrics.contains { $0.describesSets != true }
+            case .categories: outline.categories != 1 && !outline.videoMetrics.isEmpty
             case .seeds: outline.systems.contains { $0.seeds.count > 1 }
             case .bundledModel: outline.systems.contains { $0.paperRow != nil }
             }
@@ -84,39 +159,43 @@ package struct ExcerptRegistry {
             // It spans all test sets, so `SelectedResults` builds it.
             Entry(names: ["main"]),
             entry(SummarySection.self, ["summary", "events"]),
-            entry(FactorSection.self, ["ablation"], .variants),
+            entry(FactorSection.self, ["ablation"], outline.isPlain ? .variants : .components),
             entry(FactorSection.self, ["contrasts"], .components),
             entry(FactorSection.self, ["effects"], .factorial),
-            entry(FactorSection.self, ["variants", "changes", "frameinit-grid"], .factors),
-            entry(FactorSection.self, ["best-variants", "best-settings"], .settings),
-            entry(FactorSection.self, ["checkpoints", "best-checkpoints"], .checkpoints),
+            entry(FactorSection.self, ["variants"], .onlySettings),
+            entry(FactorSection.self, ["changes"], .changes),
+            entry(FactorSection.self, ["frameinit-grid", "best-settings"], .frameInitGrid),
+            entry(FactorSection.self, ["best-variants"], .settings),
+            entry(FactorSection.self, ["checkpoints", "best-checkpoints"], .onlyCheckpoints),
             entry(CostSection.self, ["costs"], .bundledModel),
             entry(CategorySection.self, ["categories"] + names("categories", videoMetrics), .categories),
             entry(ComparisonSection.self, ["differences"], .variants),
             entry(UndecidedSection.self, ["undecided"], .variants),
-            entry(StoppingSection.self, ["stopping"], .variants),
+            entry(StoppingSection.self, ["stopping"], .stoppingRule),
             entry(IntervalSection.self, ["intervals"]),
-            Entry(names: ["means-over-frames"]) {
+            Entry(names: ["means-over-frames"], need: .videoMetric) {
                 IntervalSection(context: $0).termWeightedMeans(continuing: [])
             },
-            entry(DistributionSection.self, ["distribution-metrics"]),
+            entry(DistributionSection.self, ["distribution-metrics"], .distributionMetric),
             entry(WorstCaseSection.self, ["worst-cases"]),
             entry(DriftSection.self, ["drift"]),
-            entry(VideoSection.self, ["videos"]),
+            entry(VideoSection.self, ["videos"], .fewVideos),
             entry(VarianceSection.self, ["variance"], .seeds),
-            entry(CorrelationSection.self, ["correlations"]),
-            entry(
-                TotalsSection.self,
-                names("vbench", ["scores", "videos", "long-scores", "long-videos", "i2v-totals"])),
+            entry(CorrelationSection.self, ["correlations"], .twoVideoMetrics),
+            entry(TotalsSection.self, ["vbench-scores", "vbench-videos"], .vbench),
+            entry(TotalsSection.self, ["vbench-long-scores", "vbench-long-videos"], .vbenchLong),
+            entry(TotalsSection.self, ["vbench-i2v-totals"], .vbenchI2V),
             Entry(names: ["human-evaluation", "human-agreement"]) { context in
                 context.content.people.map { PeopleSection($0, in: context.content).blocks } ?? []
             },
-            Entry(names: ["settings"]) { SettingsSummary($0.content.systems, $0.design).section },
+            Entry(names: ["settings"], need: .knownSettings) {
+                SettingsSummary($0.content.systems, $0.design).section
+            },
             entry(MissingSection.self, ["not-computed"]),
             entry(FailureSection.self, ["failures"]),
             entry(ProvenanceSection.self, ["weights", "weight-checks", "metrics"]),
             entry(RuntimeSection.self, ["runtime"]),
-            entry(PublishedSection.self, PublishedResults.bundled.tables.map(\.fileName)),
+            entry(PublishedSection.self, PublishedResults.bundled.tables.map(\.fileName), .published),
         ]
     }
 
@@ -124,18 +203,38 @@ package struct ExcerptRegistry {
         let metrics = outline.metrics.map(\.id)
         let curves = outline.metrics.compactMap(\.frameCurve)
         let measures = videoMetrics + curves.compactMap(\.quantity?.id) + [FrameMeasure.motion.id]
-        let axes = outline.design.variedSettings.map { "by-\($0.name)" }
+        let setMetrics = metrics.filter { !videoMetrics.contains($0) }
         return [
-            Entry(names: [FrameFigure.name, "main", "first-page", "overview", "curve-isim"]),
+            Entry(names: [FrameFigure.name, "main", "first-page", "overview"] + names("drift", measures)),
+            Entry(names: ["curve-isim"], need: .noVideos),
             Entry(names: names("categories", videoMetrics), need: .categories),
-            Entry(names: (axes + ["heat-map", "grid"]).flatMap { names($0, metrics) }, need: .factors),
+            Entry(names: curveNames.flatMap { names($0, metrics) }, need: .orderedSetting),
+            Entry(names: names("heat-map", metrics), need: .twoSettings),
+            Entry(
+                names: ["grid"] + names("grid", metrics.filter(TradeOff.consistencyMetrics.contains)),
+                need: .tradeOff),
             Entry(names: names("checkpoints", metrics), need: .checkpoints),
-            Entry(names: names("cost", metrics), need: .variants),
-            Entry(names: names("extrapolation", metrics) + names("drift", measures)),
+            Entry(names: names("cost", metrics), need: .generatedVariants),
+            Entry(names: ["extrapolation"] + names("extrapolation", setMetrics), need: .distributionMetric),
         ]
     }
 
-    private var videoMetrics: [String] { outline.metrics.filter { $0.describesSets != true }.map(\.id) }
+    /// The charts that the beginning of a possible figure's name stands for, whatever the scores are.
+    package func certainCharts(of family: String) -> [String] {
+        let metrics = outline.videoMetrics.filter { $0.unavailable == nil }
+        if family == "drift" {
+            let measures = metrics.compactMap { metric in metric.frameCurve.map { FrameMeasure(metric, $0) } }
+            return names(family, measures.map(\.id).uniqued())
+        }
+        guard (["categories", "heat-map", "checkpoints"] + curveNames).contains(family) else { return [] }
+        return names(family, metrics.map(\.id))
+    }
+
+    private var curveNames: [String] {
+        names("by", outline.design.variedSettings.filter { $0.kind != .checkpoint }.map(\.name))
+    }
+
+    private var videoMetrics: [String] { outline.videoMetrics.map(\.id) }
 
     private func names(_ prefix: String, _ endings: [String]) -> [String] {
         endings.map { FileSlug.text("\(prefix)-\($0)") }

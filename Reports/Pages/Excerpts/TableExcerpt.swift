@@ -21,6 +21,16 @@ package struct TableExcerpt: Excerpt {
 
     package init(_ tables: Document.NamedTables) { self.init([Part(tables.document)]) }
 
+    /// Stands for a table for which the results have no rows.
+    package static func empty(named name: String) -> TableExcerpt {
+        let title = name.replacing("-", with: " ").withCapital
+        let table = Table(
+            Table.Names(name), title + ".", "These results have no entries.", Table.texts(title), [])
+        var excerpt = TableExcerpt([Part(Document([.table(table)]))])
+        excerpt.warnings = ["it is empty, because these results have no entries for it"]
+        return excerpt
+    }
+
     package func files(in format: ExcerptFormat, _ options: ExcerptOptions) throws -> ExcerptFiles {
         var files = try rendered(in: format, options)
         files.warnings += warnings

@@ -103,7 +103,7 @@ struct VideoSection: ReportSection {
     let context: ReportContext
 
     /// Most videos for which single scores are printed; beyond it `scores.csv` has them.
-    private static let printedVideos = 48
+    static let printedVideos = 48
 
     var blocks: [Block] {
         let categories = content.suite.categories.map(\.name)

@@ -17,10 +17,10 @@ package struct PlannedPaper: Sendable {
     }
 
     /// - Throws: `RunnerError.plan` with every name that the plans do not have.
-    func check(_ catalog: NameCatalog) throws {
+    func check(_ catalog: NameCatalog, withPublished: Bool) throws {
         let problems = items.compactMap { item -> PlanProblem? in
             do {
-                try catalog.check(item.value)
+                try catalog.check(item.value, withPublished: withPublished)
                 return nil
             } catch {
                 return PlanProblem(line: item.line, "\(error)")
@@ -68,7 +68,8 @@ package struct PlannedPaper: Sendable {
             return true
         }
 
-        let maker = ExcerptMaker(suites)
+        var maker = ExcerptMaker(suites)
+        maker.allowsEmpty = true
         var files: [ExcerptFiles] = []
         var failed: [String] = []
         for item in items {

@@ -122,7 +122,8 @@ public struct SweepEvaluation: Sendable {
         if let paper = plan.paper, filter.isWhole, changingOptions.isEmpty,
             plan.suites.count == allSuites.count
         {
-            driver.checkNames = { try paper.check($0) }
+            let withPublished = driver.withPublished
+            driver.checkNames = { try paper.check($0, withPublished: withPublished) }
         }
         return driver
     }

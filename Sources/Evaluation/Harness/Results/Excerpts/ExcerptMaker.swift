@@ -23,6 +23,8 @@ package struct ExcerptMaker {
         }
     }
 
+    /// Whether a table or a chart that the experiment can have, but its results lack, is empty instead of an error.
+    package var allowsEmpty = false
     private let suites: [Suite]
     private let catalog: NameCatalog
 
@@ -77,7 +79,7 @@ package struct ExcerptMaker {
         if request.kind == .table { return try request.files(of: table(request, in: results)) }
 
         guard chosen.count == 1 else { throw NameCatalog.needsOneSuite(among: chosen.map(\.name)) }
-        guard request.showsFrames else { return try request.files(of: chart(request, in: results)) }
+        guard request.showsFrames else { return try self.files(ofChart: request, in: results) }
         let pictures = FramePictures(try chosen[0].runs())
         var files = try request.files(of: pictures.figure(for: request, results))
         files[0].warnings += pictures.warnings.uniqued()
@@ -100,9 +102,15 @@ package struct ExcerptMaker {
         }
     }
 
+    private func mayBeEmpty(_ request: ExcerptRequest) -> Bool {
+        allowsEmpty && (try? catalog.check(request)) != nil
+    }
+
     private func table(_ request: ExcerptRequest, in results: SelectedResults) throws -> TableExcerpt {
         let name = catalog.subject(of: request)
         if let table = results.table(named: name) { return table }
+        // Means are missing only after a failure, which must not replace a paper's numbers.
+        if mayBeEmpty(request), !ExcerptRegistry.tablesOfMeans.contains(name) { return .empty(named: name) }
         let outline = ResultOutline(systems: [], metrics: [], categories: nil)
         let family = name.hasPrefix("categories-") ? "categories" : name
         let known = results.tableNames
@@ -120,19 +128,21 @@ package struct ExcerptMaker {
     }
 
     /// The beginning of a name is enough if only one chart has it, such as `categories` with one metric.
-    private func chart(_ request: ExcerptRequest, in results: SelectedResults) throws -> ChartFigure {
+    private func files(ofChart request: ExcerptRequest, in results: SelectedResults) throws -> [ExcerptFiles]
+    {
         let name = request.subject == "first-page" ? "main" : catalog.subject(of: request)
         let charts = results.charts
-        if let exact = charts.first(where: { $0.name == name }) { return exact.figure }
+        if let exact = charts.first(where: { $0.name == name }) { return try request.files(of: exact.figure) }
         let matches = charts.filter { $0.name.hasPrefix(name + "-") }
-        if matches.count == 1 { return matches[0].figure }
-        guard matches.count > 1 else {
+        if matches.count == 1 { return try request.files(of: matches[0].figure) }
+        guard matches.isEmpty else { throw NameCatalog.needsOneChart(among: matches.map(\.name)) }
+        guard mayBeEmpty(request) else {
             let kind = request.isNarrowed ? "figure of this selection" : "figure"
             throw RunnerError.unknownName(kind: kind, name, [FrameFigure.name] + charts.map(\.name))
         }
-        throw RunnerError.option(
-            "figure", expected: "one chart", found: matches.map(\.name).joined(separator: ", "),
-            advice: "Use one of these names, or select one metric.")
+        var files = try request.files(of: ChartFigure.empty(named: name))
+        files[0].warnings.append("it is empty, because these results have no values for it")
+        return files
     }
 }
 

@@ -15,12 +15,16 @@ package struct NameCatalog {
         var categories: [String]
         /// nil if they are not known yet.
         var samples: [String]?
+        /// Ids of the distribution metrics. The columns of a report do not tell them.
+        private let setMetrics: Set<String>
+        private var planned = ResultOutline.Plan()
 
         package init(_ name: String, _ report: Report) {
             self.name = name
             id = report.content.suite.id
             systems = report.content.systems
             categories = report.content.suite.categories.map(\.name)
+            setMetrics = Set(report.content.setValues.map(\.metric))
             let failed = report.grid.caveats().filter { $0.kind == .failed }.map(\.metric)
             metrics = report.content.metrics.filter { metric in
                 // A table notes a metric that has failed, so it can be selected.
@@ -35,9 +39,46 @@ package struct NameCatalog {
             name = plan.suiteName
             id = plan.suite.id
             systems = plan.systems.inOrderOfTables
+            setMetrics = Set(plan.metrics.filter { $0.describesSets == true }.map(\.id))
             metrics = plan.metrics
             for index in metrics.indices { metrics[index].frameCurve = metrics[index].declaredCurve }
             samples = knowsSamples ? plan.selection : nil
+
+            let generated = plan.systems.filter { $0.kind == .generated }
+            planned.hasVideos = true
+            planned.generatesSeveralVariants = generated.count(where: \.competes) > 1
+            planned.mayStopEarly = plan.stopping != nil
+            planned.mayShowPublishedTables = plan.stopping == nil
+            if plan.stopping == nil {
+                let videosPerSample = generated.map(\.seeds.count).reduce(0, +)
+                planned.fewestVideos = plan.selection.count * max(1, videosPerSample)
+            }
+        }
+
+        fileprivate func outline(for request: ExcerptRequest, _ choice: Choice, withPublished: Bool)
+            -> ResultOutline
+        {
+            let selection = choice.selection
+            var shown = metrics.filter { selection.metrics?.contains($0.id) ?? true }
+            for index in shown.indices { shown[index].describesSets = setMetrics.contains(shown[index].id) }
+            var outline = ResultOutline(
+                systems: systems, metrics: shown,
+                categories: categories.count { choice.categories?.contains($0) ?? true })
+            outline.allMetrics = metrics
+            outline.isPlain = request.style.isPlain
+            outline.showsAllVariants = selection.variants == nil
+            outline.plan = planned
+            if selection.variants != nil || selection.samples != nil || choice.categories != nil {
+                outline.plan.fewestVideos = 0
+            }
+            if !withPublished, !hasOwnPublishedTable { outline.plan.mayShowPublishedTables = false }
+            return outline
+        }
+
+        /// Whether its reports can show a published table without being asked to.
+        private var hasOwnPublishedTable: Bool {
+            let ablation = PublishedResults.bundled.table(PublishedResults.TableID.ablation)
+            return id == PublishedResults.TableID.vbenchSuite || ablation?.suites.contains(id) == true
         }
     }
 
@@ -153,9 +194,11 @@ package struct NameCatalog {
     }
 
     /// Finds what it can before there are results: unknown names, and figures that need a choice among test sets.
-    package func check(_ request: ExcerptRequest) throws {
+    ///
+    /// - Parameter withPublished: false if nobody has asked for the published tables.
+    package func check(_ request: ExcerptRequest, withPublished: Bool = true) throws {
         let choice = try resolve(request)
-        try checkSubject(of: request, in: choice)
+        try checkSubject(of: request, in: choice, withPublished: withPublished)
 
         let withVariants = suites.filter { suite in
             choice.suites.contains(suite.name)
@@ -175,24 +218,28 @@ package struct NameCatalog {
     }
 
     /// - Throws: `RunnerError` unless the registry has the table or the figure, and some chosen test set can have it.
-    private func checkSubject(of request: ExcerptRequest, in choice: Choice) throws {
+    private func checkSubject(of request: ExcerptRequest, in choice: Choice, withPublished: Bool) throws {
         let subject = self.subject(of: request)
         // The beginning of a chart's name is enough.
         func isMeant(_ name: String) -> Bool {
             name == subject || request.kind == .figure && name.hasPrefix(subject + "-")
         }
         var possible: [String] = []
+        var charts: [String] = []
         var need: ExcerptRegistry.Need?
         for suite in suites where choice.suites.contains(suite.name) {
-            let metrics = suite.metrics.filter { choice.selection.metrics?.contains($0.id) ?? true }
-            let categories = suite.categories.count { choice.categories?.contains($0) ?? true }
-            let registry = ExcerptRegistry(
-                ResultOutline(systems: suite.systems, metrics: metrics, categories: categories))
+            let registry = ExcerptRegistry(suite.outline(for: request, choice, withPublished: withPublished))
+            if request.kind == .figure, suite.systems.contains(where: { choice.selection.shows($0.id) }) {
+                charts = registry.certainCharts(of: subject)
+            }
             let entries = request.kind == .table ? registry.tables : registry.figures
             possible += entries.filter(registry.isPossible).flatMap(\.names)
             need = need ?? entries.first { $0.names.contains(where: isMeant) }?.need
         }
-        guard !possible.contains(where: isMeant) else { return }
+        if possible.contains(where: isMeant) {
+            guard charts.count <= 1 else { throw Self.needsOneChart(among: charts) }
+            return
+        }
         let kind = request.kind.rawValue
         guard let need else { throw RunnerError.unknownName(kind: kind, subject, possible.uniqued()) }
         throw RunnerError.option(
@@ -210,6 +257,12 @@ package struct NameCatalog {
             }
         }
         return request.subject
+    }
+
+    static func needsOneChart(among names: [String]) -> RunnerError {
+        .option(
+            "figure", expected: "one chart", found: names.joined(separator: ", "),
+            advice: "Use one of these names, or select one metric.")
     }
 
     static func needsOneSuite(among names: [String]) -> RunnerError {
