@@ -60,7 +60,7 @@ struct RouteDraw: CustomStringConvertible {
             let isWide = pick([true, true, false])
             scenes.append(
                 Scene(
-                    category: index < food ? "Food" : "Pet", name: name,
+                    category: index < food ? "Food" : "Sports", name: name,
                     width: Self.side + (isWide ? margin : 0),
                     height: Self.side + (isWide ? 0 : margin),
                     length: offset + (Self.frames - 1) * stride + pick([1, 2, 6]),
@@ -73,7 +73,7 @@ struct RouteDraw: CustomStringConvertible {
 
     /// The first sample of each category, then the second, and so on.
     var selected: [Scene] {
-        let categories = ["Food", "Pet"].map { category in scenes.filter { $0.category == category } }
+        let categories = ["Food", "Sports"].map { category in scenes.filter { $0.category == category } }
         let order = scenes.indices.flatMap { round in categories.compactMap { $0.dropFirst(round).first } }
         return Array(order.dropFirst(skip ?? 0).prefix(limit ?? order.count))
     }
@@ -101,7 +101,7 @@ struct RouteDraw: CustomStringConvertible {
             try project.write(Data(PNGWriter.encode(real[0])), to: "images/\(scene.id).png")
             for folder in ["real", "images"] { try project.write(scene.id, to: "\(folder)/\(scene.id).txt") }
             if hasSpareReference, index == 0 {
-                try write(real.reversed(), rate: 24, to: ["references/Pet/yak.mkv"])
+                try write(real.reversed(), rate: 24, to: ["references/Sports/yak.mkv"])
             }
 
             let isSelected = selected.contains { $0.name == scene.name }

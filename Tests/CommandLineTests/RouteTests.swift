@@ -68,7 +68,7 @@ struct RouteTests {
     }
 }
 
-/// Evaluates a draw as the commands do, but in this process. Each route has a fresh database.
+/// Evaluates a draw as the commands do, but in this process.
 private struct Routes {
     enum Route: CaseIterable {
         case score, scoreOfSome, planOfFolders, planOfVideos, planOfImages, dataset, scriptBesideImport
@@ -154,8 +154,14 @@ private struct Routes {
         return run
     }
 
+    /// Most draws share one database among their routes, which also shows that earlier commands change no number.
+    private func folder(of route: String) -> String {
+        let isFresh = draw.seed.isMultiple(of: 5) || route == "truth"
+        return project.path("runs/\(isFresh ? route : "shared")/out")
+    }
+
     private func evaluate(_ run: RunConfiguration, as name: String) throws -> Report {
-        var evaluation = try Evaluation(run, folder: ResultFolder(project.path("runs/\(name)/out")))
+        var evaluation = try Evaluation(run, folder: ResultFolder(folder(of: name)))
         evaluation.configuration.compute.threads = 1
         evaluation.context.writesReports = false
         evaluation.isOffline = true
@@ -175,7 +181,7 @@ private struct Routes {
         try project.write(lines.joined(separator: "\n"), to: "\(name).yaml")
 
         var sweep = try SweepEvaluation(
-            plan: project.path("\(name).yaml"), folder: project.path("runs/\(name)/out"))
+            plan: project.path("\(name).yaml"), folder: folder(of: name))
         sweep.threads = 1
         sweep.context.writesReports = false
         sweep.isOffline = true

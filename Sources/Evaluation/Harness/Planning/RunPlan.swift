@@ -395,10 +395,11 @@ extension RunPlan {
         var networkArithmetic: String?
         var cuts: String?
         var imageWindows: [ImageWindow?]?
+        var sortsSets: Bool?
 
         private enum CodingKeys: String, CodingKey {
             case suite, selection, systems = "variants", seeds, metrics, weights, encoding, arithmetic,
-                reference, inputs, frames, stopping, networkArithmetic, cuts, imageWindows
+                reference, inputs, frames, stopping, networkArithmetic, cuts, imageWindows, sortsSets
         }
     }
 
@@ -420,6 +421,9 @@ extension RunPlan {
         cuts?.isImplied == true && usedCuts == nil ? nil : reference
     }
 
+    /// A dataset without a published cut gets the numbers that its folder would get.
+    var isDatasetLikeFolder: Bool { !suite.areUserFiles && cuts != nil && files == nil }
+
     /// SHA-256 that identifies the plan.
     public var hash: String {
         get throws {
@@ -434,7 +438,8 @@ extension RunPlan {
                 stopping: stopping.map {
                     $0.metrics + [(reportSettings?.margins ?? Margins()).text] + plannedFactors
                         + ($0.clearsMargin == true ? ["clears the margin"] : []) + statedBaseline
-                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id, imageWindows: imageWindows)
+                }, networkArithmetic: networkArithmetic, cuts: usedCuts?.id, imageWindows: imageWindows,
+                sortsSets: isDatasetLikeFolder && metrics.contains { $0.describesSets == true } ? true : nil)
             return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
         }
     }
