@@ -203,6 +203,21 @@ final class FirstFrames {
         }
     }
 
+    /// If a model starts two samples alike, they may have one image, which the other model has redrawn in two ways. Only an exact
+    /// copy of an unrelated frame is then a mix-up.
+    func withdrawRivalsOfOneImage(_ starts: inout [Start], of videos: [Source], claims: [Int?]) throws {
+        guard starts.contains(where: { $0.rivalDistance != nil }) else { return }
+        for family in try twins(among: videos) {
+            let samples = Set(family.compactMap { claims[$0] })
+            for index in family {
+                let start = starts[index]
+                guard let rival = start.rivalDistance, !samples.isDisjoint(with: start.fits) else { continue }
+                let isEvident = rival <= Self.sameImage && start.distance ?? 0 > Self.unrelatedImage
+                if !isEvident { starts[index].rivalDistance = nil }
+            }
+        }
+    }
+
     /// Keeps the answer small if thousands of samples share an image.
     private static let mostFits = 32
 

@@ -94,13 +94,16 @@ package struct InputImageCheck {
     }
 
     /// - Parameter use: says what to do with the corrected table at a path.
-    /// - Returns: how to add the videos that only their frames match, if there are any.
+    /// - Parameter needsPartners: whether a metric may read the prompts, images or references of the videos.
+    /// - Returns: how to correct the guesses, and to add the videos that only their frames match.
     /// - Throws: `SuiteError` if the first frames know better than the names, or if neither fit.
     package func require(
-        _ match: VideoMatch, writingTo folder: @autoclosure () throws -> String?, use: (String) -> String
+        _ match: VideoMatch, needsPartners: Bool = true, writingTo folder: @autoclosure () throws -> String?,
+        use: (String) -> String
     ) throws -> String? {
         let advice = try check.advice(writingTo: folder(), use: use)
-        if let advice, check.hasWrongGuesses { throw SuiteError.unmatched(advice) }
+        let mayStop = match.failure != nil || needsPartners && !check.areSamplesSettled
+        if let advice, check.hasWrongGuesses, mayStop { throw SuiteError.unmatched(advice) }
         if let failure = match.failure { throw failure }
         return advice
     }
@@ -188,11 +191,24 @@ package struct InputImageCheck {
         return distances
     }
 
+    /// A model that redraws its input has a weakness to measure, and its scores stay comparable.
+    package func noteOnRedrawing(by model: String) -> String? {
+        let redrawn = findings[model, default: []].filter { $0.start == .unknownImage }
+        guard let first = redrawn.first else { return nil }
+        let videos = check.table.rows.count { $0.model == model && $0.hasSample }
+        return
+            "in \(redrawn.count) of \(CountText.text(videos, "video")) of \(model), such as \(first.row.video.fileName), the first frame "
+            + "does not resemble the input image; isim_first measures that"
+    }
+
     /// One sentence for the report of every run that uses these videos; nil if none is known to be wrong.
     package func warning(about model: String) -> String? {
         let videos = check.table.rows.count { $0.model == model && $0.hasSample }
         let wrong = findings[model, default: []].filter {
-            if case .unchecked = $0.start { false } else { true }
+            switch $0.start {
+            case .otherSample, .otherFrame: true
+            case .unknownImage, .unchecked: false
+            }
         }
         guard let first = wrong.first else { return nil }
         return "\(wrong.count) of \(CountText.text(videos, "video")) of \(model) "

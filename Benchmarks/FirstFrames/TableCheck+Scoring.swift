@@ -152,7 +152,10 @@ extension TableCheck {
             var unexplained: [[Int]] = []
             for rows in open {
                 let claims = rows.map { positions[corrected.rows[$0].sample.id] }
-                let verdict = try compare(rows, .sample, claims: claims, with: candidates)
+                let verdict = try compare(rows, .sample, claims: claims, with: candidates) {
+                    [frames, own = videos(rows)] starts in
+                    try frames.withdrawRivalsOfOneImage(&starts, of: own, claims: claims)
+                }
                 for index in verdict.doubted {
                     move(index, to: verdict.owners[index].map { candidates[$0].sample })
                 }
@@ -174,7 +177,11 @@ extension TableCheck {
     ///
     /// - Parameter series: each with one row for each of its samples.
     private func leader(among series: [[Int]]) throws -> Int {
-        let ranks = try series.map(rank)
+        let twins = try series.map { rows in
+            try frames.twins(among: videos(rows)).map { Set($0.map { corrected.rows[rows[$0]].sample.id }) }
+        }
+        let shared = Set(twins.joined().twins(by: \.self).map { $0[0] })
+        let ranks = zip(series, twins).map { rank(ofSamples: $0, twins: $1, shared: shared) }
         let highest = ranks.max { $0.lexicographicallyPrecedes($1) }
         let best = ranks.indices.filter { ranks[$0] == highest }
         guard best.count > 2 else { return best[0] }
@@ -198,12 +205,22 @@ extension TableCheck {
 
     /// How well a model can stand for the others: its prompts are its own, it shows the most images, has names instead of a
     /// counter, and repeats no job.
-    private func rank(ofSamples rows: [Int]) throws -> [Int] {
+    ///
+    /// - Parameters:
+    ///   - twins: the samples whose first frames are equal in this model.
+    ///   - shared: those that are equal in several models, and so are one image with several prompts.
+    private func rank(ofSamples rows: [Int], twins: [Set<String>], shared: Set<Set<String>>) -> [Int] {
         let first = table.rows[rows[0]]
-        let repeated = try frames.twins(among: videos(rows)).reduce(0) { $0 + $1.count - 1 }
+        let repeated = twins.reduce(0) { $0 + $1.count - 1 }
+        // Only a model that keeps its input shows that images have several prompts.
+        let areImages =
+            TableSummary.areSharedImages(repeated, of: rows.count) || twins.count(where: shared.contains) > 1
+        let sharesImages = areImages && rows.count - repeated > 1
+        let repeatedJobs = sharesImages ? 0 : repeated
         return [
-            first.hasRejectedList ? 0 : 1, rows.count - repeated, first.origin(.sample) == .guessed ? 0 : 1,
-            -repeated,
+            first.hasRejectedList ? 0 : 1, rows.count - repeatedJobs,
+            first.origin(.sample) == .guessed ? 0 : 1,
+            sharesImages ? repeated : -repeated,
         ]
     }
 

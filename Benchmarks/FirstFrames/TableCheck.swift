@@ -58,6 +58,8 @@ package struct TableCheck {
     var corrected: VideoTable
     package private(set) var faults: [Fault] = []
     package var hasWrongGuesses: Bool { faults.contains(where: \.isGuess) }
+    /// The models whose videos have exactly the names of the inputs.
+    private var namedLikeInputs: Set<String> = []
     /// The contradicted guesses, and the videos that only their frames match.
     package var correctable: [Fault] { faults.filter { $0.isGuess || $0.expected == nil } }
     /// By row: the first comparison that recognised its video, or else the first at all.
@@ -78,6 +80,13 @@ package struct TableCheck {
         self.table = table
         corrected = table
         self.reader = reader
+    }
+
+    /// Whether the user has stated the samples, or all names are equal. First frames then give only a warning.
+    package var areSamplesSettled: Bool {
+        let names = table.models.map { own in Set(own.map { table.rows[$0].name }) }
+        return names.count > 1 && Set(names).count == 1
+            || table.rows.allSatisfy { $0.statesSample || namedLikeInputs.contains($0.model) }
     }
 
     /// - Parameter rows: of one model.
@@ -107,6 +116,14 @@ package struct TableCheck {
         var found = try frames.starts(
             of: videos(rows), claims: claims, among: candidates.map(\.source), margin: margin)
         try review(&found)
+        let inputNames = candidates.map {
+            hasTestSet ? $0.sample.id.fileName : $0.source.path.fileName.withoutEnding
+        }
+        if hasTestSet || link != .sample,
+            rows.map({ table.rows[$0].name.fileName }).sorted() == inputNames.sorted()
+        {
+            namedLikeInputs.insert(table.rows[rows[0]].model)
+        }
         // If another model's seeds still count as samples, most videos fit several, and a table would be mostly undecided.
         let areSeedsUnread =
             link == .sample && !hasTestSet && 2 * found.count { $0.fits.count > 1 } > found.count
@@ -265,10 +282,12 @@ package struct TableCheck {
         return text + parts.joined(separator: "; ") + ". " + use(try correction.writeCorrection(into: folder))
     }
 
-    /// One sentence for the report about the stated links of a model that its frames contradict; nil if there are none.
-    package func warning(about model: String) -> String? {
-        let own = faults.filter { $0.row.model == model && !$0.isGuess && $0.expected != nil }.uniqued(
-            by: \.row.video)
+    /// One sentence for the report about the links of a model that its frames contradict; nil if there are none.
+    ///
+    /// - Parameter includesGuesses: false if no result depends on the guessed links.
+    package func warning(about model: String, includesGuesses: Bool) -> String? {
+        let contradicted = faults.filter { $0.expected != nil && (includesGuesses || !$0.isGuess) }
+        let own = contradicted.filter { $0.row.model == model }.uniqued(by: \.row.video)
         guard let first = own.first else { return nil }
         return
             "\(own.count) of \(CountText.text(table.rows.count { $0.model == model }, "video")) of \(model) "

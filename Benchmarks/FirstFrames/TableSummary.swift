@@ -73,12 +73,17 @@ package struct TableSummary {
         return parts.joined(separator: ", ")
     }
 
-    /// A few equal first frames among prompts that were given by position. Many would be images with several prompts.
+    /// A few equal first frames are repeated jobs. Many are images with several prompts.
+    static func areSharedImages(_ repeats: Int, of videos: Int) -> Bool { 4 * repeats > videos }
+
+    /// Among prompts that were given by position.
     private var repeatedJob: String? {
         let repeats = check.twins.filter { row, first in
             rows[row].origin(.prompt) == .guessed && rows[row].sample.prompt != rows[first].sample.prompt
         }
-        guard let (row, first) = repeats.min(by: { $0.key < $1.key }), 4 * repeats.count <= rows.count else {
+        guard let (row, first) = repeats.min(by: { $0.key < $1.key }),
+            !Self.areSharedImages(repeats.count, of: rows.count)
+        else {
             return nil
         }
         return

@@ -63,7 +63,7 @@ final class Outputs {
     func resolve(
         _ words: [String], prompts: String? = nil, images: String? = nil, testSet: String? = nil,
         by choice: SampleMatching.Choice? = nil, command: String? = nil, reference: String? = nil,
-        imported: [String] = []
+        imported: [String] = [], metric: String = "temporal_flickering"
     ) throws -> ResolvedPlan {
         var configuration = RunConfiguration(
             .score(videos: words.map(full), prompts: prompts.map(full), images: images.map(full)))
@@ -73,13 +73,19 @@ final class Outputs {
             configuration.systems = imported
             configuration.folders = words.map(full)
         }
-        configuration.metrics = [reference == nil ? "temporal_flickering" : "psnr"]
+        configuration.metrics = [reference == nil ? metric : "psnr"]
         configuration.reference = reference.map { [full($0)] } ?? []
         configuration.match = choice
         if let command { configuration.record(command.components(separatedBy: " ").map(full)) }
         let locator = WeightLocator(environment: [:], home: URL(fileURLWithPath: root))
         return try PlanResolver(suites: SuiteRegistry(), locator: locator, store: root + "runs/store.sqlite")
             .resolve(configuration)
+    }
+
+    /// The table that a plan offers together with its warning.
+    func offeredTable(_ plan: ResolvedPlan) throws -> String {
+        try #require(plan.plan.wrongStarts != nil)
+        return full("@runs/videos-corrected.csv")
     }
 
     /// The table that a refusal ends with.

@@ -48,8 +48,10 @@ struct VideoTableTests {
             let plan = try outputs.resolve(
                 ["@a", "@b"], prompts: evidence == .rows ? "@list.csv" : "@list.txt",
                 images: evidence == .images ? "@in" : nil,
-                testSet: testSet)
-            outputs.expectTruth(in: plan)
+                testSet: testSet, metric: "clipsim")
+            let isSound = plan.plan.wrongStarts == nil
+            outputs.expectTruth(
+                in: isSound ? plan : try outputs.resolve([outputs.offeredTable(plan)], testSet: testSet))
         } catch let error as SuiteError {
             outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)], testSet: testSet))
         }
@@ -67,8 +69,8 @@ struct VideoTableTests {
             }
         }
         let models = folders.map { "@\($0.prefix(1))" }.uniqued()
-        let error = #expect(throws: SuiteError.self) { try outputs.resolve(models, prompts: "@list.txt") }
-        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+        let plan = try outputs.resolve(models, prompts: "@list.txt")
+        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(plan)]))
     }
 
     @Test func promptsDoNotGoToTrainingSteps() throws {
@@ -77,7 +79,7 @@ struct VideoTableTests {
             try outputs.video("out/validation_step_\(job / 8 + 1)00_video_\(job % 8)", of: job % 8)
         }
         let error = #expect(throws: SuiteError.self) {
-            try outputs.resolve(["@out"], prompts: "@list.txt", by: .order)
+            try outputs.resolve(["@out"], prompts: "@list.txt", by: .order, metric: "clipsim")
         }
         let pattern = try #require(error?.description.firstMatch(of: #/pattern '([^']*)'/#)).1
         outputs.expectTruth(in: try outputs.resolve([String(pattern)], prompts: "@list.txt", by: .order))
@@ -152,11 +154,11 @@ struct VideoTableTests {
                 ending == "png" ? PNGWriter.encode(Outputs.picture(sample)) : Array(prompt(sample).utf8)
             try outputs.write(bytes, to: "\(name).\(ending)")
         }
-        do {
-            outputs.expectTruth(in: try outputs.resolve(["@a", "@b"], prompts: "@list.txt"))
-        } catch let error as SuiteError where ending == "png" {
-            outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
+        var plan = try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
+        if ending == "png", plan.plan.wrongStarts != nil {
+            plan = try outputs.resolve([outputs.offeredTable(plan)])
         }
+        outputs.expectTruth(in: plan)
     }
 
     @Test func aCorrectedTableHasTheIDsOfTheTestSetAndMayStayUndecided() throws {
@@ -169,12 +171,10 @@ struct VideoTableTests {
             try outputs.video(
                 "\(job < 6 ? "a" : "b")/job_\(job % 6)", of: sample, showing: Outputs.picture(images[sample]))
         }
-        let error = #expect(throws: SuiteError.self) {
-            try outputs.resolve(["@a", "@b"], prompts: "@list.csv")
-        }
-        let rows = try outputs.resolve([outputs.advisedTable(error)], testSet: "@list.csv").videoTable.rows
+        let table = try outputs.offeredTable(outputs.resolve(["@a", "@b"], prompts: "@list.csv"))
+        let rows = try outputs.resolve([table], testSet: "@list.csv").videoTable.rows
         #expect(rows.filter { $0.model == "a" }.map(\.sample.prompt) == (0..<6).map(prompt))
-        #expect(try outputs.resolve([outputs.advisedTable(error)]).members.count == 9)
+        #expect(try outputs.resolve([table]).members.count == 9)
         #expect(PathKind(at: outputs.full("@runs/videos-corrected-2.csv")) == nil)
     }
 
@@ -190,7 +190,7 @@ struct VideoTableTests {
             try outputs.video("b/\(7 - sample)", of: sample)
         }
         let error = #expect(throws: SuiteError.self) {
-            try outputs.resolve(["@a", "@b"], prompts: "@list.csv")
+            try outputs.resolve(["@a", "@b"], prompts: "@list.csv", metric: "clipsim")
         }
         outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]))
     }
@@ -239,6 +239,39 @@ struct VideoTableTests {
         #expect(try outputs.resolve(["@a", "@b"], by: .name).plan.wrongStarts == [1])
     }
 
+    @Test(arguments: [nil, "@list.csv"]) func aMovedCounterStopsOnlyAGuessThatAMetricReads(testSet: String?)
+        throws
+    {
+        try outputs.writeInputs { "\($0)" }
+        for sample in animals.indices {
+            try outputs.video("a/\(sample)", of: sample)
+            if sample != 2 { try outputs.video("b/\(sample < 2 ? sample : sample - 1)", of: sample) }
+        }
+        func warned(_ models: [String], _ metric: String) throws -> [Int]? {
+            try outputs.resolve(models, images: "@in", testSet: testSet, metric: metric).plan.wrongStarts
+        }
+        #expect(throws: SuiteError.self) { try warned(["@a", "@b"], "isim") }
+        #expect(try warned(["@a", "@b"], "flicker") == [1])
+        #expect(try warned(["a=@a/{sample}.npy", "b=@b/{sample}.npy"], "isim") == [1])
+        try outputs.video("b/7", of: 2)
+        #expect(try warned(["@a", "@b"], "isim") == [1])
+    }
+
+    @Test(arguments: [nil, "@list.csv"]) func redrawingIsNoMixUp(testSet: String?) throws {
+        let names = animals.indices.map { "flower\($0 / 2)_\($0.isMultiple(of: 2) ? "wilts" : "grows")" }
+        try outputs.writeInputs { names[$0] }
+        for (sample, name) in names.enumerated() {
+            let image = Outputs.picture(sample / 2)
+            try outputs.write(PNGWriter.encode(image), to: "in/\(name).png")
+            try outputs.video("exact/\(name)", of: sample, showing: image)
+            try outputs.video(
+                "loose/\(name)", of: sample, showing: sample < 5 ? image : Outputs.picture(100 + sample))
+        }
+        let plan = try outputs.resolve(["@loose", "@exact"], testSet: testSet)
+        #expect(plan.members.count == 8)
+        #expect(plan.plan.wrongStarts == nil)
+    }
+
     enum Blindness: CaseIterable { case textToVideo, black, oneImage, afterACut }
 
     @Test(arguments: Blindness.allCases) func framesThatTellNothingDecideNothing(kind: Blindness) throws {
@@ -264,7 +297,7 @@ struct VideoTableTests {
             }
         }
         let error = #expect(throws: SuiteError.self) {
-            try outputs.resolve(["@a", "@b"], prompts: "@list.txt")
+            try outputs.resolve(["@a", "@b"], prompts: "@list.txt", metric: "clipsim")
         }
         #expect(error?.description.contains("--match name") == true)
         outputs.expectTruth(in: try outputs.resolve(["@a", "@b"], prompts: "@list.txt", by: .name))
@@ -322,7 +355,8 @@ struct VideoTableTests {
             try outputs.video("b/\(animals[sample])", of: sample)
         }
         let error = #expect(throws: SuiteError.self) {
-            try outputs.resolve(["@a", "@b"], prompts: "@list.txt", images: "@in", by: .order)
+            try outputs.resolve(
+                ["@a", "@b"], prompts: "@list.txt", images: "@in", by: .order, metric: "clipsim")
         }
         let plan = try outputs.resolve([outputs.advisedTable(error)])
         outputs.expectTruth(in: plan, hasPrompts: false)
@@ -332,8 +366,8 @@ struct VideoTableTests {
     @Test func anIntervalNeedsTheRightGroups() throws {
         try outputs.writeInputs { "00\($0)" }
         for job in 0..<16 { try outputs.video("out/00\(job / 2)/\(job % 2)", of: job / 2) }
-        let error = #expect(throws: SuiteError.self) { try outputs.resolve(["@out"], images: "@in") }
-        outputs.expectTruth(in: try outputs.resolve([outputs.advisedTable(error)]), hasPrompts: false)
+        let plan = try outputs.resolve(["@out"], images: "@in")
+        outputs.expectTruth(in: try outputs.resolve([outputs.offeredTable(plan)]), hasPrompts: false)
     }
 
     @Test(arguments: 0...1, 0...1) func referencesAreComparedAtTheOffset(offset: Int, start: Int) throws {

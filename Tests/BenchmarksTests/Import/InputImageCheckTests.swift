@@ -96,11 +96,14 @@ struct InputImageCheckTests {
         #expect(try starts(Self.frame(0, ofScene: 1), hasOffset: true) == [.otherSample("fox")])
     }
 
-    @Test func anUnrelatedImageIsNamedAndTheWarningIsStored() throws {
+    @Test func anUnrelatedImageIsNamedButOnlyAMixUpIsStored() throws {
         let outcome = try imported(startingWith: Self.frame(0, ofScene: 6))
         #expect(outcome.wrongStarts.map(\.start) == [.unknownImage])
+        #expect(try ImportedSystem(file: outcome.file).warning == nil)
+
+        let mixUp = try imported(startingWith: Self.frame(0, ofScene: 1))
         #expect(
-            try ImportedSystem(file: outcome.file).warning?.hasPrefix("1 of 1 video of Mine does not start")
+            try ImportedSystem(file: mixUp.file).warning?.hasPrefix("1 of 1 video of Mine does not start")
                 == true)
     }
 }

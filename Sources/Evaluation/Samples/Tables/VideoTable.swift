@@ -36,6 +36,11 @@ package struct VideoTable: Sendable {
         package var hasOwnReference: Bool { ownCells.contains { $0.value == \Sample.reference } }
         package var video: String { sample.video ?? "" }
         package var hasSample: Bool { !sample.id.isEmpty }
+        /// The video's path below its model's folder, without the extension.
+        package var name: String { FileKind(path: found.id).isMedia ? found.id.withoutEnding : found.id }
+        package var statesSample: Bool {
+            found.row.origins[.sample] == .stated || reading?.values[FieldPattern.sample] != nil
+        }
 
         package func origin(_ link: VideoRow.Link) -> VideoRow.Origin? {
             sample[link] == nil ? nil : sample.row.origins[link] ?? .name

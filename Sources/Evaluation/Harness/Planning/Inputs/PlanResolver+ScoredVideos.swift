@@ -49,13 +49,13 @@ extension PlanResolver {
     }
 
     /// - Parameter clips: nil unless a metric compares each video with its reference video.
-    /// - Throws: `SuiteError.unmatched` if a score or a verdict would depend on a contradicted guess.
+    /// - Throws: `SuiteError.unmatched` if a score would depend on a contradicted guess.
     private func check(
         _ found: VideoSet, _ selection: SampleSelection, clips: ClipMatching?,
         _ configuration: RunConfiguration
     ) throws -> CheckedVideos {
         let samples = selection.samples
-        let read = Set(selection.metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
+        let read = selection.partners
         let reader = try reader(of: found.table.rows, configuration)
         func compare(_ samples: [Sample]) throws -> TableCheck {
             let table = Self.table(
@@ -77,16 +77,17 @@ extension PlanResolver {
         let advice = try check.advice(writingTo: correctionFolder()) {
             Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
         }
-        if let advice, check.hasWrongGuesses {
-            let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
-            let isNeeded =
-                affectsPairs || !read.isEmpty || found.unmatchedImages != nil
-                || check.hasWrongGroups
-            if isNeeded { throw SuiteError.unmatched(advice) }
+        let mayStop = !read.isEmpty && !check.areSamplesSettled
+        if let advice, check.hasWrongGuesses, mayStop || found.unmatchedImages != nil {
+            throw SuiteError.unmatched(advice)
         }
         if let error = found.unmatchedImages { throw error }
+
+        let affectsPairs = found.systems.count > 1 && !check.onlyAddsInputs
+        let doGuessesMatter = affectsPairs || !read.isEmpty || check.hasWrongGroups
+        var doubts: [String] = []
         if let model = check.modelWithUnknownGap {
-            throw SuiteError.unmatched(
+            doubts.append(
                 "the list of prompts does not fit the videos of \(model), and their first frames do not show whether a "
                     + "failed or repeated job has moved their numbers; list the videos in a manifest with the columns "
                     + "video, model and prompt, or add --match name if equal numbers are the same sample")
@@ -96,20 +97,22 @@ extension PlanResolver {
         let summary = TableSummary(
             check, matches: found.counts.explanations + (clips?.notes ?? []), seedNote: found.seedNote,
             hasGrouped: hasGrouped)
-        guard !check.fitsPromptsBothWays else {
-            throw SuiteError.unmatched(
+        if check.fitsPromptsBothWays {
+            doubts.append(
                 "the prompts were matched by position with samples that the first frames contradict; "
                     + (summary.names ?? "state the samples with a pattern or a manifest"))
         }
+        if mayStop, let doubt = doubts.first { throw SuiteError.unmatched(doubt) }
+
         let models = zip(found.systems, found.table.models).map { system, rows in
             var model = PlannedSystem(system, isPlain: found.isPlain, label: found.table.rows[rows[0]].label)
-            model.importWarning = check.warning(about: system.name)
+            model.importWarning = check.warning(about: system.name, includesGuesses: doGuessesMatter)
             return model
         }
         let videos = FinishedVideos(
             models: models, all: found.table.rows,
             selected: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
-            summary: summary.lines + [advice].compactMap(\.self))
+            summary: summary.lines + doubts + [advice].compactMap(\.self))
         return CheckedVideos(videos: videos, refutesSeeds: check.refutesSeeds)
     }
 

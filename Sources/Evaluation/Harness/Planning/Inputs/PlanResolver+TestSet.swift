@@ -28,7 +28,7 @@ extension PlanResolver {
 
         let patterns = suite.patternsForVideos(of: configuration.input)
         var finished = try imports(configuration, of: samples, in: suite, patterns)
-        finished.append(try folders(configuration, of: samples, in: suite, patterns))
+        finished.append(try folders(configuration, of: selection, in: suite, patterns))
 
         let references = try GivenReferences(configuration.reference)
         let own = Self.realVideos(of: suite, in: files, namedBy: references)
@@ -74,16 +74,15 @@ extension PlanResolver {
     ///
     /// - Throws: `SuiteError.unmatched` with a corrected table, if the first frames know better than the names.
     private func folders(
-        _ configuration: RunConfiguration, of samples: [Sample], in suite: any Suite, _ patterns: InputOptions
-    ) throws
-        -> FinishedVideos
-    {
+        _ configuration: RunConfiguration, of selection: SampleSelection, in suite: any Suite,
+        _ patterns: InputOptions
+    ) throws -> FinishedVideos {
         guard !configuration.folders.isEmpty else { return FinishedVideos() }
         let found = try VideoMatch(
             configuration.folders, of: suite.samples, by: configuration.match, patterns: patterns)
         let reader = try reader(of: found.table.rows, configuration)
         let all = found.table.rows
-        let selected = Set(samples.map(\.id))
+        let selected = Set(selection.samples.map(\.id))
         let isByOrder = configuration.match == .order
 
         // A correction needs the videos of all samples.
@@ -100,7 +99,9 @@ extension PlanResolver {
             starts = try InputImageCheck(all, of: suite, reader: reader)
         }
         let limit = configuration.suiteCount > 1 ? ", in a plan with only this test set" : ""
-        let advice = try starts.require(found, writingTo: correctionFolder()) {
+        let advice = try starts.require(
+            found, needsPartners: !selection.partners.isEmpty, writingTo: correctionFolder()
+        ) {
             "List it under “systems” in place of the folders\(limit): \($0)"
         }
 
@@ -115,7 +116,8 @@ extension PlanResolver {
         return FinishedVideos(
             models: systems, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
             selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
-            summary: summary + [advice].compactMap(\.self))
+            summary: summary + [advice].compactMap(\.self)
+                + rows.map(\.model).uniqued().compactMap(starts.noteOnRedrawing))
     }
 
     /// The models that `import` has matched.

@@ -14,6 +14,11 @@ struct SampleSelection {
 
     var samples: [Sample] { places.map(\.sample) }
 
+    /// What the metrics need of each video's own sample.
+    var partners: Set<MetricInput> {
+        Set(metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
+    }
+
     func reads(_ input: MetricInput) -> Bool { metrics.contains { $0.descriptor.inputs.contains(input) } }
 }
 
