@@ -9,6 +9,17 @@ extension String {
         }
     }
 
+    /// The bytes of each line. A line ends with LF, CR or both.
+    package var linesAsBytes: [[UInt8]] {
+        let lines = Array(utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let carriageReturn = UInt8(ascii: "\r")
+        return lines.flatMap { line in
+            line.dropLast(line.last == carriageReturn ? 1 : 0).split(
+                separator: carriageReturn, omittingEmptySubsequences: false
+            ).map(Array.init)
+        }
+    }
+
     /// Replaces an ASCII character everywhere, also before a combining mark.
     package func replacingASCII(_ character: Unicode.Scalar, with replacement: String) -> String {
         let wanted = UInt8(ascii: character)

@@ -1,16 +1,8 @@
-/// Separated values after RFC 4180: quoted fields may hold separators, quotes (doubled) and line ends. Spreadsheets write
-/// semicolons where decimals have commas.
-enum CSVTable {
-    private struct Row {
-        var line: Int
-        var cells: [String]
+import Files
 
-        /// The number of cells up to the last one with text.
-        var end: Int { (cells.lastIndex { !$0.allSatisfy(\.isWhitespace) } ?? -1) + 1 }
-        var filled: Int { cells.count { cell in !cell.allSatisfy(\.isWhitespace) } }
-        /// `# made by …`; a name such as `#1 fox.mp4` begins otherwise, and has cells beside it.
-        var isComment: Bool { cells[0].hasPrefix("# ") || cells[0].hasPrefix("#") && filled == 1 }
-    }
+/// A table of separated values. Spreadsheets write semicolons where decimals have commas.
+enum CSVTable {
+    private typealias Row = SeparatedValues.Row
 
     /// The first row names the columns. Titles and comments around the table are skipped, and so are the empty columns that
     /// spreadsheets leave at its right.
@@ -18,10 +10,14 @@ enum CSVTable {
     /// Throws: `SuiteError` naming the line.
     static func parse(_ text: String, file: String) throws -> (ManifestValue, [String]) {
         let (separator, table) = separator(text, file: file)
-        var scanner = Scanner(scalars: Array(table.unicodeScalars), separator: separator, file: file)
-        var rows = try scanner.rows().filter { $0.filled > 0 }
+        var rows: [Row]
+        do {
+            rows = try SeparatedValues.rows(in: table, separator: separator)
+        } catch {
+            throw SuiteError.syntax(file: file, line: error.line, reason: error.reason)
+        }
         rows.removeFirst(titles(above: rows))
-        guard var names = rows.first?.cells.map(\.trimmed) else {
+        guard var names = rows.first?.cells else {
             throw SuiteError.empty(file: file, expected: "a header line and at least one sample")
         }
         // NumPy marks a header as a comment.
@@ -29,16 +25,21 @@ enum CSVTable {
         while names.count > 1, names.last?.isEmpty == true { names.removeLast() }
         let columns = names.map { ManifestRecord.Field(name: $0, line: 0, value: .null) }
         let records = try rows.dropFirst().filter { !$0.isComment }.map { row in
-            let cells = row.cells[..<max(row.end, min(names.count, row.cells.count))]
-            guard cells.count == names.count else {
+            let count = max(row.end, min(names.count, row.cells.count))
+            guard count == names.count else {
                 throw SuiteError.syntax(
                     file: file, line: row.line,
                     reason: "expected \(names.count) fields (\(names.joined(separator: ", "))), found "
-                        + "\(cells.count); put fields that contain a separator in double quotes")
+                        + "\(count); put fields that contain a separator in double quotes")
             }
             var fields = columns
-            for (place, cell) in cells.map(\.trimmed).enumerated() {
-                (fields[place].line, fields[place].value) = (row.line, cell.isEmpty ? .null : .text(cell))
+            // In the quick build, iterating over a range would take longer than parsing.
+            var place = 0
+            while place < count {
+                let cell = row.cells[place]
+                fields[place].line = row.line
+                if !cell.isEmpty { fields[place].value = .text(cell) }
+                place += 1
             }
             return ManifestValue.record(ManifestRecord(file: file, line: row.line, fields: fields))
         }
@@ -89,64 +90,5 @@ enum CSVTable {
         let usual: Unicode.Scalar = file.lowercased().hasSuffix("tsv") ? "\t" : ","
         let best = candidates.max { agreeing($0) < agreeing($1) } ?? usual
         return (agreeing(best) > agreeing(usual) ? best : usual, text[...])
-    }
-
-    /// Walks over scalars, since CR LF is one `Character`.
-    private struct Scanner {
-        let scalars: [Unicode.Scalar]
-        let separator: Unicode.Scalar
-        let file: String
-        var position = 0
-        var line = 1
-
-        mutating func rows() throws -> [Row] {
-            var rows: [Row] = []
-            while position < scalars.count {
-                var row = Row(line: line, cells: [])
-                repeat { row.cells.append(try cell()) } while take(separator)
-                let hasReturn = take("\r")
-                if take("\n") || hasReturn { line += 1 }
-                rows.append(row)
-            }
-            return rows
-        }
-
-        private mutating func take(_ scalar: Unicode.Scalar) -> Bool {
-            guard position < scalars.count, scalars[position] == scalar else { return false }
-            position += 1
-            return true
-        }
-
-        private func isEnd(_ scalar: Unicode.Scalar) -> Bool {
-            scalar == separator || scalar == "\r" || scalar == "\n"
-        }
-
-        private mutating func cell() throws -> String {
-            var text = String.UnicodeScalarView()
-            guard take("\"") else {
-                text.append(contentsOf: scalars[position...].prefix { !isEnd($0) })
-                position += text.count
-                return String(text)
-            }
-            let opened = line
-            while position < scalars.count {
-                let scalar = scalars[position]
-                position += 1
-                if scalar == "\"", !take("\"") {
-                    if position < scalars.count, !isEnd(scalars[position]) {
-                        throw SuiteError.syntax(
-                            file: file, line: line,
-                            reason:
-                                "expected a separator after a closing quote, found “\(scalars[position])”; "
-                                + "write quotes inside a quoted field twice")
-                    }
-                    return String(text)
-                }
-                if scalar == "\n" { line += 1 }
-                text.append(scalar)
-            }
-            throw SuiteError.syntax(
-                file: file, line: opened, reason: "a quoted field begins here and is never closed")
-        }
     }
 }

@@ -1,12 +1,14 @@
 import Files
 
 /// Manifests in JSON, with the lines that error messages name.
-enum JSONReader {
+final class JSONReader {
     private static let depthLimit = 64
+    /// By name. The rows of a table repeat their names, and normalising one is slow.
+    private var knownFields: [String: ManifestRecord.Field] = [:]
 
     /// One document, or one in each line. The ending says which to expect; many files hold the other.
     static func parse(_ text: String, file: String) throws -> ManifestValue {
-        let whole = { try document(Array(text.utf8), line: 1, file) }
+        let whole = { try JSONReader().document(Array(text.utf8), line: 1, file) }
         let lines = { try parseLines(text, file: file) }
         let (usual, other) = file.fileEnding == "json" ? (whole, lines) : (lines, whole)
         do { return try usual() } catch {
@@ -18,15 +20,15 @@ enum JSONReader {
     /// Blank lines do not count.
     private static func parseLines(_ text: String, file: String) throws -> ManifestValue {
         // Line ends within texts are escaped, so all others end a document.
-        let text = text.replacing("\r\n", with: "\n").replacing("\r", with: "\n")
-        let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        let lines = text.linesAsBytes
+        let reader = JSONReader()
         return .list(
             try lines.enumerated().filter { !$1.allSatisfy(JSONCursor.isSpace) }.map { index, bytes in
-                try document(Array(bytes), line: index + 1, file)
+                try reader.document(bytes, line: index + 1, file)
             })
     }
 
-    private static func document(_ bytes: [UInt8], line: Int, _ file: String) throws -> ManifestValue {
+    private func document(_ bytes: [UInt8], line: Int, _ file: String) throws -> ManifestValue {
         var cursor = JSONCursor(bytes, line: line)
         guard cursor.next() != nil else {
             throw SuiteError.empty(file: file, expected: "a JSON document")
@@ -43,17 +45,25 @@ enum JSONReader {
         }
     }
 
-    private static func value(_ cursor: inout JSONCursor, depth: Int, _ file: String) throws -> ManifestValue
-    {
-        guard depth < depthLimit else {
-            throw cursor.fault("fewer levels", "nested deeper than \(depthLimit) levels")
+    private func emptyField(named name: String) -> ManifestRecord.Field {
+        if let known = knownFields[name] { return known }
+        let field = ManifestRecord.Field(name: name, line: 0, value: .null)
+        knownFields[name] = field
+        return field
+    }
+
+    private func value(_ cursor: inout JSONCursor, depth: Int, _ file: String) throws -> ManifestValue {
+        guard depth < Self.depthLimit else {
+            throw cursor.fault("fewer levels", "nested deeper than \(Self.depthLimit) levels")
         }
         switch cursor.next() {
         case UInt8(ascii: "{"):
             var record = ManifestRecord(file: file, line: cursor.line, fields: [])
             try cursor.members { cursor, name, line in
-                let value = try value(&cursor, depth: depth + 1, file)
-                record.fields.append(.init(name: name, line: line, value: value))
+                var field = emptyField(named: name)
+                field.line = line
+                field.value = try value(&cursor, depth: depth + 1, file)
+                record.fields.append(field)
             }
             return .record(record)
         case UInt8(ascii: "["):

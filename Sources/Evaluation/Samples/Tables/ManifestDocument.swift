@@ -130,7 +130,7 @@ package struct ManifestRecord: Sendable, Hashable {
         guard let field = field(names) else { return nil }
         switch field.value {
         case .text(let text), .literal(let text):
-            guard !text.utf8.contains(0) else {
+            guard !text.containsASCII(anyOf: "\0") else {
                 throw wrong(field, expected: "text", found: "text with a NUL character")
             }
             return (field.column, text, field.line)
@@ -206,7 +206,8 @@ package enum ManifestText {
                 file: file, reason: PathKind(at: file) == nil ? "no such file" : error.systemReason)
         }
         let (encoding, mark) = encoding(bytes)
-        guard let text = String(data: bytes.dropFirst(mark), encoding: encoding), !text.utf8.contains(0)
+        guard let text = String(data: bytes.dropFirst(mark), encoding: encoding),
+            !text.containsASCII(anyOf: "\0")
         else {
             let lines = bytes.split(separator: 0x0a, omittingEmptySubsequences: false)
             let odd = lines.firstIndex { $0.contains(0) || String(data: $0, encoding: .utf8) == nil }
