@@ -101,19 +101,25 @@ public struct SuiteRegistry: Sendable {
         try suite(id, files: files, annotations: nil)
     }
 
-    /// - Parameter annotations: the user's annotation file of a dataset, which replaces those that its definition names.
+    /// - Parameter annotations: the user's annotation file of a dataset, which replaces those that its definition names. For the user's
+    ///   own folder, the table that selects its samples.
     package func suite(_ id: String, files: String?, annotations: String?) throws -> any Suite {
         let definition = try definition(id)
-        if let annotations, definition.source != .dataset {
+        if let annotations, ![.dataset, .user].contains(definition.source) {
             throw SuiteError.definition(
                 file: annotations,
                 reason: "the test set “\(id)” is not a public dataset and takes no annotations")
         }
-        let isGiven: KeyValuePairs = [
+        let layout = DatasetLayoutRegistry.all.first { type(of: $0).id == definition.dataset?.layout }
+        let roles = files.flatMap(PathKind.init(at:)) == .file ? [] : layout?.roles ?? []
+        let unusedRoles = ColumnRole.allCases.filter {
+            inputOptions.columns[$0] != nil && !roles.contains($0)
+        }
+        let isGiven: KeyValuePairs<String, Bool> = [
             "--include": !inputOptions.include.isEmpty && !inputOptions.sharesPatterns,
             "--exclude": !inputOptions.exclude.isEmpty && !inputOptions.sharesPatterns,
-            "--key-column": inputOptions.keyColumn != nil,
-            "--prompt-column": inputOptions.promptColumn != nil,
+            "--key-column": unusedRoles.contains(.key), "--prompt-column": unusedRoles.contains(.prompt),
+            "--column \(unusedRoles.first?.rawValue ?? "")": !unusedRoles.isEmpty,
             "--prompts": inputOptions.prompts != nil,
         ]
         if let option = isGiven.first(where: \.value)?.key,
@@ -126,12 +132,14 @@ public struct SuiteRegistry: Sendable {
         let folder = folder(of: definition)
         switch (definition.source, files) {
         case (.user, let files?):
-            return try FolderSuite(
-                definition: definition, path: files, decoder: decoder, options: inputOptions)
+            var options = inputOptions
+            options.table = annotations
+            return try FolderSuite(definition: definition, path: files, decoder: decoder, options: options)
         case (.user, nil): throw SuiteError.needsData(suite: id)
         case (.dataset, let files?):
             var suite = try DatasetSuite(
-                definition: definition, data: files, suiteFolder: folder, annotations: annotations)
+                definition: definition, data: files, suiteFolder: folder, annotations: annotations,
+                columns: inputOptions.columns)
             suite.decoder = decoder
             return suite
         case (.dataset, nil):

@@ -7,11 +7,17 @@ import Media
 protocol DatasetLayout: Sendable {
     /// What `dataset.layout` in a `suite.yaml` calls it.
     static var id: String { get }
+    /// The roles that the user may give to the columns of its table.
+    var roles: Set<ColumnRole> { get }
 
     /// Everything that the annotations name.
     ///
     /// Throws: `SuiteError` naming file, line, and the nearest known names.
     func entries(in data: DatasetFiles) throws -> [DatasetEntry]
+}
+
+extension DatasetLayout {
+    var roles: Set<ColumnRole> { [] }
 }
 
 enum DatasetLayoutRegistry {
@@ -72,6 +78,8 @@ struct DatasetFiles: Sendable {
     let files: [String]
     /// The user's annotations, which replace those that the definition names.
     let givenAnnotations: String?
+    /// The roles that the user states for its columns.
+    let columns: [ColumnRole: String]
     private let byFoldedName: [String: [String]]
     /// The paths of the files by their names in lower case, without folders.
     private let byFileName: [String: [String]]
@@ -82,7 +90,11 @@ struct DatasetFiles: Sendable {
     /// The extensions that are tried for a video whose annotation has none, the usual one first.
     static let videoEndings = ["mp4", "webm", "mkv", "mov", "avi"]
 
-    init(_ definition: SuiteDefinition, root: String, release: DatasetRelease, annotations: String?) throws {
+    init(
+        _ definition: SuiteDefinition, root: String, release: DatasetRelease, annotations: String?,
+        columns: [ColumnRole: String] = [:]
+    ) throws {
+        self.columns = columns
         self.release = release
         givenAnnotations = annotations
         guard let dataset = definition.dataset else {

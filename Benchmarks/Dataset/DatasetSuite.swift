@@ -22,7 +22,8 @@ package struct DatasetSuite: Suite {
     ///
     /// Throws: `SuiteError` naming file and line, or every sample whose file is not there.
     package init(
-        definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil
+        definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil,
+        columns: [ColumnRole: String] = [:]
     ) throws {
         release = try DatasetRelease(suiteFolder: suiteFolder)
         let missing: [DatasetFinding]
@@ -43,7 +44,8 @@ package struct DatasetSuite: Suite {
             }
         case .folder:
             let survey = try DatasetSurvey(
-                definition: definition, data: data, suiteFolder: suiteFolder, annotations: annotations)
+                definition: definition, data: data, suiteFolder: suiteFolder, annotations: annotations,
+                columns: columns)
             self.definition = definition
             samples = survey.samples
             folder = survey.files.root
@@ -125,12 +127,15 @@ package struct DatasetSurvey: Sendable {
     /// The drawn entries as samples, whether their files are there or not.
     package let samples: [Sample]
 
-    package init(definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil)
+    package init(
+        definition: SuiteDefinition, data: String, suiteFolder: String, annotations: String? = nil,
+        columns: [ColumnRole: String] = [:]
+    )
         throws
     {
         files = try DatasetFiles(
             definition, root: data, release: DatasetRelease(suiteFolder: suiteFolder),
-            annotations: annotations)
+            annotations: annotations, columns: columns)
         let (files, dataset) = (files, files.dataset)
         guard let layout = DatasetLayoutRegistry.all.first(where: { type(of: $0).id == dataset.layout })
         else {

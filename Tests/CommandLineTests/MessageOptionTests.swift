@@ -31,7 +31,7 @@ struct MessageOptionTests {
         "Sources/Models/Generators": ["run", "ablate", "sweep"],
         "Sources/Evaluation/Harness/Planning/RunConfiguration": [],
         "Sources/Evaluation/Harness/Planning/NumericOption": [],
-        "Sources/Evaluation/Harness/Planning/PlanResolver+Pictures": ["score"],
+        "Sources/Evaluation/Harness/Planning/Inputs/PlanResolver+Pictures": ["score"],
         "Sources/Evaluation/Harness/Planning/DatasetOutline": generating,
         "Sources/Evaluation/Harness/Planning/Variants": generating,
         // Their messages name the keys of plans as well.
@@ -40,6 +40,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Harness/Running/Driver/EvaluationDriver+Inputs": [],
         "Sources/Evaluation/Harness/Results/Reporting/JoinedReport": [],
         "Sources/Evaluation/Samples/Folders/SystemFolder": ["score"],
+        "Sources/Evaluation/Samples/Folders/TestSet": generating,
         "Sources/Evaluation/Samples/Tables/VideoTable+Samples": ["score"],
         "Reports/Analysis/Compare": ["compare"],
         "Reports/Pages/Compare": ["compare"],
@@ -58,6 +59,7 @@ struct MessageOptionTests {
         "add prompts with": ["score"],
         "add images with": ["score"],
         "the test set “…” needs its dataset": generating,
+        "generated frames are compressed": generating,
         "--generator-option …=": ["run", "ablate", "grid"],
         // These name the key of plans as well.
         "the result of … is not finite": ["run", "ablate", "grid"],

@@ -10,19 +10,18 @@ import Foundation
 /// Source: ConsistI2V, arXiv 2402.04324, section 4 and appendix C.
 struct I2VBenchLayout: DatasetLayout {
     static let id = "i2v-bench"
+    let roles: Set<ColumnRole> = [.key, .video, .prompt, .category, .objects, .scene]
 
-    /// Names of columns in order of precedence; case, spaces and hyphens do not count.
+    /// The headers of a manifest, and those that this layout accepts besides, in order of precedence.
     private enum Columns {
-        static let file = [
-            "video", "video_path", "file", "path", "filename", "file_name", "video_name", "video_file",
-            "video_id", "name", "id",
-        ]
-        static let category = ["category", "categories", "class", "type", "label"]
-        static let caption = [
-            "caption", "prompt", "text", "description", "prompt_en", "annotation", "sentence",
-        ]
-        static let objects = ["objects", "object", "object_label", "object_labels", "object_class"]
-        static let scene = ["scene", "scenes", "scene_label", "scene_labels", "scene_keyword"]
+        static let file = ColumnRole.video.headers + ["video_name", "video_file", "video_id", "name", "id"]
+        static let category = (["category", "categories", "class", "type"] + ColumnRole.category.headers)
+            .uniqued()
+        static let caption =
+            (["caption"] + ColumnRole.prompt.headers + ["prompt_en", "annotation", "sentence"]).uniqued()
+        static let objects = ColumnRole.objects.headers + ["object_label", "object_labels", "object_class"]
+        static let scene =
+            ColumnRole.scene.headers + ["scenes", "scene_label", "scene_labels", "scene_keyword"]
         /// Names under which the rows of a JSON file may stand.
         static let holders = ["items", "samples", "videos", "annotations", "data"]
     }
@@ -81,7 +80,9 @@ struct I2VBenchLayout: DatasetLayout {
 
     /// Reads the folder like a custom test set. As with a table, a video without a caption is no sample; `suite check` lists it.
     private func entriesOfTestSet(_ data: DatasetFiles) throws -> [DatasetEntry] {
-        let samples = try TestSet(at: data.root, options: InputOptions()).samples
+        var options = InputOptions()
+        options.columns = data.columns
+        let samples = try TestSet(at: data.root, options: options).samples
         let root = data.root.standardizedPath + "/"
         return samples.enumerated().compactMap { index, sample in
             guard let video = sample.reference ?? sample.video, let caption = sample.prompt, !caption.isEmpty
@@ -101,8 +102,10 @@ struct I2VBenchLayout: DatasetLayout {
     private func entries(inTable file: String, of category: String? = nil, _ data: DatasetFiles) throws
         -> [DatasetEntry]
     {
-        let rows = try AnnotationRows.flattened(
-            file, columns: [Columns.file, Columns.caption], holders: Columns.holders, text: "caption")
+        let required = data.columns.isEmpty ? [Columns.file, Columns.caption] : []
+        let written = try AnnotationRows.flattened(
+            file, columns: required, holders: Columns.holders, text: "caption")
+        let rows = try ManifestRoles.rows(written, columns: data.columns)
         guard !rows.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one video") }
         let media = try data.mediaFolder()
         let entries = try rows.map { try entry($0, of: category, media: media, data) }

@@ -10,9 +10,19 @@ public struct InputOptions: Sendable, Hashable {
     /// Shell patterns of files that are not used, even if `include` matches them.
     public var exclude: [String] = []
     /// The header or the number (from 1) of the column that names the videos or samples; nil to recognise it.
-    public var keyColumn: String?
+    public var keyColumn: String? {
+        get { columns[.key] }
+        set { columns[.key] = newValue }
+    }
     /// The header or the number (from 1) of the column with the prompts; nil to recognise it.
-    public var promptColumn: String?
+    public var promptColumn: String? {
+        get { columns[.prompt] }
+        set { columns[.prompt] = newValue }
+    }
+    /// The header or the number of each column whose role the user states.
+    package var columns: [ColumnRole: String] = [:]
+    /// A table that lies apart from a test set's files, and selects among them.
+    package var table: String?
     /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.
     package var prompts: String?
     /// What the user says about matching names with prompts; nil if nothing.
@@ -21,7 +31,7 @@ public struct InputOptions: Sendable, Hashable {
     package var references: [String] = []
     /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
     package var needsPrompts = false
-    /// Whether a list of prompts also gives images, references and labels. It does so for finished videos.
+    /// Whether rows are matched with finished videos, which record the evidence for each link.
     var takesWholeRows = false
     /// Whether first frames will be compared, so that images whose names fit no video are not an error yet.
     package var checksFrames = false

@@ -87,11 +87,11 @@ extension SuiteError: UserFacingError, ReasonedError {
         case .duplicateID(let file, let id, let lines):
             "\(file): the id “\(id)” occurs \(lines.count) times (lines "
                 + lines.prefix(5).map(String.init).joined(separator: ", ") + (lines.count > 5 ? ", …" : "")
-                + "); ids must be unique; for several videos of one sample, add a column “seed” or “model”"
+                + "); ids must be unique, so delete or rename a row; for finished videos of one sample, add a column “seed” or “model”"
         case .missingFiles(let manifest, let files):
             "\(manifest): \(CountText.text(files.count, "listed file is", "listed files are")) "
-                + "missing (paths are relative to the manifest):\n"
-                + files.map { "  line \($0.line), \($0.column): \($0.path)" }.joined(separator: "\n")
+                + "missing (paths are relative to the manifest; `i2vbench run TABLE --data FOLDER` takes a test set's files from another folder):\n"
+                + Self.lines(of: files)
         case .empty(let file, let expected, let found): "\(file): expected \(expected), found \(found)"
         case .unknownSample(let suite, let id): "the test set “\(suite)” has no sample “\(id)”"
         case .unknownName(let file, let line, let kind, let name, let nearest):
@@ -112,6 +112,12 @@ extension SuiteError: UserFacingError, ReasonedError {
             "\(file): expected samples of “\(expected)”, found a list of “\(found)”"
         case .tooShort: reason.description
         }
+    }
+
+    private static func lines(of files: [MissingFile]) -> String {
+        var lines = files.prefix(10).map { "  line \($0.line), \($0.column): \($0.path)" }
+        if files.count > lines.count { lines.append("  and \(files.count - lines.count) more") }
+        return lines.joined(separator: "\n")
     }
 
     package static func list(_ names: [String]) -> String {

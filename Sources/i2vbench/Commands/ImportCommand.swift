@@ -198,7 +198,8 @@ struct SystemFolder {
     init(out: String?, suite: SuiteOptions.Choice) {
         let usual = out ?? "runs/\(suite.id)"
         let isOwnTestSet = out == nil && suite.id == "folder"
-        results = isOwnTestSet ? ResultFolder(name: suite.id, for: suite.files) : ResultFolder(usual)
+        results =
+            isOwnTestSet ? ResultFolder(name: suite.id, for: suite.table ?? suite.files) : ResultFolder(usual)
         formerPath = usual + "/systems"
     }
 

@@ -20,7 +20,7 @@ struct GenerationOptions: ParsableArguments {
             """)
     var path: String?
 
-    @Option(help: .value("path", "Same as the second argument."))
+    @Option(help: .value("path", "The folder with the files of a table or a dataset."))
     var data: String?
 
     @Option(
@@ -64,7 +64,8 @@ struct GenerationOptions: ParsableArguments {
         guard case .generate(let suite, let files) = configuration.task else {
             preconditionFailure("these options describe a run that generates")
         }
-        return ResultFolder(name: suite + ending, for: files)
+        let table = suite == "folder" ? configuration.annotations : nil
+        return ResultFolder(name: suite + ending, for: table ?? files)
     }
 
     /// A run of the suite with these options and those that all runs share.
@@ -75,7 +76,7 @@ struct GenerationOptions: ParsableArguments {
         let choice = try harness.own.choice(named: suite, data: path ?? data)
         var configuration = try harness.configuration(
             .generate(suite: choice.id, files: choice.files), computing)
-        configuration.annotations = annotations
+        configuration.annotations = annotations ?? choice.table
         configuration.generators = choices
         configuration.onlySystems = chosen.names
         configuration.systems = try SystemFolder(out: harness.out, suite: choice).files(systems)

@@ -6,6 +6,8 @@ extension SuiteOptions {
     struct Choice {
         var id: String
         var files: String?
+        /// Selects the samples among the files of a folder.
+        var table: String?
     }
 
     /// Which suite the user means. Its name may be in any letter case, and a folder or manifest is a suite by itself.
@@ -13,6 +15,9 @@ extension SuiteOptions {
         let suites = try registry()
         let known = suites.ids.spelt(like: name)
         let isDataset = try known.map { try suites.definition($0).source == .dataset } ?? false
+        if known == nil, let data, PathKind(at: name) == .file {
+            return Choice(id: "folder", files: data, table: name)
+        }
         guard known != name, !isDataset, data == nil, PathKind(at: name) != nil else {
             return Choice(id: known ?? name, files: data)
         }
@@ -25,6 +30,6 @@ extension SuiteOptions {
     {
         var suites = try registry()
         suites.inputOptions = input
-        return try suites.suite(choice.id, files: choice.files, annotations: annotations)
+        return try suites.suite(choice.id, files: choice.files, annotations: annotations ?? choice.table)
     }
 }

@@ -14,6 +14,7 @@ struct PlanOptionTests {
         "weights": ["demo"], "generator-weights": ["demo"], "fps": ["16", "m=24"], "crop": ["left"],
         "align": ["index"], "reference-fit": ["crop"], "reference-crop": ["top"], "reference-offset": ["-1"],
         "margin": ["2%", "psnr=0.5"], "categories": ["a", "b"], "device": ["cuda:1"],
+        "column": ["category=topic"],
     ]
 
     init() throws {
@@ -104,6 +105,14 @@ struct PlanOptionTests {
 
         overrides.values["fps"] = PlanValue(.text("m=16,12"))
         #expect(throws: RunnerError.self) { try run(plan, overrides) }
+    }
+
+    @Test(arguments: [false, true]) func aColumnOfTheCommandLineWinsUnderEitherName(isAlias: Bool) throws {
+        var overrides = PlanOverrides()
+        overrides.values[isAlias ? "prompt-column" : "column"] = PlanValue(
+            .text(isAlias ? "de" : "prompt=de"))
+        let key = isAlias ? "column: prompt=en" : "prompt_column: en"
+        #expect(try run("systems: m\n\(key)", overrides).input.promptColumn == "de")
     }
 
     @Test(arguments: ["baseline", "include", "key-column", "prompts"])

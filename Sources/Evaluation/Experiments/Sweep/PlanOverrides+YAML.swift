@@ -2,6 +2,7 @@ import Benchmarks
 import Files
 import Generators
 import Harness
+import Samples
 import Yams
 
 // What is malformed in the plan stays as it is, for the reader to report.
@@ -19,11 +20,17 @@ extension PlanOverrides {
         guard changesSuites else { return .mapping(fields) }
 
         var entries = try entriesOfTables(among: fields.suiteEntries)
+        var planned = entries.map(suites.definition(of:))
+        if !planned.contains(where: { [.dataset, .user].contains($0?.source) }) {
+            // Without a dataset, `--data` is the folder of the plan's tables.
+            for (index, entry) in entries.enumerated()
+            where FileKind(path: entry["suite"]?.string ?? "") == .text {
+                planned[index] = try suites.definition("folder")
+            }
+        }
         let locations = try DatasetLocations(
-            data: data, annotations: annotations, for: entries.compactMap(suites.definition(of:)),
-            suites: suites)
-        for index in entries.indices {
-            guard let suite = suites.definition(of: entries[index]) else { continue }
+            data: data, annotations: annotations, for: planned.compactMap(\.self), suites: suites)
+        for case (let index, let suite?) in planned.enumerated() {
             if let path = locations.data(of: suite) {
                 entries[index].mapping?.set("data", Node(Self.fullPath(path)))
             }

@@ -193,13 +193,15 @@ extension SweepPlanReader {
         var id = given.value
         var name = id
         var data = fields?.text("data")
-        if !suites.ids.contains(id), data == nil, !id.isEmpty, PathKind(at: path(id)) != nil,
+        var annotations = fields?.text("annotations")
+        if !suites.ids.contains(id), data == nil || PathKind(at: path(id)) == .file, !id.isEmpty,
+            PathKind(at: path(id)) != nil,
             suites.ids.spelt(like: id).map(isDataset) != true
         {
             // A folder or manifest of the user's is a suite by itself.
             let url = URL(fileURLWithPath: path(id))
             name = (PathKind(at: url.path) == .folder ? url : url.deletingPathExtension()).lastPathComponent
-            data = given
+            if data == nil { data = given } else { annotations = annotations ?? given }
             id = "folder"
         } else if let known = suites.ids.spelt(like: id) {
             id = known
@@ -219,7 +221,7 @@ extension SweepPlanReader {
         check(data, of: definition, at: given.line, isOfPaper: table != nil)
         var entry = entry(named: name, id: id, fields, line: given.line)
         entry.data = data.map { path($0.value) }
-        entry.annotations = fields?.text("annotations").map { path($0.value) }
+        entry.annotations = annotations.map { path($0.value) }
         entry.table = table
         return entry
     }

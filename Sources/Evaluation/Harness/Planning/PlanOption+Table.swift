@@ -11,6 +11,13 @@ extension PlanOption {
     /// These are also settings of models, so a plan may vary them like those under `options`.
     package static let settingNames = [VariantSetting.weights, VariantSetting.negativePrompt]
 
+    private static let columnRoles = ColumnRole.allCases.map(\.rawValue).joined(separator: ", ")
+
+    /// An alias in the plan does not replace `--column`.
+    private static func state(_ role: ColumnRole, _ value: PlanValue, in run: inout RunConfiguration) {
+        if value.origin != .plan || run.input.columns[role] == nil { run.input.columns[role] = value.text }
+    }
+
     private static let inputs: [PlanOption] = [
         PlanOption(
             "reference", .list(.words), .references, isOfSuite: true, paths: .all, value: "paths",
@@ -28,14 +35,29 @@ extension PlanOption {
             help: "Skip files whose name, folder or path matches, such as '*_gt'; can be repeated."
         ) { value, run in run.input.exclude = value.texts },
         PlanOption(
+            "column", .list(.repeated), .files, isOfSuite: true, value: "role=header",
+            help:
+                "What a column of a table means, as in category=dimension; can be repeated. Give its header, its number or none. "
+                + "Roles: \(columnRoles)."
+        ) { value, run in
+            for text in value.texts {
+                let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
+                guard parts.count == 2, let role = ColumnRole(rawValue: ManifestColumns.normalized(parts[0]))
+                else {
+                    throw InvalidValue(
+                        problem: "expected ROLE=HEADER, found “\(text)”; the roles are \(columnRoles)")
+                }
+                run.input.columns[role] = parts[1]
+            }
+        },
+        PlanOption(
             "key-column", .text, .files, isOfSuite: true, value: "column",
-            help: "Header or number (from 1) of the column that names the videos in a table of prompts or a "
-                + "manifest (default: recognised by its contents)."
-        ) { value, run in run.input.keyColumn = value.text },
+            help: "Same as --column key=…: the column that names the files."
+        ) { value, run in state(.key, value, in: &run) },
         PlanOption(
             "prompt-column", .text, .files, isOfSuite: true, value: "column",
-            help: "Header or number of the column with the prompts (default: recognised)."
-        ) { value, run in run.input.promptColumn = value.text },
+            help: "Same as --column prompt=…."
+        ) { value, run in state(.prompt, value, in: &run) },
         PlanOption(
             "prompts", .text, .prompts, isOfSuite: true,
             paths: .besides([InputOptions.promptsInFileNames, VBenchPrompts.keyword]), value: "file",

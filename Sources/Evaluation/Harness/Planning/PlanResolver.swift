@@ -78,7 +78,7 @@ public struct PlanResolver: Sendable {
         if suite.settings != sources.suite.protocolSettings {
             plan.prescribed = sources.suite.protocolSettings
         }
-        plan.suite.nameData(of: configuration.task)
+        plan.suite.nameData(of: configuration)
         plan.suite.chosenCategories = configuration.categories.uniqued().unlessEmpty
         plan.declaredGroups = sources.groups.unlessEmpty
         plan.promptsFile = sources.promptsFile

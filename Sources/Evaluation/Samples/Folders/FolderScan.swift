@@ -22,6 +22,8 @@ package struct FolderScan {
     /// Files that samples are made of or described by, below the root.
     var used: Set<String> = []
     let options: InputOptions
+    /// The tables of a test set.
+    var join = TableJoin()
     /// The samples that `options` leave out.
     package private(set) var excluded: [Sample] = []
 
@@ -60,8 +62,11 @@ package struct FolderScan {
             try addPrompts(free)
             tell(try issues.filter { try !addPrompts(in: $0) })
             useNamedPrompts()
+            if purpose == .inputs { try addOnlyTable() }
         }
-        counts.see(tree, using: used)
+        join.apply(to: &samples, &counts)
+        // A test set counts its files when it has read `--prompts`.
+        if purpose != .inputs { counts.see(tree, using: used) }
     }
 
     /// The videos in a folder itself, for some of its files that are named one by one: they have the prompts and pictures that they

@@ -33,16 +33,19 @@ extension FolderScan {
             }
             let file = tree.absolute(folder.path + name)
             do {
-                let manifest = try Manifest(
-                    file: file, isComplete: false, listsResults: purpose == .videos, options: options)
+                let manifest =
+                    try purpose == .inputs
+                    ? Manifest.partial(file, in: tree, options: options)
+                    : Manifest(
+                        file: file, isComplete: false, listsResults: purpose == .videos, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
                 for note in manifest.notes { counts.note(note) }
+                join.remarks.add(manifest.remarks)
                 manifests.append((folder.path, manifest.samples))
                 let inner = below[folder.path, default: []]
                 described.formUnion(inner)
                 use([file] + manifest.samples.flatMap(\.files), in: inner.map { tree.folders[$0] })
-                if !manifest.missing.isEmpty {
-                    let error = SuiteError.missingFiles(manifest: file, files: manifest.missing)
+                if let error = manifest.absence {
                     issues.append(Issue(folder: folder.path, error: error))
                 }
             } catch let error as SuiteError where name.hasPrefix("metadata") {
@@ -70,7 +73,7 @@ extension FolderScan {
         }
     }
 
-    private mutating func use(_ files: [String], in folders: [FileTree.Folder]) {
+    mutating func use(_ files: [String], in folders: [FileTree.Folder]) {
         let named = Set(files.map(\.standardizedPath))
         for inner in folders {
             // A sample may be a folder of frames.
@@ -128,7 +131,9 @@ extension FolderScan {
             guard let (path, files) = prompts(in: folder, known),
                 tree.absolute(path).standardizedPath != options.prompts?.standardizedPath
             else { continue }
-            let below = members[folder.path, default: []].filter { samples[$0].prompt == nil }
+            let below = members[folder.path, default: []].filter {
+                samples[$0].prompt == nil && !join.hasRow(samples[$0])
+            }
             guard !below.isEmpty else { continue }
             let source = PromptSource(file: tree.absolute(path), options: options)
             if !folder.path.isEmpty, let prompt = source.sharedPrompt(of: below.map { samples[$0] }) {
@@ -139,15 +144,21 @@ extension FolderScan {
             used.formUnion(files + [source.nameList(for: samples).map(tree.relative)].compactMap(\.self))
             let others = excluded.filter { $0.file?.hasPrefix(tree.absolute(folder.path)) == true }
             do {
-                record(try give(source, to: below, besides: others))
+                try give(source, to: below, besides: others)
             } catch let error as SuiteError {
                 try tell(error, below)
             }
         }
     }
 
-    /// Those of finished videos are described together with the other models'.
-    private mutating func record(_ match: MatchReport) {
+    private mutating func read(_ source: PromptSource, for members: [Int], besides others: [Sample] = [])
+        throws
+    {
+        if purpose == .inputs {
+            return try join.add(source, to: members.map { samples[$0] }, besides: others, in: tree)
+        }
+        let match = try source.give(to: &samples, members, besides: others)
+        // Those of finished videos are described together with the other models'.
         if purpose == .videos { return counts.add(match) }
         if let text = match.text { counts.note(text) }
     }
@@ -174,14 +185,13 @@ extension FolderScan {
     }
 
     /// `--match` may be meant for other files, such as reference videos. So it decides only where names do not.
-    private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws
-        -> MatchReport
-    {
+    private mutating func give(_ source: PromptSource, to members: [Int], besides others: [Sample]) throws {
         do {
-            return try source.give(to: &samples, members, besides: others)
+            try read(source, for: members, besides: others)
         } catch is SuiteError where options.match != nil {
-            return try PromptSource(file: source.file, by: options.match, options: options)
-                .give(to: &samples, members, besides: others)
+            try read(
+                PromptSource(file: source.file, by: options.match, options: options), for: members,
+                besides: others)
         }
     }
 
@@ -208,12 +218,41 @@ extension FolderScan {
     mutating func addPrompts(in issue: Issue) throws -> Bool {
         guard let table = issue.table else { return false }
         let below = samples.indices.filter {
-            samples[$0].prompt == nil && samples[$0].file?.hasPrefix(tree.absolute(issue.folder)) == true
+            samples[$0].prompt == nil && !join.hasRow(samples[$0])
+                && samples[$0].file?.hasPrefix(tree.absolute(issue.folder)) == true
         }
         let source = PromptSource(file: tree.absolute(table), options: options)
-        guard !below.isEmpty, source.names(below.map { samples[$0] }) else { return false }
-        record(try source.give(to: &samples, below))
+        guard !below.isEmpty else { return false }
+        if purpose == .inputs, try addNamedRows(of: source.file, to: below.map { samples[$0] }) {
+            return true
+        }
+        guard source.names(below.map { samples[$0] }) else { return false }
+        try read(source, for: below)
         used.insert(table)
+        return true
+    }
+
+    /// A test set without any prompts takes them from the only table in its folder, if that names its files.
+    mutating func addOnlyTable() throws {
+        guard options.prompts == nil, samples.allSatisfy({ $0.prompt == nil && !join.hasRow($0) }) else {
+            return
+        }
+        let tables = unusedTexts.filter { ManifestText.extensions.contains($0.fileEnding) }
+        if tables.count == 1, try addNamedRows(of: tables[0], to: samples) {
+            counts.note("prompts are read from \(tables[0])")
+        }
+    }
+
+    private mutating func addNamedRows(of table: String, to members: [Sample]) throws -> Bool {
+        do {
+            guard try join.addNamedRows(of: table, to: members + excluded, in: tree, options) else {
+                return false
+            }
+        } catch SuiteError.badField {
+            // Such a table may be anybody's. It is then listed as unused.
+            return false
+        }
+        used.insert(tree.relative(table))
         return true
     }
 

@@ -2,41 +2,23 @@ import Files
 
 /// The user's own input images or videos, from a folder or a manifest, with their prompts.
 package struct TestSet: Sendable {
-    package private(set) var samples: [Sample]
-    package private(set) var counts: FileCounts
+    package private(set) var samples: [Sample] = []
+    package private(set) var counts = FileCounts(noun: "sample")
     /// What the user must know before videos are generated: empty prompts, and prompt files that were not used. The notes
     /// of `counts` include them.
     package private(set) var warnings: [String] = []
     /// The patterns that select among the finished videos beside it.
     package private(set) var videoPatterns = InputOptions()
+    private var excluded: [Sample] = []
+    private var remarks = TableRemarks()
 
     /// - Throws: `SuiteError` with the file and line.
-    package init(at path: String, options: InputOptions) throws {
-        // With a file of prompts, the column options are about that file.
-        var own = options
-        if options.prompts != nil {
-            own.keyColumn = nil
-            own.promptColumn = nil
-            own.needsPrompts = false
-        }
-        let excluded: [Sample]
-        var unusedTexts: [String] = []
-        switch PathKind(at: path) {
-        case nil: throw SuiteError.unreadable(file: path, reason: "no such file or folder")
-        case .folder:
-            let scan = try FolderScan(root: path, purpose: .inputs, options: own)
-            samples = scan.samples
-            counts = scan.counts
-            excluded = scan.excluded
-            unusedTexts = scan.unusedTexts
-        case .file:
-            samples = try Manifest(file: path, options: own).samples
-            counts = FileCounts(of: samples, noun: "sample")
-            excluded = options.select(from: &samples, below: path.parentFolder, &counts)
-        }
+    package init(at path: String, options given: InputOptions) throws {
+        var options = given
+        var scan = try read(path, &options)
         var absent = options.patterns(absentFrom: samples + excluded)
         if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
-            var all = options
+            var all = given
             all.include = []
             self = try TestSet(at: path, options: all)
             videoPatterns.include = options.include
@@ -45,19 +27,98 @@ package struct TestSet: Sendable {
         if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
         for note in absent.unusedPatterns(among: []) { counts.note(note) }
-        if let file = options.prompts {
-            let source = try PromptSource(named: file, by: options.match, options: options)
-            if source.meansFileNames {
-                for index in samples.indices {
-                    samples[index].prompt = PromptSource.prompt(inNameOf: samples[index])
-                }
-            } else if let text = try source.give(to: &samples, Array(samples.indices), besides: excluded).text
-            {
-                counts.note(text)
-            }
+        if let file = options.prompts { try addPrompts(from: file, &scan, options) }
+        if var scan {
+            if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
+            counts.see(scan.tree, using: scan.used)
         }
-        warnings = promptWarnings(at: path, unused: unusedTexts, options)
-        for warning in warnings { counts.note(warning) }
+
+        warnings = remarks.warnings + promptWarnings(at: path, unused: scan?.unusedTexts ?? [], options)
+        if !options.columns.isEmpty, !remarks.hasColumns {
+            warnings.append(
+                "--column has no effect, because no table with columns was read; name one with --prompts")
+        }
+        for note in remarks.notes + warnings { counts.note(note) }
+    }
+
+    /// - Parameter options: a table that does not have the exact names of the files becomes their `prompts`.
+    /// - Returns: nil if a table has named the samples.
+    private mutating func read(_ path: String, _ options: inout InputOptions) throws -> FolderScan? {
+        guard let kind = PathKind(at: path) else {
+            throw SuiteError.unreadable(file: path, reason: "no such file or folder")
+        }
+        if let table = options.table {
+            guard kind == .folder else {
+                throw SuiteError.definition(
+                    file: path, reason: "expected the folder with the files of \(table)")
+            }
+            if try select(rowsOf: table, in: FileTree(root: path), options.besidePrompts) { return nil }
+            guard options.prompts == nil else {
+                throw SuiteError.definition(
+                    file: table, reason: "no column has the names of the files in \(path)")
+            }
+            options.prompts = table
+        }
+
+        guard kind == .folder else {
+            let manifest = try Manifest(file: path, options: options.besidePrompts)
+            samples = manifest.samples
+            remarks = manifest.remarks
+            counts = FileCounts(of: samples, noun: "sample")
+            excluded = options.select(from: &samples, below: path.parentFolder, &counts)
+            return nil
+        }
+        let scan = try FolderScan(root: path, purpose: .inputs, options: options.besidePrompts)
+        samples = scan.samples
+        counts = scan.counts
+        excluded = scan.excluded
+        remarks = scan.join.remarks
+        return scan
+    }
+
+    /// Returns false if no column has the names of the files.
+    private mutating func select(rowsOf file: String, in tree: FileTree, _ options: InputOptions) throws
+        -> Bool
+    {
+        let index = FileIndex(tree)
+        guard var table = try TestSetTable(file: file, naming: index, options: options) else { return false }
+        try table.locateFiles(in: index, keepsIDs: true, options)
+        samples = try table.selectSamples(in: tree)
+        guard !samples.isEmpty else {
+            throw SuiteError.empty(file: file, expected: "a row whose files all exist")
+        }
+        remarks = table.remarks
+
+        let listed = Set(samples.flatMap(\.files) + [file])
+        let used = tree.files.filter {
+            listed.contains(tree.absolute($0)) || listed.contains(tree.absolute($0.parentFolder))
+        }
+        counts.samples = samples.count
+        counts.see(tree, using: Set(used))
+        excluded = options.select(from: &samples, below: tree.root, &counts)
+        return true
+    }
+
+    private mutating func addPrompts(from file: String, _ scan: inout FolderScan?, _ options: InputOptions)
+        throws
+    {
+        let source = try PromptSource(named: file, by: options.match, options: options)
+        if source.meansFileNames {
+            for index in samples.indices {
+                samples[index].prompt = PromptSource.prompt(inNameOf: samples[index])
+            }
+            return
+        }
+        var join = TableJoin()
+        try join.add(source, to: samples, besides: excluded, in: scan?.tree)
+        remarks.add(join.remarks)
+        if file == options.table, let tree = scan?.tree {
+            let unlisted = samples.filter { !join.hasRow($0) }
+            scan?.used.subtract(unlisted.flatMap(\.files).map(tree.relative))
+            counts.samples -= unlisted.count
+            samples = samples.filter(join.hasRow)
+        }
+        join.apply(to: &samples, &counts)
     }
 
     private func promptWarnings(at path: String, unused: [String], _ options: InputOptions) -> [String] {
@@ -82,12 +143,28 @@ package struct TestSet: Sendable {
             first.id.fileName.split { " _-".contains($0) }.count { $0.allSatisfy(\.isLetter) } >= 3
             ? "if the file names are the prompts, add --prompts \(InputOptions.promptsInFileNames)"
             : "add prompts with --prompts FILE"
-        let advice = first.promptIssue ?? (candidates.isEmpty ? usualAdvice : unusedAdvice)
+        var advice = first.promptIssue ?? (candidates.isEmpty ? usualAdvice : unusedAdvice)
+        if first.promptIssue == nil, remarks.hasColumns, options.table == nil, PathKind(at: path) == .folder,
+            let table = options.prompts
+        {
+            advice = "to use only the listed samples, give \(table) as the test set, with --data \(path)"
+        }
         return ["\(lack), and will be generated from empty text; \(advice)"]
     }
 
     private static func isNamedLikePrompts(_ path: String) -> Bool {
         let name = path.fileName.lowercased()
         return name.contains("prompt") || name.contains("caption")
+    }
+}
+
+extension InputOptions {
+    /// With a file of prompts, the stated columns are those of that file.
+    fileprivate var besidePrompts: InputOptions {
+        guard prompts != nil else { return self }
+        var own = self
+        own.columns = [:]
+        own.needsPrompts = false
+        return own
     }
 }

@@ -15,9 +15,9 @@ struct ColumnTable {
 
         func isNamed(withOneOf known: Set<String>) -> Bool { !known.isDisjoint(with: words) }
 
-        /// Whether more than half of the filled cells are of some kind. The first thousand stand for all.
+        /// Whether more than half of the filled cells are of some kind. The first rows stand for all.
         func mostly(_ isOfKind: (String) -> Bool) -> Bool {
-            let filled = Array(cells.lazy.compactMap(\.self).prefix(1000))
+            let filled = Array(cells.lazy.compactMap(\.self).prefix(TableRows.inspected))
             return 2 * filled.count(where: isOfKind) > filled.count
         }
 
@@ -26,6 +26,16 @@ struct ColumnTable {
         var holdsFiles: Bool { mostly { FileKind(path: $0).isMedia } }
         var holdsNumbers: Bool { mostly { Double($0) != nil } }
         var holdsSentences: Bool { mostly(ColumnTable.isSentence) }
+
+        /// nil unless only its sentences suggest that it has the prompts.
+        var warningAsPrompt: String? {
+            guard hasHeader, !isNamed(withOneOf: ColumnTable.promptWords.union(ColumnTable.textWords)) else {
+                return nil
+            }
+            let example = cells.lazy.compactMap(\.self).first ?? ""
+            return
+                "the prompts were guessed to be in the column “\(header)”, such as “\(example.prefix(60))”; state their column with --column prompt=HEADER"
+        }
     }
 
     let file: String
@@ -34,11 +44,13 @@ struct ColumnTable {
     private(set) var lines: [Int]
 
     /// - Parameter header: the first row of a CSV file, which may turn out to be data.
-    init(_ records: [ManifestRecord], header: [String]?, file: String) {
+    init(_ records: [ManifestRecord], header: [String]?, file: String, hasTitles: Bool = true) {
         self.file = file
         lines = records.map(\.line)
         var places: [String: Int] = [:]
-        columns = (header ?? []).map { Column(header: $0, cells: records.map { _ in nil }) }
+        columns = (header ?? []).map {
+            Column(header: $0, cells: records.map { _ in nil }, hasHeader: hasTitles)
+        }
         for (row, record) in records.enumerated() {
             for (position, field) in record.fields.enumerated() {
                 let place = header == nil ? places[field.column] ?? columns.count : position
@@ -85,6 +97,11 @@ struct ColumnTable {
             || text.unicodeScalars.count { (0x2E80..<0xD800).contains($0.value) } >= 5
     }
 
+    /// Whether the user says that no column has a role, as in `--column image=none`.
+    func isDeclined(_ written: String?) -> Bool {
+        written == "none" && !columns.contains { $0.name == written }
+    }
+
     /// The place of the column that the user names, by its header or its number.
     ///
     /// - Throws: `SuiteError` with the columns that there are.
@@ -112,6 +129,7 @@ struct ColumnTable {
     /// - Parameter key: the place of a column that is known to hold names.
     /// - Throws: `SuiteError` if several columns are equally likely, or the user names one that is not there.
     func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
+        if isDeclined(options.promptColumn) { return [] }
         if let written = options.promptColumn { return [try place(of: written, option: "--prompt-column")] }
         let usual = ManifestColumns.prompt.compactMap { name in columns.firstIndex { $0.name == name } }
             .filter { $0 != key }
@@ -119,6 +137,7 @@ struct ColumnTable {
             let column = columns[place]
             return place != key && column.cells.contains { $0 != nil } && !column.holdsNumbers
                 && !column.holdsFiles && !column.isNamed(withOneOf: Self.otherTextWords)
+                && column.name != ManifestColumns.origin
         }
         if usual.contains(where: texts.contains) { return usual.filter(texts.contains) }
         // Of two columns without a header, the second has the prompts unless it names files.

@@ -8,8 +8,12 @@ package struct Manifest: Sendable {
     /// In the order of the file, with paths made absolute or relative to the working directory.
     package private(set) var samples: [Sample] = []
     private(set) var missing: [SuiteError.MissingFile] = []
+    /// The number of rows whose files were not looked for.
+    private var skipped = 0
     /// What became of the columns that vary within a sample.
     private(set) var notes: [String] = []
+    /// What a test set says about its columns.
+    private(set) var remarks = TableRemarks()
     /// The line of each video.
     private(set) var lines: [String: Int] = [:]
 
@@ -23,11 +27,49 @@ package struct Manifest: Sendable {
         file: String, isComplete: Bool = true, listsResults: Bool = false,
         options: InputOptions = InputOptions()
     ) throws {
-        self.file = file
-        let roles = try ManifestRoles(ManifestDocument(file: file), options: options)
-        let records = roles.records
-        if let header = roles.header { try Self.require(header: header, file: file) }
+        let rows = try TableRows(file: file, namesPaths: true)
+        if isComplete, rows.records.count > 10 * TableRows.inspected {
+            // Looking for each file of a dataset that lies elsewhere would take minutes.
+            var head = rows
+            head.keepRows(naming: FileIndex(endings: []))
+            do {
+                _ = try Manifest(head, isComplete: true, listsResults: listsResults, options)
+            } catch SuiteError.missingFiles(_, let files) {
+                throw SuiteError.missingFiles(
+                    manifest: "\(file), first \(TableRows.inspected) rows", files: files)
+            } catch let error as SuiteError {
+                if case .missingColumn = error { throw error }
+            }
+        }
+        try self.init(rows, isComplete: isComplete, listsResults: listsResults, options)
+    }
+
+    /// The manifest of a test set's folder, which may have only some of the listed files.
+    init(file: String, in tree: FileTree, options: InputOptions) throws {
+        let all = try TableRows(file: file, namesPaths: true)
+        var rows = all
+        if rows.records.count > TableRows.inspected { rows.keepRows(naming: FileIndex(tree)) }
+        self = try Manifest(rows, isComplete: false, listsResults: false, options)
+
+        let root = tree.root.standardizedPath + "/"
+        if skipped > 0, samples.contains(where: { !$0.files[0].standardizedPath.hasPrefix(root) }) {
+            self = try Manifest(all, isComplete: false, listsResults: false, options)
+        }
+    }
+
+    private init(_ written: TableRows, isComplete: Bool, listsResults: Bool, _ options: InputOptions) throws {
+        file = written.file
+        skipped = written.skipped
+        var rows = written
+        let roles = try Self.roles(
+            of: rows.columns(options, listsResults: listsResults), listsResults: listsResults, options)
+        let records = roles.renamed(rows.records)
+        if let header = rows.header {
+            try Self.require(header: records.first?.fields.map(\.name) ?? header, file: file)
+        }
         guard !records.isEmpty else { throw SuiteError.empty(file: file, expected: "at least one sample") }
+        if !listsResults { remarks = TableRemarks(roles) }
+
         /// By sample, where no column names it: the path of its file as written, without ending.
         var paths: [String?] = []
         for record in records {
@@ -44,31 +86,10 @@ package struct Manifest: Sendable {
         if listsResults, samples.allSatisfy({ $0.video != nil }) {
             let design = try ManifestDesign(samples, records)
             samples = design.videos
-            notes = design.notes
+            notes = design.notes + roles.warnings
             for index in samples.indices where samples[index].row.sample != nil { paths[index] = nil }
         }
-        // Files of one name in several folders go by their paths.
-        func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
-        for members in namesakes() where members.allSatisfy({ paths[$0] != nil }) {
-            for index in members { samples[index].id = paths[index] ?? "" }
-        }
-        // One picture may be asked for with several prompts.
-        for members in namesakes()
-        where members.allSatisfy({ paths[$0] != nil })
-            && Set(members.map { samples[$0].prompt }).count == members.count
-        {
-            for (number, index) in members.enumerated().dropFirst() {
-                samples[index].id += " (\(number + 1))"
-            }
-        }
-        // Several models may have a video of one sample.
-        for index in namesakes().joined() {
-            if let variant = samples[index].variant { samples[index].id = "\(variant)/\(samples[index].id)" }
-        }
-        if let repeated = namesakes().first {
-            throw SuiteError.duplicateID(
-                file: file, id: samples[repeated[0]].id, lines: repeated.map { records[$0].line })
-        }
+        try Self.tellApart(&samples, paths: paths, records: records, listsResults: listsResults)
         if !isComplete {
             samples.removeAll { sample in
                 !sample.files.allSatisfy { MediaPath($0).exists }
@@ -77,6 +98,61 @@ package struct Manifest: Sendable {
         guard missing.isEmpty || !isComplete && !samples.isEmpty else {
             throw SuiteError.missingFiles(manifest: file, files: missing)
         }
+    }
+
+    private static func roles(of table: ColumnTable, listsResults: Bool, _ options: InputOptions) throws
+        -> ManifestRoles
+    {
+        var roles = try ManifestRoles(table, options: options)
+        let key = try roles.statedKey
+        if let column = key.map({ table.columns[$0] }) {
+            roles.assign(column.holdsImages ? .image : column.holdsVideos ? .video : .id, to: column)
+        }
+        if !roles.hasFiles {
+            try roles.findFiles()
+        } else if !listsResults {
+            roles.findFurtherFiles { cell, _ in MediaPath(resolved(cell, in: table.file)).exists }
+        }
+        try roles.findPrompts(key: key)
+        return roles
+    }
+
+    /// Makes the ids unique.
+    ///
+    /// - Parameter paths: by sample, unless a column names it: the path of its file, without the extension.
+    static func tellApart(
+        _ samples: inout [Sample], paths: [String?], records: [ManifestRecord], listsResults: Bool = false
+    ) throws {
+        // Files of one name in several folders go by their paths.
+        func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
+        for members in namesakes() where members.allSatisfy({ paths[$0] != nil }) {
+            for index in members { samples[index].id = paths[index] ?? "" }
+        }
+        // One picture may be asked for with several prompts.
+        for members in namesakes() where Set(members.map { samples[$0].prompt }).count == members.count {
+            let haveOneInput = !listsResults && Set(members.map { samples[$0].files }).count == 1
+            guard haveOneInput || members.allSatisfy({ paths[$0] != nil }) else { continue }
+            for (number, index) in members.enumerated().dropFirst() {
+                samples[index].id += " (\(number + 1))"
+            }
+        }
+        // Several models may have a video of one sample.
+        for index in namesakes().joined() {
+            if let variant = samples[index].variant { samples[index].id = "\(variant)/\(samples[index].id)" }
+        }
+        guard let repeated = namesakes().first else { return }
+        throw SuiteError.duplicateID(
+            file: records[0].file, id: samples[repeated[0]].id, lines: repeated.map { records[$0].line })
+    }
+
+    /// nil if every listed file exists.
+    var absence: SuiteError? {
+        guard skipped > 0 else {
+            return missing.isEmpty ? nil : .missingFiles(manifest: file, files: missing)
+        }
+        let count = CountText.text(skipped + Set(missing.map(\.line)).count, "row has", "rows have")
+        return .definition(
+            file: file, reason: "\(count) no file" + (missing.first.map { ", such as \($0.path)" } ?? ""))
     }
 
     func requireVideos() throws {
@@ -89,7 +165,9 @@ package struct Manifest: Sendable {
         let inputs = ManifestColumns.image + ManifestColumns.video + ManifestColumns.reference
         guard names.contains(where: inputs.contains) else {
             throw SuiteError.missingColumn(
-                file: file, line: 1, expected: "a column with files: image, first_frame, video, file or path",
+                file: file, line: 1,
+                expected:
+                    "a column with files: image, first_frame, video, file or path (or a test set's folder in --data)",
                 found: header)
         }
         if let twice = names.first(where: { name in names.count { $0 == name } > 1 }) {
@@ -110,15 +188,9 @@ package struct Manifest: Sendable {
         let written = try record.text(ManifestColumns.id)?.text
         sample.id = written ?? anyFile.fileName.withoutEnding
         let place = FolderContents.Item(relative(anyFile))
-        sample.category = try record.text(ManifestColumns.category)?.text ?? place.folderCategory
-        if let prompt = try record.text(ManifestColumns.prompt) {
-            sample.prompt = prompt.text
-            sample.promptSource = prompt.name == "prompt" ? nil : prompt.name
-        }
+        sample.category = place.folderCategory
         sample.system = try record.text(ManifestColumns.system)?.text
-        try record.addLabels(to: &sample)
-        sample.framesPerSecond = try record.frameRate(of: sample.video)
-        sample.generatorColumns = record.generatorColumns
+        try record.describe(&sample)
         return (sample, written == nil ? place.id : nil)
     }
 
@@ -171,6 +243,19 @@ package struct Manifest: Sendable {
 }
 
 extension ManifestRecord {
+    /// Gives a sample all cells but its id and its files. Empty cells change nothing.
+    func describe(_ sample: inout Sample) throws {
+        sample.category = try text(ManifestColumns.category)?.text ?? sample.category
+        if let prompt = try text(ManifestColumns.prompt) {
+            sample.prompt = prompt.text
+            sample.promptSource = prompt.name == "prompt" ? nil : prompt.name
+            sample.promptIssue = nil
+        }
+        try addLabels(to: &sample)
+        sample.framesPerSecond = try frameRate(of: sample.video) ?? sample.framesPerSecond
+        sample.generatorColumns.merge(generatorColumns) { _, own in own }
+    }
+
     /// Adds the labels and the group. Empty cells change nothing.
     func addLabels(to sample: inout Sample) throws {
         if field(ManifestColumns.objects) != nil { sample.objects = try labels(ManifestColumns.objects) }
@@ -197,13 +282,13 @@ extension ManifestRecord {
 
     /// Only texts count: datasets have columns of these names with other contents, such as the actions of a robot.
     fileprivate var semanticLabels: SemanticLabels? {
-        func label(_ names: String...) -> String? {
-            guard case .text? = field(names)?.value else { return nil }
-            return try? self.label(names)
+        func label(_ role: ColumnRole) -> String? {
+            guard case .text? = field(role.headers)?.value else { return nil }
+            return try? self.label(role.headers)
         }
         return SemanticLabels(
-            color: label("color", "colour"), relationship: label("relationship", "spatial_relationship"),
-            style: label("appearance_style", "style"), action: label("human_action", "action")
+            color: label(.color), relationship: label(.relationship), style: label(.style),
+            action: label(.action)
         ).nonEmpty
     }
 }
@@ -222,6 +307,7 @@ package enum ManifestColumns {
     static let dimensions = ["dimensions", "dimension"]
     /// Tells the reader of a written table how each link was found.
     static let origin = "origin"
+    static let ofWrittenTable = ["sample", "prompt", origin]
     static let category = ["category", "class", "label"]
     static let prompt = ["prompt", "caption", "text", "description"]
     static let image = ["image", "first_frame", "first_image", "input", "input_image", "image_path"]

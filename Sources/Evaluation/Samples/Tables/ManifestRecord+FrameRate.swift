@@ -1,7 +1,7 @@
 import Media
 
 extension ManifestRecord {
-    private static let rateColumns = ["fps", "frame_rate", "framerate"]
+    private static let rateColumns = ColumnRole.fps.headers
 
     /// The frame rate in the column `fps`; nil if the cell is empty.
     ///

@@ -1,13 +1,18 @@
 import Files
 
-/// Gives the columns of a manifest their usual names where their headers are unusual, such as `ref` for input images.
-struct ManifestRoles {
-    private(set) var records: [ManifestRecord]
-    private(set) var header: [String]?
-    /// The header of the column with the prompts, if it was renamed.
-    private(set) var promptColumn: String?
+/// Decides what each column of a table means: by the user's word, by its header, or else by its cells. Manifests, tables of prompts
+/// and datasets' annotations are all read through it.
+package struct ManifestRoles {
+    /// The columns as they are written.
+    let table: ColumnTable
     /// Why no column was taken for the prompts, although there are some with texts.
     private(set) var promptIssue: String?
+    private(set) var warnings: [String] = []
+    private let options: InputOptions
+    /// The roles that a column has regardless of its header.
+    private var assigned: [ColumnRole: ColumnTable.Column] = [:]
+    /// The roles that no column gets by its header.
+    private var closed: Set<ColumnRole> = []
 
     /// Headers of files that are neither the input image nor the video.
     static let otherFileWords: Set<String> = [
@@ -15,92 +20,208 @@ struct ManifestRoles {
         "gt", "real", "truth",
     ]
 
-    /// - Throws: `SuiteError` for a column that the user names and that is not there, and for several columns of files.
-    init(_ document: ManifestDocument, options: InputOptions) throws {
-        records = try document.records().flatMap(\.oneForEachPrompt)
-        header = document.header
-        let table = ColumnTable(records, header: header, file: document.file)
-        let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
-        var hasFiles = table.columns.contains {
-            (ManifestColumns.image + ManifestColumns.video).contains($0.name)
+    /// Takes the roles that the user states.
+    ///
+    /// - Throws: `SuiteError` for a column that is not there.
+    init(_ table: ColumnTable, options: InputOptions) throws {
+        self.table = table
+        self.options = options
+        for role in ColumnRole.allCases where role != .key {
+            guard let written = options.columns[role] else { continue }
+            let option = role == .prompt ? "--prompt-column" : "--column \(role.rawValue)"
+            assign(
+                role,
+                to: table.isDeclined(written)
+                    ? nil : table.columns[try table.place(of: written, option: option)])
         }
-        if let column = key.map({ table.columns[$0] }) {
-            hasFiles = hasFiles || column.holdsFiles
-            rename(column, to: column.holdsImages ? "image" : column.holdsVideos ? "video" : "id")
+
+        // Some datasets call their captions labels.
+        if !closed.contains(.category), let label = column(of: .category), label.name == "label",
+            column(of: .prompt) == nil,
+            label.holdsSentences, 2 * Set(label.cells).count > label.cells.count
+        {
+            assign(.category, to: nil)
         }
-        if !hasFiles { try nameFiles(of: table) }
-        if records.first?.isOfWrittenTable == true, options.promptColumn == nil { return }
+    }
+
+    /// The rows of a dataset's annotations, with the roles that the user states.
+    package static func rows(_ records: [ManifestRecord], columns: [ColumnRole: String]) throws
+        -> [ManifestRecord]
+    {
+        guard let file = records.first?.file, !columns.isEmpty else { return records }
+        var options = InputOptions()
+        options.columns = columns
+        options.columns[.video] = columns[.video] ?? columns[.key]
+        return try ManifestRoles(ColumnTable(records, header: nil, file: file), options: options).renamed(
+            records)
+    }
+
+    /// - Parameter column: nil for none.
+    mutating func assign(_ role: ColumnRole, to column: ColumnTable.Column?) {
+        assigned[role] = column
+        closed.insert(role)
+    }
+
+    private var freeColumns: [ColumnTable.Column] {
+        table.columns.filter { column in !assigned.values.contains { $0.name == column.name } }
+    }
+
+    func column(of role: ColumnRole) -> ColumnTable.Column? {
+        guard !closed.contains(role) else { return assigned[role] }
+        let free = freeColumns
+        return role.headers.lazy.compactMap { name in free.first { $0.name == name } }.first
+    }
+
+    func isDecided(_ role: ColumnRole) -> Bool { closed.contains(role) }
+
+    var hasFiles: Bool { column(of: .image) != nil || column(of: .video) != nil }
+    /// The header of the column with the prompts, if its header alone would not make it that.
+    var promptColumn: String? { assigned[.prompt].flatMap { $0.name == "prompt" ? nil : $0.header } }
+    var statedKey: Int? {
+        get throws { try options.keyColumn.map { try table.place(of: $0, option: "--key-column") } }
+    }
+
+    /// Gives the rows the usual headers of their roles.
+    func renamed(_ records: [ManifestRecord]) -> [ManifestRecord] {
+        guard !closed.isEmpty else { return records }
+        var replacements: [String: [ManifestRecord.Field]] = [:]
+        // A video's id does not replace its sample.
+        for header in closed.flatMap(\.headers) where !ManifestColumns.sample.contains(header) {
+            replacements[header] = []
+        }
+        for role in ColumnRole.allCases {
+            guard let column = assigned[role] else { continue }
+            replacements[column.name, default: []].append(.init(name: role.rawValue, line: 0, value: .null))
+        }
+        return records.map { record in
+            var record = record
+            record.fields = record.fields.flatMap { field in
+                replacements[field.column]?.map(field.named) ?? [field]
+            }
+            return record
+        }
+    }
+}
+
+// By their cells.
+extension ManifestRoles {
+    /// - Throws: `SuiteError` if prompts are needed, and several columns are equally likely.
+    mutating func findPrompts(key: Int?) throws {
+        let isWrittenTable = Set(table.columns.map(\.name)).isSuperset(of: ManifestColumns.ofWrittenTable)
+        guard !closed.contains(.prompt), !isWrittenTable else { return }
         do {
-            guard let column = try table.promptColumns(options, key: key).first.map({ table.columns[$0] }),
-                options.promptColumn != nil || !ManifestColumns.known.contains(column.name)
+            guard let place = try table.promptColumns(options, key: key).first else { return }
+            let column = table.columns[place]
+            guard
+                key != nil
+                    ? !ManifestColumns.prompt.contains(column.name)
+                    : !ManifestColumns.known.contains(column.name)
             else { return }
-            rename(column, to: "prompt")
-            promptColumn = column.name == "prompt" ? nil : column.header
-        } catch let error as SuiteError where options.promptColumn == nil && !options.needsPrompts {
+            assign(.prompt, to: column)
+            if let warning = column.warningAsPrompt { warnings.append("\(table.file): \(warning)") }
+        } catch let error as SuiteError where !options.needsPrompts {
             promptIssue = error.readableDescription
         }
     }
 
-    private mutating func nameFiles(of table: ColumnTable) throws {
-        let free = table.columns.filter {
-            !ManifestColumns.reference.contains($0.name) && !$0.isNamed(withOneOf: Self.otherFileWords)
-                && !FileKind(path: $0.header).isMedia
+    private func candidates(for role: ColumnRole) -> [ColumnTable.Column] {
+        guard !closed.contains(role) else { return [] }
+        return freeColumns.filter { column in
+            !ManifestColumns.reference.contains(column.name)
+                && !column.isNamed(withOneOf: Self.otherFileWords)
+                && (role == .image ? column.holdsImages : column.holdsVideos)
         }
-        for (name, found) in [("image", free.filter(\.holdsImages)), ("video", free.filter(\.holdsVideos))] {
+    }
+
+    /// For a table that has no usual column of files.
+    ///
+    /// - Throws: `SuiteError` if several columns hold the same kind.
+    mutating func findFiles() throws {
+        for role in [ColumnRole.image, .video] {
+            let found = candidates(for: role)
             guard found.count < 2 else {
                 throw SuiteError.definition(
                     file: table.file,
                     reason:
-                        "the columns \(SuiteError.list(found.map(\.header))) each hold \(name)s; choose one "
-                        + "with --key-column, or rename it to “\(name)”")
+                        "the columns \(SuiteError.list(found.map(\.header))) each hold \(role)s; choose one with --column \(role)=HEADER"
+                )
             }
-            if let column = found.first { rename(column, to: name) }
+            if let column = found.first { assign(role, to: column) }
         }
     }
 
-    /// A column that has the name already is ignored from then on.
-    private mutating func rename(_ column: ColumnTable.Column, to name: String) {
-        let old = column.name
-        func renamed(_ header: String) -> String {
-            let own = ManifestColumns.normalized(header)
-            return own == old ? name : own == name ? "unused \(header)" : header
-        }
-        header = header?.map(renamed)
-        for row in records.indices {
-            records[row].fields = records[row].fields.map {
-                ManifestRecord.Field(name: renamed($0.name), line: $0.line, value: $0.value)
+    /// For a table whose rows have a file already. A further column counts if it is the only one whose files exist.
+    mutating func findFurtherFiles(exists: (String, ColumnRole) -> Bool) {
+        let hasImages = column(of: .image) != nil || column(of: .video)?.holdsImages == true
+        let wanted: [ColumnRole] = hasFiles ? [.image] : [.image, .video]
+        for role in wanted where !hasImages {
+            let found = candidates(for: role).filter {
+                $0.cells.lazy.compactMap(\.self).contains { exists($0, role) }
             }
+            if found.count == 1 { assign(role, to: found[0]) }
         }
+    }
+
+    /// Says which column of a test set became what; nil if every column has its role as its header.
+    ///
+    /// - Parameter key: the column that names the files.
+    func summary(key: ColumnTable.Column? = nil) -> String? {
+        var parts: [String] = []
+        var used: Set<String> = []
+        for role in ColumnRole.allCases where !ColumnRole.ofFinishedVideos.contains(role) {
+            guard let column = column(of: role) else { continue }
+            let holdsImages =
+                role == .video && ManifestColumns.eitherKind.contains(column.name) && column.holdsImages
+            let name = holdsImages ? "image" : role.rawValue
+            parts.append(column.header == name ? name : "\(name) ← \(column.header)")
+            used.insert(column.header)
+        }
+        if let key, used.insert(key.header).inserted {
+            parts.insert(key.header == "name" ? "name" : "name ← \(key.header)", at: 0)
+        }
+        let unused = table.columns.map(\.header).filter { !used.contains($0) && !$0.isEmpty }
+        guard !unused.isEmpty || Set(parts) != used else { return nil }
+
+        let line = "columns of \(table.file): \(parts.joined(separator: ", "))"
+        guard !unused.isEmpty else { return line }
+        let role = column(of: .category) == nil ? "category" : "ROLE"
+        return "\(line); unused: \(unused.joined(separator: ", ")) (to use one, add --column \(role)=HEADER)"
+    }
+}
+
+extension ManifestRecord.Field {
+    fileprivate func named(like other: Self) -> Self {
+        var field = other
+        field.line = line
+        field.value = value
+        return field
     }
 }
 
 extension ManifestRecord {
     /// In the table that a run writes, an empty prompt means that there is none.
     var isOfWrittenTable: Bool {
-        Set(fields.map(\.column)).isSuperset(of: ["sample", "prompt", ManifestColumns.origin])
+        Set(fields.map(\.column)).isSuperset(of: ManifestColumns.ofWrittenTable)
     }
 
-    /// An image with a list of prompts is a sample for each of them. A video has one prompt, so its list remains an error.
-    fileprivate var oneForEachPrompt: [ManifestRecord] {
-        let names = ManifestColumns.prompt + ["prompts", "captions"]
-        let hasImage = fields.contains {
-            if case .text(let path) = $0.value { FileKind(path: path) == .image } else { false }
+    /// A list of prompts is a sample for each of them.
+    ///
+    /// - Parameter names: the columns that may have the list.
+    func oneForEachPrompt(in names: [String]) -> [ManifestRecord] {
+        guard let listed = field(names), case .list(let prompts) = listed.value, !prompts.isEmpty else {
+            return [self]
         }
-        guard hasImage, field(["video", "video_path"]) == nil, let listed = field(names),
-            case .list(let prompts) = listed.value, !prompts.isEmpty
-        else { return [self] }
         return prompts.indices.map { number in
             var record = self
             record.fields = fields.map { field in
                 var field = field
                 switch field.value {
                 case _ where field == listed:
-                    field = Field(name: "prompt", line: field.line, value: prompts[number])
+                    field = Field(
+                        name: names.count == 1 ? field.name : "prompt", line: field.line,
+                        value: prompts[number])
                 case .list(let values) where ManifestColumns.negativePrompt.contains(field.column):
                     field.value = values.count == prompts.count ? values[number] : values.first ?? .null
-                case .text(let id), .literal(let id):
-                    guard number > 0, ManifestColumns.id.contains(field.column) else { break }
-                    field.value = .text("\(id) (\(number + 1))")
                 default: break
                 }
                 return field

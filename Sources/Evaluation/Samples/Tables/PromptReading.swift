@@ -21,6 +21,7 @@ struct PromptReading {
     var column: String?
     /// The header of the column with the prompts, where it is none of the usual ones.
     var promptColumn: String?
+    var promptWarning: String?
     private(set) var entries: [PromptTable.Entry] = []
     /// The first name with two different prompts.
     private(set) var conflict: SuiteError?
@@ -79,13 +80,17 @@ struct PromptReading {
     /// - Parameters:
     ///   - promptColumns: places of the columns with prompts; the first filled one counts in each row.
     ///   - key: the place of the key column, if the user names it.
-    static func all(of table: ColumnTable, records: [ManifestRecord], promptColumns: [Int], key: Int?)
+    static func all(of roles: ManifestRoles, records: [ManifestRecord], promptColumns: [Int], key: Int?)
         -> [PromptReading]
     {
+        let table = roles.table
         let withImages = table.columns.filter {
             $0.holdsImages && !$0.isNamed(withOneOf: ManifestRoles.otherFileWords)
         }
-        let images = withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
+        let images =
+            roles.isDecided(.image)
+            ? roles.column(of: .image)
+            : withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
         let others = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
         let ids = others.first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
         let hasHeader = records.count == table.lines.count
@@ -123,7 +128,7 @@ struct PromptReading {
             + [unkeyed]
     }
 
-    private static func kind(of column: ColumnTable.Column, isAlone: Bool) -> Kind {
+    static func kind(of column: ColumnTable.Column, isAlone: Bool) -> Kind {
         if column.holdsImages || ManifestColumns.image.contains(column.name) { return .images }
         if ManifestColumns.video.contains(column.name) { return .videos }
         if ManifestColumns.id.contains(column.name) || !column.hasHeader && isAlone { return .ids }

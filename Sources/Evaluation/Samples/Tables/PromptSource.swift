@@ -8,7 +8,7 @@ import Foundation
 struct PromptSource {
     let file: String
     private let choice: SampleMatching.Choice?
-    private let options: InputOptions
+    let options: InputOptions
 
     init(file: String, by choice: SampleMatching.Choice? = nil, options: InputOptions) {
         self.file = file
@@ -52,8 +52,12 @@ struct PromptSource {
     /// Gives some of the samples their prompts.
     ///
     /// - Parameter excluded: videos that the user has left out. The file may still have a line for each of them.
+    /// - Parameter matched: is called with the position of each sample that has a row.
     /// - Throws: `SuiteError` when none can be given.
-    func give(to samples: inout [Sample], _ members: [Int], besides excluded: [Sample] = []) throws
+    func give(
+        to samples: inout [Sample], _ members: [Int], besides excluded: [Sample] = [],
+        matched: (Int, PromptTable.Entry, PromptReading) -> Void = { _, _, _ in }
+    ) throws
         -> MatchReport
     {
         var videos = members.map { samples[$0] }
@@ -94,7 +98,12 @@ struct PromptSource {
                 samples[index].prompt = entry.prompt
                 samples[index].promptSource = reading.promptColumn
                 samples[index].promptIssue = nil
+                matched(index, entry, reading)
                 if options.takesWholeRows {
+                    // A stated column wins over the folder.
+                    if options.columns[.category] != nil {
+                        samples[index].category = Manifest.defaultCategory
+                    }
                     entry.complete(&samples[index], from: file, origin: origin)
                 }
             } else if partners.count > 1, samples[index].prompt == nil {
@@ -106,6 +115,7 @@ struct PromptSource {
             files: reading.entries.map { $0.name ?? $0.prompt })
         report.owner = Self.noun(for: videos)
         report.remarks = try remarks(on: reading)
+        if options.takesWholeRows, let warning = reading.promptWarning { report.remarks.append(warning) }
         if assignment.matching.rule == .order, let remark = Self.remark(onOrderOf: videos.map(\.id)) {
             report.remarks.append(remark)
         }

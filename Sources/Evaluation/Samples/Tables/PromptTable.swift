@@ -30,7 +30,9 @@ package struct PromptTable: Sendable {
             {
                 video.link(.reference, to: path, origin)
             }
-            if video.category == Manifest.defaultCategory, let category = try? record.text(["category"]) {
+            if video.category == Manifest.defaultCategory,
+                let category = try? record.text(ManifestColumns.category)
+            {
                 video.category = category.text
             }
             video.row.dimensions = record.dimensions ?? video.row.dimensions
@@ -146,15 +148,21 @@ package struct PromptTable: Sendable {
         let records = try document.records()
         var table = ColumnTable(records, header: document.header, file: file)
         if document.header != nil { table.takeHeaderAsRowIfItIsOne() }
+        let roles = try ManifestRoles(table, options: options)
         let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
         let prompts = try table.promptColumns(options, key: key)
-        readings = PromptReading.all(of: table, records: records, promptColumns: prompts, key: key)
+        readings = PromptReading.all(
+            of: roles, records: options.takesWholeRows ? roles.renamed(records) : records,
+            promptColumns: prompts, key: key)
         guard let column = prompts.first.map({ table.columns[$0] }), !readings[0].entries.isEmpty else {
             guard let first = records.first else { return }
             throw first.lacks(
                 "a name (id, name, video or file) and a prompt; --prompt-column names another column")
         }
         guard column.hasHeader, !ManifestColumns.prompt.contains(column.name) else { return }
-        for index in readings.indices { readings[index].promptColumn = column.name }
+        for index in readings.indices {
+            readings[index].promptColumn = column.name
+            if options.promptColumn == nil { readings[index].promptWarning = column.warningAsPrompt }
+        }
     }
 }

@@ -1,0 +1,107 @@
+import Files
+import Foundation
+import Records
+
+/// The column of a table whose cells name the files of a folder.
+struct KeyColumn {
+    let place: Int
+    let kind: PromptReading.Kind
+    /// By row; nil for a row without a file.
+    private(set) var files: [String?] = []
+    /// Why a row or a file has several partners.
+    private(set) var ambiguity: SuiteError?
+
+    var count: Int { Set(files.compactMap(\.self)).count }
+    var repeatsFiles: Bool { count < files.count { $0 != nil } }
+
+    /// nil if no column names a file, or if two columns of ids do so equally well and disagree.
+    static func best(of roles: ManifestRoles, in index: FileIndex) throws -> KeyColumn? {
+        if let place = try roles.statedKey {
+            return [KeyColumn(place, .videos, roles, index)].first { $0.count > 0 }
+        }
+        let fileColumns = ColumnRole.files.compactMap(roles.column).map(\.header)
+        let otherColumns = [.category, .prompt, .group, .objects, .scene].compactMap(roles.column).map(
+            \.header)
+
+        var found: [KeyColumn] = []
+        for (place, column) in roles.table.columns.enumerated()
+        where column.cells.contains(where: { $0.map(index.hasName) == true }) {
+            let isOfFiles = fileColumns.contains(column.header)
+            let kind =
+                isOfFiles ? .videos : PromptReading.kind(of: column, isAlone: !column.hasHeader && place == 0)
+            let hasOtherRole =
+                otherColumns.contains(column.header)
+                || column.isNamed(withOneOf: ManifestRoles.otherFileWords)
+            guard isOfFiles || !hasOtherRole && kind <= .unknown else { continue }
+            let key = KeyColumn(place, kind, roles, index)
+            let mayBeChance = kind == .unknown && (column.holdsNumbers || key.repeatsFiles)
+            if key.count > 0 || key.ambiguity != nil, !mayBeChance { found.append(key) }
+        }
+        if found.contains(where: { $0.kind == .videos }) { found.removeAll { $0.kind != .videos } }
+
+        let most = found.map(\.count).max()
+        let equals = found.filter { $0.count == most }.sorted { $0.kind < $1.kind }
+        guard var best = equals.first else { return nil }
+        guard best.kind == .videos else {
+            let hasRival = equals.contains { $0.files != best.files && Set($0.files) == Set(best.files) }
+            return hasRival ? nil : best
+        }
+        // Some rows may have an image, and others a video.
+        for (row, cell) in roles.table.columns[best.place].cells.enumerated() where cell == nil {
+            best.files[row] = found.lazy.compactMap { $0.files[row] }.first
+        }
+        return best
+    }
+
+    private init(_ place: Int, _ kind: PromptReading.Kind, _ roles: ManifestRoles, _ index: FileIndex) {
+        self.place = place
+        self.kind = kind
+        let table = roles.table
+        let cells = table.columns[place].cells
+        let categories = roles.column(of: .category)?.cells
+        let prefersImages = roles.column(of: .image)?.header == table.columns[place].header
+        let matches = cells.indices.map { row in
+            cells[row].map {
+                index.bestMatches(of: $0, category: categories?[row], prefersImages: prefersImages)
+            } ?? []
+        }
+        func note(_ problem: String, in row: Int) {
+            ambiguity =
+                ambiguity
+                ?? .syntax(
+                    file: table.file, line: table.lines[row],
+                    reason: "\(problem); give the folder in which the table's paths begin")
+        }
+
+        files = cells.map { _ in nil }
+        for rows in cells.indices.filter({ !matches[$0].isEmpty }).grouped(by: { matches[$0][0].path }) {
+            // The row of `dog/1.mp4` must not get the file that the row of `cat/1.mp4` names better.
+            let rank = rows.map { matches[$0][0].rank }.max()
+            let owners = rows.filter { matches[$0][0].rank == rank }
+            let names = owners.compactMap { cells[$0] }.uniqued()
+            let paths = matches[owners[0]].map(\.path)
+            if paths.count > 1 { note("“\(names[0])” may be \(paths[0]) or \(paths[1])", in: owners[0]) }
+            if names.count > 1 { note("\(paths[0]) may be “\(names[0])” or “\(names[1])”", in: owners[0]) }
+            for row in owners { files[row] = paths[0] }
+        }
+    }
+}
+
+extension FileIndex {
+    /// - Parameter category: may be the folder of a file that is named without one.
+    func bestMatches(of cell: String, category: String?, prefersImages: Bool) -> [Match] {
+        guard hasName(in: cell) else { return [] }
+        var found = matches(of: cell) + (category.map { matches(of: "\($0)/\(cell)") } ?? [])
+        func prefer(_ isBetter: (Match) -> Bool) {
+            if found.contains(where: isBetter) { found = found.filter(isBetter) }
+        }
+        let named = FileKind(path: cell)
+        let wantsImage = named.isMedia ? named == .image : prefersImages
+        prefer { (FileKind(path: $0.path) == .image) == wantsImage }
+        let rank = found.map(\.rank).max()
+        prefer { $0.rank == rank }
+        prefer { !FolderKind.isFromVideos($0.path) }
+        prefer { FileKind(path: $0.path).isMedia }
+        return found.uniqued(by: \.path)
+    }
+}

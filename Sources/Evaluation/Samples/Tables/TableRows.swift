@@ -1,0 +1,105 @@
+import Files
+import Foundation
+import Media
+import Records
+
+/// The rows of a table that lists samples, before its columns have roles.
+struct TableRows {
+    let file: String
+    private(set) var records: [ManifestRecord]
+    private(set) var header: [String]?
+    /// The number of rows that were not read, because they name no known file.
+    private(set) var skipped = 0
+    private var hasTitles = true
+
+    /// So many rows show what the columns hold.
+    static let inspected = 500
+
+    /// The columns of a table without a header are called 1, 2 and so on.
+    ///
+    /// - Parameter namesPaths: whether its cells are paths, so that a first row without one is a header.
+    init(file: String, namesPaths: Bool) throws {
+        self.file = file
+        let document = try ManifestDocument(file: file)
+        records = try document.records()
+        header = document.header
+        guard let first = header, !namesPaths || first.contains(where: { FileKind(path: $0).isMedia }) else {
+            return
+        }
+        var head = ColumnTable(Array(records.prefix(50)), header: first, file: file)
+        head.takeHeaderAsRowIfItIsOne()
+        guard !head.columns[0].hasHeader else { return }
+
+        hasTitles = false
+        header = head.columns.map(\.header)
+        let line = head.lines[0]
+        let fields = first.map {
+            ManifestRecord.Field(name: "", line: line, value: $0.isEmpty ? .null : .text($0))
+        }
+        records.insert(ManifestRecord(file: file, line: line, fields: fields), at: 0)
+    }
+
+    /// A dataset's table may have a million rows, of which the user has a few files.
+    mutating func keepRows(naming files: FileIndex) {
+        let others = records.dropFirst(Self.inspected)
+        let kept = others.filter { $0.namesFile(of: files) }
+        skipped = others.count - kept.count
+        records = records.prefix(Self.inspected) + kept
+    }
+
+    /// Makes a row of each prompt in a list, and returns the columns.
+    ///
+    /// - Parameter listsResults: a finished video has one prompt, so its list remains an error.
+    mutating func columns(_ options: InputOptions, listsResults: Bool = false) -> ColumnTable {
+        if let header, !hasTitles {
+            for row in records.indices {
+                records[row].fields = zip(header, records[row].fields).map {
+                    .init(name: $0, line: $1.line, value: $1.value)
+                }
+            }
+        } else if header == nil, !listsResults {
+            let names =
+                options.promptColumn.map { [ManifestColumns.normalized($0)] } ?? ManifestColumns.prompt + [
+                    "prompts", "captions",
+                ]
+            records = records.flatMap { $0.oneForEachPrompt(in: names) }
+        }
+        return ColumnTable(records, header: header, file: file, hasTitles: hasTitles)
+    }
+}
+
+extension ManifestRecord {
+    fileprivate func namesFile(of files: FileIndex) -> Bool {
+        // In the quick build, `contains` would take longer than parsing.
+        var place = 0
+        while place < fields.count {
+            switch fields[place].value {
+            case .text(let cell), .literal(let cell): if files.hasName(in: cell) { return true }
+            case .null, .list, .record: break
+            }
+            place += 1
+        }
+        return false
+    }
+}
+
+extension FileIndex {
+    init(_ paths: [String], below root: String) {
+        self.init(endings: MediaContents.imageExtensions.union(FileName.videoEndings))
+        let top = (root.isEmpty ? "." : root).standardizedPath
+        for path in paths {
+            let isBelow = !root.isEmpty && path.hasPrefix(root + "/")
+            add(path, absolute: isBelow ? top + path.dropFirst(root.count) : path.standardizedPath, root: top)
+        }
+    }
+
+    /// The images and videos of a folder, and its subfolders that may hold the frames of one video.
+    init(_ tree: FileTree) {
+        let frames = tree.folders.dropFirst().filter {
+            $0.files.lazy.filter { FileKind(path: $0) == .image }.prefix(2).count == 2
+        }
+        let paths =
+            tree.files.filter { FileKind(path: $0).isMedia } + frames.map { String($0.path.dropLast()) }
+        self.init(paths.map(tree.absolute), below: tree.root)
+    }
+}

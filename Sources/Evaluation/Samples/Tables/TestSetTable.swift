@@ -1,0 +1,193 @@
+import Files
+import Foundation
+import Hashing
+import Media
+import Records
+
+/// What a test set says about its tables.
+struct TableRemarks: Sendable {
+    var notes: [String] = []
+    var warnings: [String] = []
+    /// Whether any table with columns was read.
+    private(set) var hasColumns = false
+
+    init() {}
+
+    init(_ roles: ManifestRoles, key: ColumnTable.Column? = nil) {
+        notes = [roles.summary(key: key)].compactMap(\.self)
+        warnings = roles.warnings
+        hasColumns = true
+    }
+
+    mutating func add(_ other: TableRemarks) {
+        notes += other.notes
+        warnings += other.warnings
+        hasColumns = hasColumns || other.hasColumns
+    }
+}
+
+/// A table whose files are in a folder of their own. Its rows are read like those of a manifest.
+struct TestSetTable {
+    struct Row {
+        /// The file that the row was matched with.
+        var file: String
+        var record: ManifestRecord
+        /// What its cells name, as far as that was found.
+        var files: [ColumnRole: String] = [:]
+        /// A cell whose file is missing, although other rows have theirs.
+        var missing: String?
+    }
+
+    private(set) var rows: [Row]
+    private(set) var roles: ManifestRoles
+    private(set) var key: ColumnTable.Column?
+    /// The number of rows without a file, and the names in the first of them.
+    private(set) var absentRows = 0
+    private var absentNames: [String] = []
+
+    var file: String { roles.table.file }
+
+    /// Finds the file of each row by its name. nil for a list without columns, and if no column has such names.
+    init?(file: String, naming files: FileIndex, options: InputOptions) throws {
+        guard options.match != .order, var written = try? TableRows(file: file, namesPaths: false) else {
+            return nil
+        }
+        written.keepRows(naming: files)
+        roles = try ManifestRoles(written.columns(options), options: options)
+        guard let found = try KeyColumn.best(of: roles, in: files) else { return nil }
+        if let ambiguity = found.ambiguity { throw ambiguity }
+        try roles.findPrompts(key: found.place)
+
+        let column = roles.table.columns[found.place]
+        key = column
+        rows = zip(found.files, written.records).compactMap { file, record in
+            file.map { Row(file: $0, record: record) }
+        }
+        absentRows = written.skipped + written.records.count - rows.count
+        absentNames = zip(found.files, column.cells).compactMap { file, name in file == nil ? name : nil }
+    }
+
+    /// For rows that were matched by similar names or by their order, and have given their prompts.
+    ///
+    /// - Precondition: there is a row.
+    init(matched: [Row], key header: String?, options: InputOptions) throws {
+        var options = options
+        options.needsPrompts = false
+        rows = matched
+        roles = try ManifestRoles(
+            ColumnTable(matched.map(\.record), header: nil, file: matched[0].record.file), options: options)
+        let place = roles.table.columns.firstIndex { $0.header == header }
+        key = place.map { roles.table.columns[$0] }
+        try roles.findPrompts(key: place)
+    }
+
+    /// Finds the images and videos that the rows name, in a folder or relative to the table.
+    ///
+    /// - Parameter keepsIDs: false if the samples are named after their files.
+    /// - Throws: `SuiteError` if the user has stated a column of files, and none of them exists.
+    mutating func locateFiles(in index: FileIndex, keepsIDs: Bool, _ options: InputOptions) throws {
+        let table = file
+        func locate(_ cell: String, as role: ColumnRole, category: String? = nil) -> String? {
+            let found = index.bestMatches(of: cell, category: category, prefersImages: role == .image)
+            if found.count == 1, Self.fits(found[0].path, role) { return found[0].path }
+            let path = Manifest.resolved(cell, in: table)
+            FileDigests.current.see(path)
+            return MediaPath(path).exists && Self.fits(path, role) ? path : nil
+        }
+        if !keepsIDs || roles.column(of: .id)?.holdsFiles == true { roles.assign(.id, to: nil) }
+        // The videos in the table of a run are no real ones.
+        if rows[0].record.isOfWrittenTable, options.columns[.video] == nil { roles.assign(.video, to: nil) }
+        roles.findFurtherFiles { locate($0, as: $1) != nil }
+        for (row, record) in roles.renamed(rows.map(\.record)).enumerated() { rows[row].record = record }
+
+        for role in ColumnRole.files {
+            guard let column = roles.column(of: role) else { continue }
+            var missing: [Int: String] = [:]
+            for (place, row) in rows.enumerated() {
+                // A dataset may have lists or records in a column of this name.
+                guard let cell = try? row.record.text(role.headers) else { continue }
+                let category = try row.record.text(ManifestColumns.category)?.text
+                if let path = locate(cell.text, as: role, category: category) {
+                    rows[place].files[role] = path
+                } else if column.header != key?.header {
+                    missing[place] = cell.text
+                }
+            }
+            if rows.contains(where: { $0.files[role] != nil }) {
+                for (place, name) in missing { rows[place].missing = name }
+            } else if options.columns[role] != nil, let name = missing.values.min() {
+                throw SuiteError.definition(
+                    file: file,
+                    reason:
+                        "the column “\(column.header)” names no file that exists, such as \(name); give a folder that has all files"
+                )
+            } else {
+                roles.assign(role, to: nil)
+            }
+        }
+    }
+
+    private static func fits(_ path: String, _ role: ColumnRole) -> Bool {
+        (FileKind(path: path) == .image) == (role == .image)
+    }
+
+    /// Completes the sample of a row's file, which keeps that file.
+    func sample(_ row: Row, from own: Sample) throws -> Sample {
+        var sample = own
+        sample.image = own.video == nil ? own.image ?? row.files[.image] : row.files[.image] ?? own.image
+        sample.video = own.video ?? row.files[.video]
+        sample.reference = row.files[.reference] ?? own.reference
+        if sample.video == sample.reference { sample.video = nil }
+        try row.record.describe(&sample)
+        if sample.prompt == nil { sample.promptIssue = sample.promptIssue ?? roles.promptIssue }
+        return sample
+    }
+
+    /// The samples of the rows that have all their files, with the ids that a manifest in the folder would give them.
+    mutating func selectSamples(in tree: FileTree) throws -> [Sample] {
+        absentNames = rows.compactMap(\.missing) + absentNames
+        absentRows += rows.count { $0.missing != nil }
+        rows.removeAll { $0.missing != nil }
+
+        var samples: [Sample] = []
+        var paths: [String?] = []
+        for row in rows {
+            let isImage = FileKind(path: row.file) == .image
+            let main =
+                row.files[.video] ?? (isImage || row.files[.reference] == row.file ? row.files[.image] : nil)
+                ?? row.file
+            let place = FolderContents.Item(
+                main.hasPrefix(tree.root + "/") ? tree.relative(main) : main.fileName)
+            let id = try row.record.text(ManifestColumns.id)?.text
+            let own = Sample(
+                id: id ?? main.fileName.withoutEnding, category: place.folderCategory,
+                image: isImage ? row.file : nil, video: isImage ? nil : row.file)
+            var sample = try sample(row, from: own)
+            if sample.prompt != nil { sample.promptSource = roles.promptColumn ?? sample.promptSource }
+            samples.append(sample)
+            paths.append(id == nil ? place.id : nil)
+        }
+        try Manifest.tellApart(&samples, paths: paths, records: rows.map(\.record))
+        return samples
+    }
+
+    var remarks: TableRemarks {
+        func examples(_ names: [String]) -> String {
+            names.isEmpty ? "" : ", such as " + names.prefix(3).map { $0.prefix(80) }.joined(separator: ", ")
+        }
+        var remarks = TableRemarks(roles, key: key)
+        if absentRows > 0 {
+            let verbs = absentRows == 1 ? "has no file and is" : "have no file and are"
+            remarks.notes.append(
+                "\(file): \(absentRows) of \(absentRows + rows.count) rows \(verbs) skipped\(examples(absentNames))"
+            )
+        }
+        let missing = rows.compactMap(\.missing)
+        if !missing.isEmpty {
+            remarks.warnings.append(
+                "\(file): \(CountText.text(missing.count, "sample lacks", "samples lack")) a listed image or video\(examples(missing))"
+            )
+        }
+        return remarks
+    }
+}

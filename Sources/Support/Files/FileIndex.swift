@@ -1,0 +1,86 @@
+/// Finds the files of a folder that a table's cell names, with or without folders and extension. Letter case and the kind of
+/// punctuation matter only among namesakes.
+package struct FileIndex {
+    package struct Match {
+        package let path: String
+        /// Higher for more equal folders, then for the same spelling, the same extension, and the whole path.
+        package let rank: Int
+    }
+
+    private struct File {
+        var path: String
+        /// The parts of its absolute path, the last first.
+        var parts: [Substring]
+        /// How many of them are below the root.
+        var depth: Int
+    }
+
+    private let endings: Set<String>
+    private var files: [String: [File]] = [:]
+    private var longestName = 0
+
+    /// - Parameter endings: the extensions that a cell may omit or replace, in lower case.
+    package init(endings: Set<String>) { self.endings = endings }
+
+    /// - Parameter root: an absolute path, like `absolute`.
+    package mutating func add(_ path: String, absolute: String, root: String) {
+        let parts = Self.parts(of: absolute)
+        guard let name = parts.first else { return }
+        let depth = absolute.hasPrefix(root) ? parts.count - Self.parts(of: root).count : 1
+        files[key(name), default: []].append(File(path: path, parts: parts, depth: depth))
+        longestName = max(longestName, name.utf8.count)
+    }
+
+    /// Whether any file has the last part of a cell as its name. This is fast enough for every cell of a large table.
+    package func hasName(in cell: String) -> Bool {
+        // Another extension or encoding of accents makes a name longer.
+        let end = cell.utf8.suffix(2 * longestName + 8)
+        if let slash = end.dropLast().lastIndex(where: Self.isSlash) {
+            return files[key(cell[cell.utf8.index(after: slash)...])] != nil
+        }
+        return end.startIndex == cell.startIndex && files[key(cell[...])] != nil
+    }
+
+    /// The files whose path ends with the cell, or with whose path below the root the cell ends.
+    package func matches(of cell: String) -> [Match] {
+        let parts = Self.parts(of: cell)
+        guard let name = parts.first else { return [] }
+        return files[key(name), default: []].compactMap { file in
+            let common = 1 + zip(parts, file.parts).dropFirst().prefix { key($0) == key($1) }.count
+            guard common >= min(parts.count, file.depth) else { return nil }
+            let merits = [stem(name) == stem(file.parts[0]), name == file.parts[0], common >= file.depth]
+            return Match(path: file.path, rank: merits.reduce(common) { 2 * $0 + ($1 ? 1 : 0) })
+        }
+    }
+
+    private static func isSlash(_ byte: UInt8) -> Bool {
+        byte == UInt8(ascii: "/") || byte == UInt8(ascii: "\\")
+    }
+
+    private static func parts(of path: String) -> [Substring] {
+        path.utf8.split(whereSeparator: isSlash).map(Substring.init).filter { $0 != "." && $0 != ".." }
+            .reversed()
+    }
+
+    private func stem(_ name: Substring) -> Substring {
+        guard let dot = name.utf8.suffix(6).lastIndex(of: UInt8(ascii: ".")),
+            endings.contains(name[dot...].dropFirst().lowercased())
+        else { return name }
+        return name[..<dot]
+    }
+
+    private func key(_ name: Substring) -> String {
+        let space = UInt8(ascii: " ")
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(name.utf8.count)
+        for byte in stem(name).utf8 {
+            switch Unicode.Scalar(byte) {
+            case "A"..."Z": bytes.append(byte | 0x20)
+            case "a"..."z", "0"..."9", "\u{80}"...: bytes.append(byte)
+            default: if bytes.last != space { bytes.append(space) }
+            }
+        }
+        if bytes.last == space { bytes.removeLast() }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}
