@@ -128,7 +128,7 @@ struct DatasetFiles: Sendable {
             switch PathKind(at: "\(folder)/\(name)") {
             case .file: return [name]
             // Deeper folders are left out, so that a link to a parent does not go round in circles.
-            case .folder where depth < 8:
+            case .folder where depth < 8 && !ResultsLocation.holdsResults("\(folder)/\(name)"):
                 return try files(in: "\(folder)/\(name)", depth: depth + 1).map { "\(name)/\($0)" }
             default: return []
             }

@@ -123,7 +123,7 @@ public struct PlanResolver: Sendable {
             metrics: available, features: features, encoding: configuration.encoding,
             reference: reference.source)
         resolved.settingWarnings = (sources.generators?.warnings ?? []) + resolved.programWarnings
-        resolved.clipWarnings = (referenceClips?.warnings ?? []) + plan.avoidableFacts
+        resolved.clipWarnings = sources.warnings + (referenceClips?.warnings ?? []) + plan.avoidableFacts
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.matchPairs = clips.matchPairs

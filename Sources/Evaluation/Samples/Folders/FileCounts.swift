@@ -137,6 +137,7 @@ public struct FileCounts: Sendable, Hashable, Codable {
     mutating func see(_ tree: FileTree, using used: Set<String>, except counted: Set<String> = []) {
         let files = tree.files.filter { !counted.contains($0) }
         seen += files.count + tree.unusable.count
+        if !tree.results.isEmpty { note("results folders are skipped, such as \(tree.results[0])") }
         for (path, reason) in tree.unusable { leaveOut(path, reason) }
         let derived = FrameNames.derived(from: files.map(\.withoutEnding))
         for path in files where !used.contains(path) {

@@ -19,6 +19,10 @@ struct FileTree {
     /// What cannot be used whatever it holds, by path below the root.
     private(set) var unusable: [(path: String, reason: FileCounts.Reason)] = []
 
+    /// The results folders that were skipped, apart from that of the running command.
+    private(set) var results: [String] = []
+    private let entersResults: Bool
+
     private struct Identity: Hashable {
         var device: UInt64
         var number: UInt64
@@ -29,7 +33,8 @@ struct FileTree {
     /// Links wait until everything with a name of its own has been seen.
     private var links: [(folder: Int, name: String)] = []
 
-    init(root: String, entering entered: Set<String>? = nil) throws {
+    init(root: String, entering entered: Set<String>? = nil, entersResults: Bool = false) throws {
+        self.entersResults = entersResults
         self.entered = entered
         self.root = root.count > 1 && root.hasSuffix("/") ? String(root.dropLast()) : root
         if let results = ResultsLocation.folder.flatMap({ Self.status($0, followingLinks: true) }) {
@@ -98,6 +103,9 @@ struct FileTree {
         case S_IFDIR:
             // A link may lead to a folder around one that has been seen.
             guard entered?.contains(name) != false, !visited.contains(status.identity) else { return }
+            guard entersResults || !ResultsLocation.holdsResults(absolute(path)) else {
+                return results.append(absolute(path))
+            }
             do { try collect(path + "/") } catch { unusable.append((path + "/", .unreadable)) }
         case S_IFREG where isLink && videos.contains(status.identity): unusable.append((path, .duplicate))
         case S_IFREG:
@@ -125,9 +133,16 @@ struct FileTree {
     }
 }
 
+/// Scans skip results folders, so that their pictures and videos never become samples.
 package enum ResultsLocation {
-    /// The results folder of the running command. Scans skip it, so that its pictures and videos never become samples.
+    /// That of the running command, whose database may be elsewhere.
     @TaskLocal package static var folder: String?
+
+    /// Whether a folder has a report or generated videos of ours.
+    package static func holdsResults(_ folder: String) -> Bool {
+        func has(_ name: String) -> Bool { PathKind(at: "\(folder)/\(name)") != nil }
+        return has(".i2vbench-files") || has("store.sqlite") && has("videos")
+    }
 }
 
 /// The videos and pictures below a folder.

@@ -30,6 +30,12 @@ package struct FolderScan {
     package init(root: String, purpose: Purpose, options: InputOptions = InputOptions()) throws {
         self.purpose = purpose
         self.options = options
+        guard !ResultsLocation.holdsResults(root) else {
+            throw SuiteError.definition(
+                file: root,
+                reason:
+                    "this is a results folder; give the test set, or one variant's folder in \(root)/videos")
+        }
         tree = try FileTree(root: root)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
         // Texts may name the samples, or hold their prompts.

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Hashing
 import Media
+import Records
 
 // Folders of pictures that are the frames of one video: numbered ones of one size, not in a folder such as `previews` or
 // `inputs`, and not about the videos around them.
@@ -130,6 +131,22 @@ extension FolderContents {
 }
 
 extension FolderScan {
+    /// Numbered photographs look like frames by their names, so a test set keeps them as samples.
+    func warningAboutFrames(among samples: [Sample]) -> String? {
+        let clips = samples.filter { $0.video == nil && $0.reference == nil }.grouped {
+            $0.image?.parentFolder
+        }.filter { images in
+            let folder = (images[0].image?.parentFolder ?? "") + "/"
+            return images.count > 2 && images[0].group == nil && Set(images.map(\.prompt)).count == 1
+                && FolderContents.areFrames(images.compactMap(\.image?.fileName), in: folder)
+        }
+        guard let example = clips.first?[0].image.map({ tree.relative($0).parentFolder }) else { return nil }
+        return
+            "\(clips.joined().count) images look like the frames of \(CountText.text(clips.count, "clip")), but each counts as an independent "
+            + "sample, so chance can look significant. To make a folder one sample, write \(tree.root)/manifest.csv with the "
+            + "header “video,prompt” and rows such as “\(example.isEmpty ? "." : example),its prompt”"
+    }
+
     /// Pictures without any video are the frames of one.
     mutating func collectFrames(_ pictures: [FolderContents.Item]) throws {
         let groups = Dictionary(grouping: pictures) { $0.path.parentFolder }

@@ -31,6 +31,7 @@ package struct TestSet: Sendable {
         if var scan {
             if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
             counts.see(scan.tree, using: scan.used)
+            if let warning = scan.warningAboutFrames(among: samples) { remarks.warnings.append(warning) }
         }
 
         warnings = remarks.warnings + promptWarnings(at: path, unused: scan?.unusedTexts ?? [], options)

@@ -37,7 +37,9 @@ struct PatternMatches {
             throw SuiteError.unreadable(file: pattern.root, reason: "no such folder")
         }
         self.pattern = pattern
-        tree = try FileTree(root: pattern.root)
+        // `runs/{model}/videos/…` asks for the videos of results.
+        tree = try FileTree(
+            root: pattern.root, entersResults: pattern.glob.dropFirst(pattern.root.count).contains("/videos"))
 
         videos = allVideos()
         let files = matchingFiles(among: videos)

@@ -4,6 +4,7 @@ import Files
 import Media
 import Metrics
 import Reports
+import Store
 
 // Reads finished videos without a test set, so that their names and first frames define the samples.
 extension PlanResolver {
@@ -11,6 +12,9 @@ extension PlanResolver {
         scoring videos: [String], prompts: String?, images: String?, _ registry: SuiteRegistry,
         _ configuration: RunConfiguration
     ) throws -> RunSources {
+        if videos.count == 1, let advice = Self.advice(toAddMetricsTo: videos[0], configuration) {
+            throw SuiteError.definition(file: videos[0], reason: advice)
+        }
         let suite = try registry.systems(
             videos, prompts: locator.path(ofPrompts: prompts), images: images,
             categories: configuration.categories, by: configuration.match)
@@ -40,6 +44,23 @@ extension PlanResolver {
         sources.excludesImages = images == VideoSet.noImages
         sources.promptsFile = prompts.flatMap(WatchedFile.init(asItIs:))
         return sources
+    }
+
+    /// nil unless the folder has an experiment.
+    private static func advice(toAddMetricsTo folder: String, _ configuration: RunConfiguration) -> String? {
+        guard ResultsLocation.holdsResults(folder),
+            let store = try? Store(path: "\(folder)/store.sqlite", access: .readOnly),
+            let run = try? store.runsByRequest().first, let plan = try? store.run(run).decodedPlan(),
+            var command = ShellWords(parsing: plan.command)
+        else { return nil }
+        command.set(
+            "--metrics",
+            to: (plan.metrics.filter { $0.program == nil }.map(\.id) + (configuration.metrics ?? []))
+                .uniqued().joined(separator: ","))
+        let isElsewhere = plan.directory.map { $0.standardizedPath != ".".standardizedPath } ?? false
+        let place = isElsewhere ? " in \(plan.directory ?? "")" : ""
+        return
+            "this is a results folder. To add metrics, repeat its command\(place), which reuses the videos: \(command.text)"
     }
 
     private struct CheckedVideos {

@@ -38,6 +38,13 @@ extension PlanResolver {
             files: suite.files, notes: finished.summary, groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
         sources.notes += patterns.unusedPatterns(among: finished.listed)
+        let hasVideos = samples.contains { $0.image == nil && $0.video != nil }
+        if hasVideos,
+            let warning = try reader(of: [], configuration).warningAboutRepeatedClips(among: samples)
+        {
+            sources.files?.note(warning)
+            sources.warnings.append(warning)
+        }
         sources.generators = generators
         sources.readInput = try firstFrames(of: samples, in: suite)
         sources.testSetVideos = own

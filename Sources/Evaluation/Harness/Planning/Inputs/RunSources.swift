@@ -18,6 +18,8 @@ struct RunSources {
     var files: FileCounts?
     /// What was guessed while matching, to tell before the run.
     var notes: [String] = []
+    /// What is wrong with the test set.
+    var warnings: [String] = []
     /// Replaces what `files` says about single matches.
     var matchSummary: [String]?
     /// By sample, for samples that are related to others.

@@ -1,0 +1,53 @@
+import Foundation
+import I2VBenchKit
+import Media
+import Store
+import TestSupport
+import Testing
+
+@Suite("One clip is one sample, wherever the project lies", .slow)
+struct TestSetSampleTests {
+    private let model: PerfectModel
+    private let scenes = PerfectModel.scenes
+    private let options = "--generator still --frames 2 --width 32 --height 32 --metrics flicker"
+
+    init() throws { model = try PerfectModel() }
+
+    @discardableResult
+    private func run(_ command: String, status: Int32 = 0) throws -> ChildProcess {
+        try model.project.run(command.components(separatedBy: " "), status: status)
+    }
+
+    private func samples(of testSet: String, in folder: String = "runs/out") throws -> [SampleRecord] {
+        try run("run \(testSet) \(options) --out \(folder)")
+        let store = try Store(path: model.project.path("\(folder)/store.sqlite"), access: .readOnly)
+        return try store.samples(run: #require(store.runsByRequest().first))
+    }
+
+    private func write(_ image: RGBImage, to file: String) throws {
+        try model.project.write(Data(PNGWriter.encode(image)), to: file)
+    }
+
+    @Test(.withReports) func resultsAreNoSamples() throws {
+        let before = try samples(of: "real")
+        let refusal = try run("score runs/out --metrics psnr", status: 65).errors
+        try run(String(#require(refusal.firstMatch(of: #/: i2vbench (.*)/#)).1))
+        try model.project.move("runs/out", to: "real/earlier")
+        #expect(try samples(of: "real").map(\.hash) == before.map(\.hash))
+    }
+
+    @Test func theAdvisedTableMakesOneSampleOfAClip() throws {
+        func advisedTable(for testSet: String) throws -> String {
+            let warning = try run("run \(testSet) \(options) --dry-run --json").output
+            let advice = try #require(warning.firstMatch(of: #/header “(.*?)” and rows such as “(.*?)”/#))
+            return "\(advice.1)\n\(advice.2)".replacing("\\/", with: "/")
+        }
+        for number in 0..<4 { try write(scenes[0].frame(number), to: "frames/bear/000\(number).png") }
+        try model.project.write(advisedTable(for: "frames"), to: "frames/manifest.csv")
+        #expect(try samples(of: "frames").map(\.id) == ["bear"])
+
+        try write(scenes[0].frame(0), to: "real/stills/opening.png")
+        try model.project.write(advisedTable(for: "real"), to: "list.csv")
+        #expect(try samples(of: "list.csv").count == 1)
+    }
+}
