@@ -36,6 +36,22 @@ struct TestSetSampleTests {
         #expect(try samples(of: "real").map(\.hash) == before.map(\.hash))
     }
 
+    @Test func idsAndCategoriesAreTheSameInEveryCopy() throws {
+        try write(scenes[0].frame(0), to: "data/cats/a.png")
+        try write(scenes[1].frame(0), to: "data/dogs/b.png")
+        try model.project.write(
+            "image,prompt\ndata/cats/a.png,runs\ndata/cats/a.png,sits\ndata/dogs/b.png,digs",
+            to: "lists/all.csv")
+        let found = try samples(of: "lists/all.csv")
+        #expect(found.map(\.id) == ["cats/a", "cats/a (2)", "b"])
+        #expect(found.map(\.category) == ["cats", "cats", "dogs"])
+
+        let formerID = model.project.path("data/cats/a")
+        try model.project.write("id,image,prompt\n\(formerID),data/cats/a.png,runs", to: "former.csv")
+        _ = try samples(of: "former.csv", in: "runs/old")
+        #expect(try samples(of: "lists/all.csv", in: "runs/old")[0].id == formerID)
+    }
+
     @Test func theAdvisedTableMakesOneSampleOfAClip() throws {
         func advisedTable(for testSet: String) throws -> String {
             let warning = try run("run \(testSet) \(options) --dry-run --json").output

@@ -21,6 +21,8 @@ public struct InputOptions: Sendable, Hashable {
     }
     /// The header or the number of each column whose role the user states.
     package var columns: [ColumnRole: String] = [:]
+    /// Whether samples get their `VideoRow.formerID`, because stored videos have its seed.
+    package var keepsFormerIDs = false
     /// A table that lies apart from a test set's files, and selects among them.
     package var table: String?
     /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.

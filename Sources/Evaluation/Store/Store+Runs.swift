@@ -92,6 +92,11 @@ extension Store {
             ])
     }
 
+    /// The ids of the samples of all runs.
+    package func sampleIDs() throws -> [String] {
+        try fetch("SELECT DISTINCT name FROM sample") { $0["name"] }
+    }
+
     private static func insert(_ sample: SampleRecord, run: Int64, in database: Database) throws {
         let row = try database.identifier(
             in: "sample",

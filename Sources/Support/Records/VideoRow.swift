@@ -13,6 +13,8 @@ package struct VideoRow: Sendable, Hashable {
         case frames = "first frame"
     }
 
+    /// The id that earlier versions made of an absolute path; nil if it is the same today.
+    package var formerID: String?
     /// The sample and the seed according to a manifest.
     package var sample: String?
     package var seed: Int?

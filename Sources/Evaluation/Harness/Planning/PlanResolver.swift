@@ -168,6 +168,11 @@ public struct PlanResolver: Sendable {
         ]
     }
 
+    /// The databases of the same results that exist. One that cannot be read is reported when the run opens it.
+    var earlierStores: [Store] {
+        programSources.stores.compactMap { try? Store(path: $0, access: .readOnly) }
+    }
+
     /// nil where nothing may be written.
     func guardedDecoder() throws -> GuardedDecoder? {
         guard let store else { return nil }

@@ -45,16 +45,17 @@ package struct Manifest: Sendable {
     }
 
     /// The manifest of a test set's folder, which may have only some of the listed files.
-    init(file: String, in tree: FileTree, options: InputOptions) throws {
+    static func partial(_ file: String, in tree: FileTree, options: InputOptions) throws -> Manifest {
         let all = try TableRows(file: file, namesPaths: true)
         var rows = all
         if rows.records.count > TableRows.inspected { rows.keepRows(naming: FileIndex(tree)) }
-        self = try Manifest(rows, isComplete: false, listsResults: false, options)
+        let manifest = try Manifest(rows, isComplete: false, listsResults: false, options)
 
         let root = tree.root.standardizedPath + "/"
-        if skipped > 0, samples.contains(where: { !$0.files[0].standardizedPath.hasPrefix(root) }) {
-            self = try Manifest(all, isComplete: false, listsResults: false, options)
-        }
+        let mayHaveSkippedFiles =
+            rows.skipped > 0 && manifest.samples.contains { !$0.files[0].standardizedPath.hasPrefix(root) }
+        return mayHaveSkippedFiles
+            ? try Manifest(all, isComplete: false, listsResults: false, options) : manifest
     }
 
     private init(_ written: TableRows, isComplete: Bool, listsResults: Bool, _ options: InputOptions) throws {
@@ -89,7 +90,11 @@ package struct Manifest: Sendable {
             notes = design.notes + roles.warnings
             for index in samples.indices where samples[index].row.sample != nil { paths[index] = nil }
         }
-        try Self.tellApart(&samples, paths: paths, records: records, listsResults: listsResults)
+        if listsResults {
+            try Self.tellApart(&samples, paths: paths, records: records, listsResults: true)
+        } else {
+            try nameSamplesPortably(paths, records, options)
+        }
         if !isComplete {
             samples.removeAll { sample in
                 !sample.files.allSatisfy { MediaPath($0).exists }
@@ -115,6 +120,42 @@ package struct Manifest: Sendable {
         }
         try roles.findPrompts(key: key)
         return roles
+    }
+
+    /// A file with an absolute path, or one from a folder above the manifest, is named by its path below the manifest or else below the
+    /// common folder of all files. So ids, seeds and categories are the same in every copy of a project.
+    private mutating func nameSamplesPortably(
+        _ formerPaths: [String?], _ records: [ManifestRecord], _ options: InputOptions
+    ) throws {
+        var former = samples
+        var paths = formerPaths
+        let home = file.standardizedPath.parentFolder + "/"
+        let absolute = samples.indices.filter { samples[$0].files[0].hasPrefix("/") }
+        var common = absolute.first.map { samples[$0].files[0].parentFolder } ?? "/"
+        for index in absolute {
+            while common != "/", !samples[index].files[0].hasPrefix(common + "/") {
+                common = common.parentFolder
+            }
+        }
+        for index in absolute {
+            let path = samples[index].files[0]
+            let base =
+                [file.hasPrefix("/") ? file.parentFolder + "/" : home, home].first(where: path.hasPrefix)
+                ?? common
+            let place = FolderContents.Item(String(path.dropFirst(base.count).drop { $0 == "/" }))
+            if paths[index] != nil { paths[index] = place.id }
+            if records[index].field(ManifestColumns.category) == nil {
+                samples[index].category = place.folderCategory
+            }
+        }
+        try Self.tellApart(&samples, paths: paths, records: records)
+        guard paths != formerPaths else { return }
+
+        try Self.tellApart(&former, paths: formerPaths, records: records)
+        for index in samples.indices where samples[index].id != former[index].id {
+            samples[index].row.formerID = former[index].id
+            if options.keepsFormerIDs { samples[index].id = former[index].id }
+        }
     }
 
     /// Makes the ids unique.
@@ -167,7 +208,7 @@ package struct Manifest: Sendable {
             throw SuiteError.missingColumn(
                 file: file, line: 1,
                 expected:
-                    "a column with files: image, first_frame, video, file or path (or a test set's folder in --data)",
+                    "a column with files: image, first_frame, video, file or path (or, for a test set, `i2vbench run TABLE --data FOLDER`)",
                 found: header)
         }
         if let twice = names.first(where: { name in names.count { $0 == name } > 1 }) {

@@ -4,6 +4,7 @@ import Foundation
 import Generators
 import Hashing
 import Media
+import Store
 
 // Reads a test set, with its generators, folders and imported models.
 extension PlanResolver {
@@ -18,8 +19,15 @@ extension PlanResolver {
             $0.bundled?.descriptor.isControl != true
         }
         registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.systems).isEmpty
-        let suite: any Suite =
+        var suite: any Suite =
             try outline ?? registry.suite(id, files: files, annotations: configuration.annotations)
+        let formerIDs = Set(suite.samples.compactMap(\.row.formerID))
+        if !formerIDs.isEmpty,
+            try earlierStores.contains(where: { try !formerIDs.isDisjoint(with: $0.sampleIDs()) })
+        {
+            registry.inputOptions.keepsFormerIDs = true
+            suite = try registry.suite(id, files: files, annotations: configuration.annotations)
+        }
         try Limits.checkPrompts(of: suite)
         let selection = try selection(configuration, in: suite)
         let samples = selection.samples
