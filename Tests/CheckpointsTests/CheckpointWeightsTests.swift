@@ -69,10 +69,16 @@ struct CheckpointWeightsTests {
             #expect(digest == "digest of \(file.path)")
             return isAsked
         }
-        let (large, small) = (try file("large file", size: 1 << 26), try file("small", size: 1 << 20))
+        let (large, small) = (try file("large file", size: 1 << 20), try file("small", size: 1 << 16))
         #expect(asks(about: large) && !asks(about: large))
         #expect(asks(about: small) && asks(about: small))
         #expect(asks(about: try file("large file", size: 1 << 27)))
+
+        let shard = FileDigests(journal: journal)
+        #expect(shard.digest(large) { "read again" } == "digest of \(large.path)")
+        let later = try file("later", size: 1 << 20)
+        #expect(asks(about: later))
+        #expect(shard.digest(later) { "read again" } == "digest of \(later.path)")
     }
 
     @Test func filesThatSayTheyAreSyntheticStaySynthetic() throws {

@@ -1,24 +1,39 @@
 import Foundation
 
-/// A file that remembers the digests of large files for every process of a user: weights of gigabytes are hashed once, not once
-/// for each folder of results.
+/// A file that remembers the digests of large files for every process of a user: weights and source videos are hashed once, not
+/// once for each dry run, shard and folder of results.
 ///
 /// One line for each state of a file: digest, stamp and path, separated by tabs. It may be deleted at any time.
 public struct DigestJournal: Sendable {
     /// Smaller files are hashed again, which takes no time.
-    static let smallestFile = 1 << 26
+    static let smallestFile = 1 << 18
+    /// Only the end of the journal is read, which has about 100,000 files.
+    private static let mostBytes: UInt64 = 1 << 24
 
     private let path: String
 
     public init(_ file: URL) { path = file.path }
 
-    /// What the journal holds; nothing where it cannot be read. A line that was cut short does not count.
-    var digests: [FileStamp: String] {
-        guard let text = try? String(contentsOfFile: path, encoding: .utf8) else { return [:] }
-        return text.split(separator: "\n").reduce(into: [:]) { known, line in
-            let fields = line.split(separator: "\t", maxSplits: 3, omittingEmptySubsequences: false)
+    /// What was added after some bytes; nothing where the journal cannot be read. A line that was cut short does not count.
+    ///
+    /// - Parameter offset: moves to the end of the last whole line.
+    func digests(after offset: inout UInt64) -> [FileStamp: String] {
+        guard let file = FileHandle(forReadingAtPath: path), let size = try? file.seekToEnd(), size > offset
+        else { return [:] }
+        let start = max(offset, size - min(size, Self.mostBytes))
+        var bytes: [UInt8] = []
+        guard (try? file.seek(toOffset: start)) != nil, (try? file.readPieces { bytes += $0 }) != nil,
+            let end = bytes.lastIndex(of: UInt8(ascii: "\n"))
+        else { return [:] }
+        let lines = bytes[..<end].split(separator: UInt8(ascii: "\n")).dropFirst(start > offset ? 1 : 0)
+        offset = start + UInt64(end + 1)
+
+        return lines.reduce(into: [:]) { known, line in
+            let fields = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
+                String(decoding: $0, as: UTF8.self)
+            }
             guard fields.count == 4, fields[3] == "." else { return }
-            known[FileStamp(path: String(fields[2]), text: String(fields[1]))] = String(fields[0])
+            known[FileStamp(path: fields[2], text: fields[1])] = fields[0]
         }
     }
 

@@ -53,6 +53,9 @@ public final class FileDigests: Sendable {
         var contents: [FileStamp: [UInt8]] = [:]
         /// Bytes that may still be kept.
         var room: Int
+        /// Bytes of the journal that have been read.
+        var journalOffset: UInt64 = 0
+        var ofJournal: [FileStamp: String] = [:]
     }
 
     private let state: Mutex<State>
@@ -64,8 +67,7 @@ public final class FileDigests: Sendable {
     ///   - room: how many bytes of files may be kept, so that decoding a small video does not read it again.
     public init(known: [FileStamp: String] = [:], journal: DigestJournal? = nil, room: Int = 0) {
         self.journal = journal
-        let all = journal.map { known.merging($0.digests) { own, _ in own } } ?? known
-        state = Mutex(State(known: all, room: room))
+        state = Mutex(State(known: known, room: room))
     }
 
     /// The digests that `SHA256.hex(ofFile:)` uses.
@@ -83,7 +85,23 @@ public final class FileDigests: Sendable {
     /// Returns the digest of a file with this stamp. `compute` is called only if it is unknown.
     public func digest(_ stamp: FileStamp, compute: () throws -> String) rethrows -> String {
         state.withLock { _ = $0.seen.insert(stamp) }
-        return try known(stamp, compute: compute)
+        return try known(stamp) {
+            if let shared = digestInJournal(stamp) { return shared }
+            let digest = try compute()
+            journal?.add(digest, of: stamp)
+            return digest
+        }
+    }
+
+    /// Another shard may have hashed the file a moment ago.
+    private func digestInJournal(_ stamp: FileStamp) -> String? {
+        guard let journal, stamp.size >= DigestJournal.smallestFile else { return nil }
+        return state.withLock { state in
+            if let digest = state.ofJournal[stamp] { return digest }
+            let added = journal.digests(after: &state.journalOffset)
+            state.ofJournal.merge(added) { _, new in new }
+            return added[stamp]
+        }
     }
 
     /// A value found in what is no file itself, such as a frame of one: the stamp names it and all that it depends on.
@@ -99,7 +117,6 @@ public final class FileDigests: Sendable {
             $0.known[stamp] = digest
             $0.fresh.insert(stamp)
         }
-        journal?.add(digest, of: stamp)
         return digest
     }
 

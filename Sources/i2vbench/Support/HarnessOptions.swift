@@ -154,7 +154,9 @@ struct WorkOptions: ParsableArguments {
             return nil
         }
         if dryRun {
-            let plan = try DryRun(driver)
+            let plan = try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
+                try DryRun(driver)
+            }
             try driver.sweep == nil
                 ? messages.show(plan.records[0], plan.text) : messages.show(plan.records, plan.text)
             return nil
@@ -173,7 +175,9 @@ struct WorkOptions: ParsableArguments {
         let console = ConsoleObserver(messages, endsWithResults: endsWithResults)
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
-        return try body(driver, console, interruption)
+        return try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
+            try body(driver, console, interruption)
+        }
     }
 }
 

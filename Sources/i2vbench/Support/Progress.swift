@@ -146,6 +146,20 @@ final class ProgressReporter: @unchecked Sendable {
     }
 }
 
+extension PlanningProgress {
+    convenience init(_ messages: OutputOptions) {
+        let current = Mutex<ProgressReporter?>(nil)
+        self.init { step in
+            current.withLock { reporter in
+                reporter = step.map {
+                    reporter ?? messages.progress($0.title, total: $0.total, doneAtStart: $0.done)
+                }
+                if let step { reporter?.update(done: step.done) }
+            }
+        }
+    }
+}
+
 final class ConsoleObserver: NoticeObserver {
     private struct State {
         var reporter: ProgressReporter?

@@ -71,7 +71,7 @@ struct GeneratorInputs {
         let isRendered = resolved.suite.definition.source == .procedural
         let members = isRendered ? Array(resolved.members.prefix(1)) : resolved.members
         // A frame that is cut out of a video has a hash only if it could be read.
-        let sizes = members.map {
+        let sizes = PlanningProgress.map(members, "reading input image") {
             $0.imageHash == nil ? nil : InputImage(of: $0.sample, in: resolved.suite, read: read).pixels
         }
         let preparations = generating.compactMap(\.abilities?.firstFrame).uniqued()

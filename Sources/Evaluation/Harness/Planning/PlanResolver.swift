@@ -57,7 +57,7 @@ public struct PlanResolver: Sendable {
     }
 
     private func members(of sources: RunSources, for systems: [PlannedSystem]) throws -> [SampleRecord] {
-        try sources.selection.places.map { place in
+        try PlanningProgress.map(sources.selection.places, "reading input image") { place in
             let input = sources.readInput.map { InputImage(of: place.sample, in: sources.suite, read: $0) }
             if let input { for system in systems { try system.check(input, of: place.sample) } }
             return try SampleRecord(

@@ -28,7 +28,8 @@ struct GivenReferences {
         videos = Self.ordered(set)
         let files = videos.compactMap(\.video)
         var counts = set.counts
-        let common = files.count { (try? FileHash.of($0)).map(scored.contains) == true }
+        let contents = PlanningProgress.map(files, "hashing reference video") { try? FileHash.of($0) }
+        let common = contents.count { $0.map(scored.contains) == true }
         if common > 0 {
             let all = CountText.text(files.count, "reference video")
             counts.note("\(common) of \(all) \(common == 1 ? "is" : "are") also scored")

@@ -69,11 +69,13 @@ extension PlanResolver {
                 [.droppedTransparency, .whiteTransparency].contains($0)
             }
         }
-        let images = samples.compactMap(\.image).uniqued().filter { image in
+        let all = samples.compactMap(\.image).uniqued()
+        let areTransparent = PlanningProgress.map(all, "reading input image") { image in
             // JPEG, which most data sets have, knows no transparency.
             !["jpg", "jpeg"].contains((image as NSString).pathExtension.lowercased())
                 && FileDigests.current.answer("is transparent", about: image) { trait(image) != nil }
         }
+        let images = zip(all, areTransparent).filter(\.1).map(\.0)
         guard let first = images.first, let text = trait(first) else { return [] }
         let name = (first as NSString).lastPathComponent
         let subject =

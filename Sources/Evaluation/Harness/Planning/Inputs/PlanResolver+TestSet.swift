@@ -34,6 +34,8 @@ extension PlanResolver {
         let weights = configuration.weights ?? suite.definition.weights.rawValue
         let generators = try VariantPlanner(configuration, suite: suite, weights: weights, self)
 
+        Self.hashFiles(of: suite)
+
         let patterns = suite.patternsForVideos(of: configuration.input)
         var finished = try imports(configuration, of: samples, in: suite, patterns)
         finished.append(try folders(configuration, of: selection, in: suite, patterns))
@@ -58,6 +60,13 @@ extension PlanResolver {
         sources.testSetVideos = own
         sources.scoresRealClips = configuration.scoresRealClips && suite.definition.source != .procedural
         return sources
+    }
+
+    /// The test set's hash covers all its files. Shards that start together take them in different orders, and find each other's
+    /// digests in the journal.
+    private static func hashFiles(of suite: any Suite) {
+        let files = Set(suite.samples.flatMap { [$0.image, $0.video, $0.reference] }.compactMap(\.self))
+        _ = PlanningProgress.map(files.shuffled(), "hashing file") { try? FileHash.of($0) }
     }
 
     /// See `RunSources.testSetVideos`.

@@ -91,8 +91,12 @@ extension PlanResolver {
         var reader = TableCheck.Reader()
         reader.crop = { selections[$0]?.crop }
         reader.offset = { selections[$0]?.offset ?? 0 }
-        guard let decoder = try guardedDecoder() else { return reader }
+        let decoder = try guardedDecoder()
+        let videos = Set(rows.map(\.video))
+        let counter = PlanningProgress.Counter("checking first frame", total: videos.count)
         reader.decode = { path, content, read in
+            defer { if videos.contains(path) { counter?.advance() } }
+            guard let decoder else { return try read() }
             // Scoring tries such a file last and alone.
             if let content, decoder.hasKilled(content) { throw CancellationError() }
             return try decoder.decode(path, content: content, read)

@@ -78,7 +78,7 @@ struct ReferenceLinks {
             evidence.contains(.same) || 2 * evidence.count { $0 == .similar } > evidence.count
         }
         var ofImages: [String: WindowMatch.Likeness] = [:]
-        for member in members {
+        _ = try PlanningProgress.map(members, "comparing first frame") { member in
             if let real = named[member.id] { ofImages[member.id] = try likeness(ofImageOf: member, to: real) }
         }
         let videos = sources.finished.all.filter { named[$0.sample.id] != nil }
@@ -123,12 +123,13 @@ struct ReferenceLinks {
     /// The linked samples whose listed input image is not a frame at which their clips start.
     mutating func samplesWithOtherInputFrame() throws -> [String] {
         let starts = startFrames
-        return try members.filter { member in
+        let differ = try PlanningProgress.map(members, "comparing first frame") { member in
             guard member.sample.image != nil, let real = files[member.id] else { return false }
             return try fact("other frame", ofImageOf: member, in: real) {
                 try Self.isOtherFrame(than: starts, $0)
             } == true
-        }.map(\.id)
+        }
+        return zip(members, differ).filter(\.1).map(\.0.id)
     }
 
     /// Resizing and compression also change an image. So one that resembles the start is wrong only if a frame nearby is much closer.
