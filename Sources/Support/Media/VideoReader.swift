@@ -284,6 +284,21 @@ extension VideoReader {
         return values
     }
 
+    /// The number of frames, counted up to a limit. Cost: reads that many packets, and decodes them only where a packet need not
+    /// be one frame.
+    package static func length(of path: String, upTo limit: Int) throws -> Int {
+        var count = 0
+        if try FileSignature(path: MediaPath(path).file) == .other,
+            case let packets = try PacketReader(path: path), packets.areFrames
+        {
+            while count < limit, packets.nextPacket() != nil { count += 1 }
+        } else {
+            let reader = try VideoReader(path: path)
+            while count < limit, try reader.next() != nil { count += 1 }
+        }
+        return count
+    }
+
     /// Whether all frames of two files look the same, as after encoding a video again.
     ///
     /// Cost: decodes both files up to the first pair of frames that differ by more than encoding changes.
@@ -340,6 +355,13 @@ final class PacketReader {
             guard left == right else { return false }
             if left == nil { return true }
         }
+    }
+
+    /// VP8 has packets that show nothing, and interlaced video may have one for each field.
+    var areFrames: Bool {
+        let parameters = stream.pointee.codecpar.pointee
+        return parameters.codec_id != AV_CODEC_ID_VP8
+            && [AV_FIELD_PROGRESSIVE, AV_FIELD_UNKNOWN].contains(parameters.field_order)
     }
 
     /// Codec and headers.

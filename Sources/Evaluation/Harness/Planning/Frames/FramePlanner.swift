@@ -195,18 +195,18 @@ struct VideoHeader: Sendable, Hashable, Codable {
         }
 
         /// The same with a length also where the container declares none.
-        mutating func headerWithLength(of path: String) throws -> VideoHeader? {
+        ///
+        /// - Parameter limit: a longer video may get this length.
+        mutating func headerWithLength(of path: String, exactUpTo limit: Int = .max) throws -> VideoHeader? {
             guard var header = try header(of: path) else { return nil }
-            if header.frames == nil { header.frames = try length(of: path) }
+            if header.frames == nil { header.frames = try length(of: path, exactUpTo: limit) }
             return header
         }
 
-        /// Cost: decodes the video. Only containers that do not declare a length need it.
-        mutating func length(of path: String) throws -> Int? {
-            try fact("length", of: path) {
-                let reader = try VideoReader(path: path)
-                while try reader.next() != nil {}
-                return reader.frameCount
+        /// Only containers that do not declare a length need it.
+        mutating func length(of path: String, exactUpTo limit: Int = .max) throws -> Int? {
+            try fact(limit == .max ? "length" : "length up to \(limit)", of: path) {
+                try VideoReader.length(of: path, upTo: limit)
             }
         }
 

@@ -32,10 +32,16 @@ struct CutPlanner {
     /// nil if all references are read as they are, or as a public protocol says.
     ///
     /// - Parameter files: `ReferenceLinks.files`.
-    mutating func plan(_ files: [String: String], _ variants: PlannedVariants) throws -> Result? {
+    /// - Parameter needsClips: false if no metric reads them, also of an earlier command. Pictures then need only their sizes.
+    mutating func plan(_ files: [String: String], _ variants: PlannedVariants, needsClips: Bool) throws
+        -> Result?
+    {
         var real: [String: CutRules.Source] = [:]
-        for sample in sources.samples {
-            if let path = files[sample.id] { real[sample.id] = try source(of: sample, at: path) }
+        let longestClip = longestClip(of: variants.all)
+        _ = try PlanningProgress.map(sources.samples, "opening reference video") { sample in
+            guard let path = files[sample.id] else { return }
+            real[sample.id] = try source(
+                of: sample, at: path, longestClip: needsClips || areGivenApart ? longestClip : nil)
         }
         // A broken image in a test set of images is listed as a video.
         guard real.values.contains(where: { $0.header != nil }) else { return nil }
@@ -61,20 +67,40 @@ struct CutPlanner {
         return Result(cuts: cuts, files: files)
     }
 
-    private mutating func source(of sample: Sample, at path: String) throws -> CutRules.Source {
-        // A file that cannot be read fails with its reason when its clip is needed.
-        let header = try realHeader(of: path)
-        let inputFrame = header == nil ? nil : try? sources.suite.inputFrame(of: sample)
-        let content = (try? FileHash.of(path)) ?? ""
-        return CutRules.Source(
-            content: String(content.prefix(16)), inputFrame: inputFrame ?? 0, header: header)
+    /// The number of real frames beyond which a video's length changes no clip and no advice.
+    private func longestClip(of systems: [PlannedSystem]) -> Int {
+        let lengths = rules(of: systems, realLengths: []).values.map { rule -> Int in
+            guard let frames = rule.frames, let stride = rule.stride, rule.strideOrigin != .assumed else {
+                return .max
+            }
+            return max(0, rule.offset) + Int((Double(frames + 1) * max(1, stride)).rounded(.up))
+        }
+        return lengths.max() ?? .max
     }
 
-    private mutating func realHeader(of path: String) throws -> VideoHeader? {
-        let selection = frames.selection(ofReference: try? FileHash.of(path))
-        var header = try reader.headerWithLength(of: path)
+    /// - Parameter longestClip: nil if the video's length does not matter.
+    private mutating func source(of sample: Sample, at path: String, longestClip: Int?) throws
+        -> CutRules.Source
+    {
+        let content = try? FileHash.of(path)
+        // A file that cannot be read fails with its reason when its clip is needed.
+        var header: VideoHeader?
+        if let longestClip {
+            let startsAtZero = sources.suite.definition.conditioningFrame == .first
+            header = try reader.headerWithLength(of: path, exactUpTo: startsAtZero ? longestClip : .max)
+        } else if sample.image == nil, sample.video ?? sample.reference == path, let read = sources.readInput
+        {
+            header = InputImage(of: sample, in: sources.suite, read: read).pixels.map {
+                VideoHeader(width: $0.width, height: $0.height)
+            }
+        } else {
+            header = try reader.header(of: path)
+        }
+        let selection = frames.selection(ofReference: content)
         header?.apply(rate: selection.referenceRate, crop: selection.referenceCrop)
-        return header
+        let inputFrame = header == nil ? nil : try? sources.suite.inputFrame(of: sample)
+        return CutRules.Source(
+            content: String(content?.prefix(16) ?? ""), inputFrame: inputFrame ?? 0, header: header)
     }
 
     /// How the real videos compare with the videos that they belong to.

@@ -1,4 +1,6 @@
 import Benchmarks
+import Records
+import Store
 
 /// What the metrics of a run compare its videos with.
 struct PlannedClips {
@@ -17,6 +19,13 @@ struct PlannedClips {
 }
 
 extension PlanResolver {
+    /// A report shows them if their clips are still the same.
+    private var hasEarlierScoresOfClips: Bool {
+        earlierStores.flatMap { (try? $0.runs()) ?? [] }.contains { run in
+            (try? run.decodedPlan())?.metrics.contains(where: \.readsReferences) ?? false
+        }
+    }
+
     func clips(
         _ sources: RunSources, _ variants: PlannedVariants, _ members: [SampleRecord], suiteHash: String,
         _ configuration: RunConfiguration
@@ -25,7 +34,10 @@ extension PlanResolver {
         var frames = try FramePlanner(sources, variants, members, configuration, makeDecoder: guardedDecoder)
         var links = try ReferenceLinks(sources, members, frames, configuration)
         var planner = CutPlanner(sources, frames, configuration)
-        var own = try planner.plan(links.files, variants)
+        let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
+        let needsClips =
+            readsClips || sources.scoresRealClips || !sources.testSetVideos.isEmpty && hasEarlierScoresOfClips
+        var own = try planner.plan(links.files, variants, needsClips: needsClips)
         if sources.scoresRealClips {
             let given = sources.testSetVideos.isEmpty ? sources.references.planned?.hash : nil
             let column = try RealClipColumn(
@@ -52,7 +64,6 @@ extension PlanResolver {
             try VideoPairs(
                 matching, own: own, for: samples, in: suite, hash: suiteHash, configuration, frames)
         }
-        let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
         return PlannedClips(
             variants: variants, frames: frames, cuts: own?.cuts, reference: reference,
             otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
