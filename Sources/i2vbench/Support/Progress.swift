@@ -172,7 +172,9 @@ final class ConsoleObserver: NoticeObserver {
 
         func show(note: String = "") {
             if let total = scoredBetweenRounds, let generation {
-                reporter?.update(done: generation.done, note: "(scoring video \(done)/\(total))")
+                reporter?.update(
+                    done: generation.done,
+                    note: "(\(stage == .score ? "scoring" : "reading reference") video \(done)/\(total))")
             } else {
                 reporter?.update(done: done, note: note)
             }
@@ -234,8 +236,8 @@ final class ConsoleObserver: NoticeObserver {
 
             if let earlier, earlier.done < earlier.total {
                 let isNextRound = stage == .generate && total == earlier.total && done >= earlier.done
-                if isNextRound || stage == .score { state.generation = earlier }
-                if stage == .score { state.scoredBetweenRounds = total }
+                if isNextRound || stage == .score || stage == .reference { state.generation = earlier }
+                if stage == .score || stage == .reference { state.scoredBetweenRounds = total }
             }
             let reporter =
                 state.generation?.reporter ?? messages.progress(title(stage), total: total, doneAtStart: done)

@@ -200,8 +200,7 @@ struct PlanWarnings {
         }
     }
 
-    /// Reference videos that cannot be opened or are too short, by their headers. Only a dry run needs this: a real one reads
-    /// them before it generates.
+    /// Reference videos that cannot be opened or are too short, by their headers. Only a dry run takes the time for this.
     static func ofReferenceVideos(_ resolved: ResolvedPlan) -> [String] {
         let rate = resolved.plan.suite.settings.framesPerSecond
         let compared = resolved.plan.metrics.filter { $0.neededInputs.contains(.referenceSet) }

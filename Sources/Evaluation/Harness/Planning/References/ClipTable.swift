@@ -176,7 +176,15 @@ extension ClipTable {
     }
 
     /// Before the first video.
-    var warnings: [String] { notes + shortVideos }
+    var warnings: [String] { notes + shortVideos + unreadableVideos }
+
+    private var unreadableVideos: [String] {
+        let samples = cuts.sources.filter { $0.value.header == nil }.keys.sorted()
+        guard !samples.isEmpty else { return [] }
+        return [
+            "\(samples.count) of \(CountText.text(cuts.sources.count, "real video")) cannot be read (\(PlanWarnings.listed(samples)))"
+        ]
+    }
 
     private var unusedRate: String? {
         guard plan.frames?.shared.referenceRate != nil, !cuts.pairsByRate,

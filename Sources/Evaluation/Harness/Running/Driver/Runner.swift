@@ -31,7 +31,7 @@ public final class Runner {
     var nextPlan: ResolvedPlan?
     private let references: ReferenceReader
     private let cache: URL
-    private var hasWarnedOfReferences = false
+    private var hasTriedReferences = false
     /// Registers the plan again.
     private let makeSuccessor: () throws -> Runner
     /// Has the new run, if a deleted video of a finished one was generated again with other bytes.
@@ -213,7 +213,7 @@ public final class Runner {
             try share.interruption.check()
             if delegate == nil { try work(on: progress.isNew) }
             let messages = try progress.test(
-                recorded, share.interruption, references: referencesBeforeGenerating)
+                recorded, share.interruption, references: { try self.references.read() })
             for message in messages where recordsEnd { share.observer.note(message) }
         }
         guard recordsEnd else { return }
@@ -235,19 +235,12 @@ public final class Runner {
         }
         let addresses = Set(missing.map(VideoAddress.init))
         let existing = try recorded.units().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
-        _ = try referencesBeforeGenerating()
+        if !hasTriedReferences, let warning = try references.warningBeforeGenerating() {
+            share.observer.note("warning: \(warning)")
+        }
+        hasTriedReferences = true
         try pipeline.complete(
             missing, existing: recorded.wasFinished ? [] : existing, references: references)
-    }
-
-    /// Reference videos that cannot be used are reported before days of generating, not after.
-    private func referencesBeforeGenerating() throws -> ReferenceFeatures {
-        let read = try references.read()
-        if !hasWarnedOfReferences, let warning = read.warning {
-            share.observer.note("warning: \(warning)")
-            hasWarnedOfReferences = true
-        }
-        return read
     }
 
     /// Corrects the error estimates of a run that an earlier program has finished. It keeps its values if any of them cannot be
@@ -276,15 +269,5 @@ public final class Runner {
                 share.observer)
         }
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
-    }
-}
-
-extension ReferenceFeatures {
-    /// Says which of them cannot be used; nil if all can.
-    fileprivate var warning: String? {
-        let unusable = failures()
-        guard let first = unusable.first else { return nil }
-        let others = unusable.count > 1 ? ", and \(unusable.count - 1) more" : ""
-        return "a reference video cannot be used: \(first.path) (\(first.reason.unnamed))\(others)"
     }
 }

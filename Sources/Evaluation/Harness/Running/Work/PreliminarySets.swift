@@ -22,13 +22,15 @@ struct PreliminarySets {
     }
 
     mutating func saveIfDue() throws {
-        let begin = share.uptime()
-        guard begin >= nextTime, !run.part.isShard, !run.wasFinished,
+        guard share.uptime() >= nextTime, !run.part.isShard, !run.wasFinished,
             run.resolved.metrics.contains(where: { $0 is any SetMetric })
         else { return }
         let store = run.store
+        // The final values need these features anyway.
+        let read = try references.read(scoredOnly: true)
+        let begin = share.uptime()
         let evaluation = try SetEvaluation(
-            run, against: references.read(), share.interruption, SilentObserver())
+            run, against: read, share.interruption, SilentObserver())
         try store.together {
             // Another process may have stored the final values meanwhile.
             guard try store.run(run.id).state == .running else { return }

@@ -20,12 +20,13 @@ final class ReferenceReader {
     }
 
     /// The references of the videos that the run has now.
-    func read() throws -> ReferenceFeatures {
+    ///
+    /// - Parameter scoredOnly: whether to skip the clips of samples that have no video yet.
+    func read(scoredOnly: Bool = false) throws -> ReferenceFeatures {
         guard case .videos(let planned) = run.resolved.reference else { return latest }
-        let videos = try clips(of: planned) ?? run.part.references(planned)
+        let videos = try clips(of: planned, scoredOnly: scoredOnly) ?? run.part.references(planned)
         guard videos != listed else { return latest }
 
-        let metrics = run.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
         latest = try ReferenceFeatures(videos, for: metrics, pipeline)
         listed = videos
         // A shard has read only its own part; the merged run lists them all.
@@ -35,12 +36,38 @@ final class ReferenceReader {
         return latest
     }
 
+    private var metrics: [MetricDescriptor] {
+        run.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
+    }
+
+    /// Reads references until one can be used, and says what is wrong with those before it. Reading all would keep the generator waiting.
+    func warningBeforeGenerating() throws -> String? {
+        guard case .videos(let planned) = run.resolved.reference, !metrics.isEmpty else { return nil }
+        let clips = try clips(of: planned, scoredOnly: false)
+        let videos = clips ?? run.part.references(planned)
+        // Planning has seen the headers of the samples' own videos, but not those of a separate set.
+        var count = clips == nil ? 8 : 1
+        while true {
+            let tried = Array(videos.prefix(count))
+            let unusable = try ReferenceFeatures(tried, for: metrics, pipeline).failures()
+            guard let first = unusable.first else { return nil }
+            let example =
+                "\(first.path) (\(first.reason.unnamed))"
+                + (unusable.count > 1 ? ", and \(unusable.count - 1) more" : "")
+            if unusable.count < Set(tried.map(\.path)).count {
+                return "a reference video cannot be used: \(example)"
+            }
+            if tried.count == videos.count { return "no reference video can be used: \(example)" }
+            count *= 4
+        }
+    }
+
     /// nil for a plan without cuts.
-    private func clips(of planned: [ReferenceVideo]) throws -> [ReferenceVideo]? {
+    private func clips(of planned: [ReferenceVideo], scoredOnly: Bool) throws -> [ReferenceVideo]? {
         let plan = run.resolved.plan
         guard let cuts = plan.usedCuts else { return nil }
         let units = try run.units()
-        let samples = Set<String?>(units.map(\.sample))
+        let samples = Set<String?>(units.filter { !scoredOnly || $0.file != nil }.map(\.sample))
         let real = planned.uniqued(by: \.sample).filter { samples.contains($0.sample) }
 
         try checkFirstFrames(of: units, against: real, cuts)
