@@ -52,6 +52,26 @@ struct TestSetSampleTests {
         #expect(try samples(of: "lists/all.csv", in: "runs/old")[0].id == formerID)
     }
 
+    @Test func anEditRedoesOnlyItsSampleAndMergeNamesIt() throws {
+        try model.project.write(
+            "suites: [real]\nsystems: [{system: still, options: {frames: 2, width: 32, height: 32}}]\nmetrics: [flicker]\nreal_clips: true",
+            to: "plan.yaml")
+        func files() throws -> Set<String> {
+            try run("sweep plan.yaml --out runs/out")
+            let store = try Store(path: model.project.path("runs/out/store.sqlite"), access: .readOnly)
+            return Set(try store.units(run: #require(store.runsByRequest().first)).compactMap(\.file?.path))
+        }
+        let before = try files()
+        try run("sweep plan.yaml --shard 1/1 --out runs/parts")
+
+        // The first frame stays, and with it the control's video.
+        try model.write([0, 9, 18].map { scenes[0].frame($0) }, to: "real/\(scenes[0].id).mkv")
+        #expect(try files().subtracting(before).count == 1)
+        #expect(
+            try run("merge plan.yaml runs/parts --out runs/all", status: 65).errors.contains(
+                "\(scenes[0].id).mkv"))
+    }
+
     @Test func theAdvisedTableMakesOneSampleOfAClip() throws {
         func advisedTable(for testSet: String) throws -> String {
             let warning = try run("run \(testSet) \(options) --dry-run --json").output

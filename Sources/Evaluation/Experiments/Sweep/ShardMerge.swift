@@ -16,6 +16,8 @@ public struct ShardMerge {
     private let codeVersion: String?
     /// Without it, custom models must have the same keys in all shards.
     var programs: ShardPrograms?
+    /// Of each plan, to name the files that differ from a shard's.
+    var inputs: [RunInputs] = []
 
     private struct Part {
         var folder: SweepFolder
@@ -191,6 +193,11 @@ public struct ShardMerge {
                     second: known.reversed().map(\.1.suite.id).uniqued().joined(separator: ", "))
             }
             let (record, found) = known[place]
+            if found.suite.hash != plan.suite.hash,
+                let today = zip(plans, inputs).first(where: { $0.0 == plan })?.1
+            {
+                try requireSameFiles(today, as: RunInputs(run: record.id, in: store), of: folder)
+            }
             let versions = Set(try store.engines(run: record.id).map(\.code))
                 .filter { $0 == record.codeVersion || counts($0) }
             return Run(
@@ -199,6 +206,16 @@ public struct ShardMerge {
                 deviceChecks: record.deviceChecks)
         }
         return Part(folder: folder, database: database, shard: shard, runs: runs)
+    }
+
+    private func requireSameFiles(_ today: RunInputs, as earlier: RunInputs, of shard: SweepFolder) throws {
+        let changes = today.differingFiles(since: earlier)
+        guard !changes.isEmpty else { return }
+        let more = changes.count > 3 ? ", and \(changes.count - 3) more" : ""
+        throw RunnerError.shards(
+            "the test set's contents differ from those of \(shard.path): \(changes.prefix(3).joined(separator: ", "))\(more)",
+            advice:
+                "Repeat the shards' commands, which reuse the finished videos, and merge again.")
     }
 
     /// Every part of one number of parts, once and finished.

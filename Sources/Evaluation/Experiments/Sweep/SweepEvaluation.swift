@@ -262,10 +262,12 @@ private struct MergedStorage: ResultStorage {
     let target: SweepFolder
     let context: EvaluationContext
 
-    func open(for plans: [RunPlan], observer: any RunObserver) throws -> Store {
+    func open(for resolved: [ResolvedPlan], observer: any RunObserver) throws -> Store {
+        let plans = resolved.map(\.plan)
         let chosen = try shards.isEmpty ? ShardChoice(in: target, for: plans) : nil
         if let note = chosen?.note { observer.note(note) }
         var merge = ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards)
+        merge.inputs = resolved.map(RunInputs.init)
         merge.programs = ShardPrograms(plans, context)
         defer { withExtendedLifetime(merge) {} }
         return try merge.join(into: target, observer: observer)

@@ -31,8 +31,10 @@ final class SweepStorage: ResultStorage {
         self.backup = backup
     }
 
-    func open(for plans: [RunPlan], observer: any RunObserver) throws -> Store {
-        let archive = try backup.map { try SweepArchive(of: folder, $0, plans: plans, part: part) }
+    func open(for plans: [ResolvedPlan], observer: any RunObserver) throws -> Store {
+        let archive = try backup.map {
+            try SweepArchive(of: folder, $0, plans: plans.map(\.plan), part: part)
+        }
         // Checked first, so that a wrong backup leaves no folder that is marked as this shard's.
         let exists = FileManager.default.fileExists(atPath: folder.store)
         try archive?.check(beside: exists ? Store(path: folder.store, access: .readOnly) : nil)

@@ -46,6 +46,11 @@ struct RealClipColumn {
             found: "none", advice: "Let the script declare width, height, frames, fps and image_fit.")
     }
 
+    /// The settings of such a column, without the hash of its sources.
+    static func cut(of column: System) -> [String: String]? {
+        column.generator?.settings.filter { $0.key != "videos" }
+    }
+
     private static func system(
         cutBy rule: CutRules.Rule, _ own: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
     )

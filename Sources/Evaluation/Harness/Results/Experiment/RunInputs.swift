@@ -34,7 +34,7 @@ package struct RunInputs {
         }
     }
 
-    init(_ resolved: ResolvedPlan) {
+    package init(_ resolved: ResolvedPlan) {
         plan = resolved.plan
         samples = resolved.members
         for program in resolved.programs {
@@ -229,6 +229,24 @@ extension RunInputs {
 
 // Samples, metrics and options.
 extension RunInputs {
+    /// The files that were added or edited, and the samples that were removed.
+    package func differingFiles(since old: RunInputs) -> [String] {
+        let earlier = Dictionary(old.samples.map { ($0.id, $0) }) { first, _ in first }
+        let ids = Set(samples.map(\.id))
+        let edits = samples.compactMap { member -> String? in
+            let video = member.sample.reference ?? member.sample.video
+            let file = member.sample.image ?? video ?? member.id
+            guard let before = earlier[member.id] else { return "\(file) was added" }
+            let hasOtherVideo =
+                before.videoHash != member.videoHash
+                || old.plan.cuts?.sources[member.id]?.content != plan.cuts?.sources[member.id]?.content
+            if hasOtherVideo { return "\(video ?? file) has changed" }
+            if before.imageHash != member.imageHash { return "\(file) has changed" }
+            return before.hash == member.hash ? nil : "\(file) has another prompt, category or label"
+        }
+        return old.samples.filter { !ids.contains($0.id) }.map { "\($0.id) was removed" } + edits
+    }
+
     private func sampleChanges(since old: RunInputs) -> [PlanChange] {
         var changes = Self.changes(in: .samples, from: old.samples.map(\.id), to: samples.map(\.id))
         let earlier = Dictionary(old.samples.map { ($0.id, $0) }) { first, _ in first }

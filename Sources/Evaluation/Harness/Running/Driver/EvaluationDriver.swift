@@ -109,7 +109,7 @@ package struct EvaluationDriver: Sendable {
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }
             if part != .joined { try noteReuse(in: plans, observer) }
-            let store = try openStore(for: plans.map(\.plan), observer)
+            let store = try openStore(for: plans, observer)
             defer { try? store.close() }
             if part == .joined { noteMergedPrograms(in: &plans, observer) }
             let results: Results
@@ -177,7 +177,7 @@ package struct EvaluationDriver: Sendable {
         return Dictionary(names) { first, _ in first }
     }
 
-    private func openStore(for plans: [RunPlan], _ observer: any RunObserver) throws -> Store {
+    private func openStore(for plans: [ResolvedPlan], _ observer: any RunObserver) throws -> Store {
         if let storage { return try storage.open(for: plans, observer: observer) }
         _ = try context.folder.make()
         return try Store(path: context.storePath)

@@ -112,11 +112,11 @@ extension PlanEstimate {
     {
         let known = Set(finished.map(VideoAddress.init))
         var units: [RunUnit] = []
-        for (index, system) in resolved.plan.systems.enumerated() where system.kind == .generated {
+        for (index, system) in resolved.plan.systems.enumerated() where system.kind != .imported {
             let stored = try StoredVideos(store, resolved, system: index)
             guard !stored.isEmpty else { continue }
             for member in resolved.members {
-                for seed in system.seeds.map(\.stored) {
+                for seed in system.seeds.isEmpty ? [0] : system.seeds.map(\.stored) {
                     var unit = RunUnit(expected: member.id, system: index, seed: seed, video: -1)
                     guard !known.contains(VideoAddress(unit)),
                         let found = stored.video(of: member, seed: seed)

@@ -62,7 +62,7 @@ package struct EarlierWork {
         // Samples that differ only in what generators do not read have other rows, but the same videos.
         let inputs = PlannedInputs(resolved)
         for units in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.system)
-        where resolved.plan.systems[units[0].system].kind == .generated {
+        where resolved.plan.systems[units[0].system].kind != .imported {
             let stored = try StoredVideos(store, resolved, system: units[0].system)
             for unit in units {
                 guard let row = stored.video(of: inputs.member(unit.sample), seed: unit.seed) else {

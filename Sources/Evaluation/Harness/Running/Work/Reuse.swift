@@ -54,7 +54,7 @@ struct Reuse {
 
     private func generatedBefore(_ units: [RunUnit]) throws -> [(unit: RunUnit, found: Store.GeneratedFile)] {
         let wanted = units.filter { unit in
-            resolved.plan.systems[unit.system].kind == .generated
+            resolved.plan.systems[unit.system].kind != .imported
                 && unit.file.map { (try? FileHash.of(store.absolute($0.path))) != $0.sha256 } ?? true
         }
         // Two systems of one run may share a row.

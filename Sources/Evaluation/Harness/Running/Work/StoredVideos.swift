@@ -13,6 +13,8 @@ struct StoredVideos {
         var videos: [GenerationKey: [Store.GeneratedFile]]
         /// Only files that were written after this count, in seconds since 1970.
         var earliest: Double?
+        /// The only samples whose videos count; nil for all.
+        var samples: Set<String>?
     }
 
     private let store: Store
@@ -39,16 +41,38 @@ struct StoredVideos {
                         formerHash, earliest: files.lastChange.map { $0 - StoredScores.clockTolerance }))
             }
         }
+        if plan.systems[system].kind == .reference {
+            sources = try Self.realClips(like: system, of: plan, in: store)
+        }
         self.store = store
         self.sources = sources
         encoding = plan.encoding
+    }
+
+    /// The identity of the column of real clips covers the whole test set, but each clip depends only on its own source.
+    private static func realClips(like system: Int, of plan: RunPlan, in store: Store) throws -> [Source] {
+        guard let cuts = plan.cuts else { return [] }
+        let cut = RealClipColumn.cut(of: plan.systems[system])
+        return try store.runs().compactMap { run in
+            guard let earlier = try? run.decodedPlan(), let real = earlier.cuts?.sources,
+                let column = earlier.systems.first(where: {
+                    $0.kind == .reference && RealClipColumn.cut(of: $0) == cut
+                })
+            else { return nil }
+            let hash = try column.generatorHash(arithmetic: earlier.arithmetic)
+            let unchanged = cuts.sources.filter {
+                real[$0.key]?.content == $0.value.content && real[$0.key]?.inputFrame == $0.value.inputFrame
+            }
+            return Source(
+                generator: hash, videos: try store.videos(generatedBy: hash), samples: Set(unchanged.keys))
+        }
     }
 
     var isEmpty: Bool { sources.allSatisfy(\.videos.isEmpty) }
 
     /// A video with this key whose file is still what was generated.
     func video(of sample: SampleRecord, seed: Int) -> Store.GeneratedFile? {
-        for source in sources {
+        for source in sources where source.samples?.contains(sample.id) != false {
             let key = GenerationKey(
                 generator: source.generator, sample: sample, seed: seed, encoding: encoding)
             if let found = source.videos[key]?.first(where: { isIntact($0.file, since: source.earliest) }) {
