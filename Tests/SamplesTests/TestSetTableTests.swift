@@ -88,6 +88,7 @@ final class TestSetTableTests {
         let set = try read(
             "video,description,category\n0002_take.mp4,it flows,Fluids\n0001_take.mp4,it falls,Solids", route)
         #expect(rows(set) == ["0001_frame.jpg|it falls|Solids", "0002_frame.jpg|it flows|Fluids"])
+        #expect(set.warnings.count == (route == .data ? 1 : 0))
     }
 
     @Test func aSplitSelectsItsRowsAmongMany() throws {
@@ -115,6 +116,23 @@ final class TestSetTableTests {
             try rows(read("video,prompt,class\n1,barks,dog\n1,purrs,cat", .data)) == ["cat/1.mp4|purrs|cat"])
         try write(to: "set/dog/1.mp4")
         #expect(throws: SuiteError.self) { try self.read("video,prompt\n1.mp4,barks", .data) }
+    }
+
+    @Test(arguments: [Route.data, .prompts]) func aClipIsNamedByItsVideoAndItsTimes(route: Route) throws {
+        try write(to: "set/kWx_000000_000010.mp4", "set/kWx_000020_000030.mp4")
+        let table =
+            "youtube_id,start,end,caption\nQQo,0,10,another\nkWx,20,30,late\nkWx,0,10,early\nkWx,10,20,absent"
+        #expect(
+            try rows(read(table, route)) == [
+                "kWx_000000_000010.mp4|early|all", "kWx_000020_000030.mp4|late|all",
+            ])
+    }
+
+    @Test func aListOfTagsIsACategory() throws {
+        try write(to: "set/a.jpg")
+        let json = #"[{"id": "a", "video": ["address", "0,5"], "prompt": "runs", "tags": ["y", "x"]}]"#
+        #expect(
+            try rows(read(json, .data, ending: "json", columns: [.category: "tags"])) == ["a.jpg|runs|x+y"])
     }
 
     @Test func theOriginIsNoPrompt() throws {

@@ -111,7 +111,15 @@ package struct TestSet: Sendable {
             return
         }
         var join = TableJoin()
-        try join.add(source, to: samples, besides: excluded, in: scan?.tree)
+        do {
+            try join.add(source, to: samples, besides: excluded, in: scan?.tree)
+        } catch SuiteError.unmatched(let text)
+            where options.table == nil && scan?.warningAboutFrames(among: samples) != nil
+        {
+            throw SuiteError.unmatched(
+                "\(text). If its rows name folders of frames, give \(file) as the test set, and the folder with --data"
+            )
+        }
         remarks.add(join.remarks)
         if file == options.table, let tree = scan?.tree {
             let unlisted = samples.filter { !join.hasRow($0) }
@@ -145,7 +153,10 @@ package struct TestSet: Sendable {
             ? "if the file names are the prompts, add --prompts \(InputOptions.promptsInFileNames)"
             : "add prompts with --prompts FILE"
         var advice = first.promptIssue ?? (candidates.isEmpty ? usualAdvice : unusedAdvice)
-        if first.promptIssue == nil, remarks.hasColumns, options.table == nil, PathKind(at: path) == .folder,
+        if first.promptIssue == nil, remarks.hasColumns, candidates.isEmpty, silent.count == samples.count {
+            advice = "name their column with --column prompt=HEADER, or \(advice)"
+        } else if first.promptIssue == nil, remarks.hasColumns, options.table == nil,
+            PathKind(at: path) == .folder,
             let table = options.prompts
         {
             advice = "to use only the listed samples, give \(table) as the test set, with --data \(path)"

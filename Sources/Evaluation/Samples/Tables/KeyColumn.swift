@@ -37,18 +37,20 @@ struct KeyColumn {
             let mayBeChance = kind == .unknown && (column.holdsNumbers || key.repeatsFiles)
             if key.count > 0 || key.ambiguity != nil, !mayBeChance { found.append(key) }
         }
-        if found.contains(where: { $0.kind == .videos }) { found.removeAll { $0.kind != .videos } }
+        let ofFiles = found.filter { $0.kind == .videos }
+        let candidates = ofFiles.isEmpty ? found : ofFiles
 
-        let most = found.map(\.count).max()
-        let equals = found.filter { $0.count == most }.sorted { $0.kind < $1.kind }
+        let most = candidates.map(\.count).max()
+        let equals = candidates.filter { $0.count == most }.sorted { $0.kind < $1.kind }
         guard var best = equals.first else { return nil }
         guard best.kind == .videos else {
             let hasRival = equals.contains { $0.files != best.files && Set($0.files) == Set(best.files) }
             return hasRival ? nil : best
         }
-        // Some rows may have an image, and others a video.
+        // Some rows may have an image, and others a video or an id.
         for (row, cell) in roles.table.columns[best.place].cells.enumerated() where cell == nil {
-            best.files[row] = found.lazy.compactMap { $0.files[row] }.first
+            best.files[row] =
+                (ofFiles + found.filter { $0.kind == .ids }).lazy.compactMap { $0.files[row] }.first
         }
         return best
     }
@@ -62,7 +64,9 @@ struct KeyColumn {
         let prefersImages = roles.column(of: .image)?.header == table.columns[place].header
         let matches = cells.indices.map { row in
             cells[row].map {
-                index.bestMatches(of: $0, category: categories?[row], prefersImages: prefersImages)
+                index.bestMatches(
+                    of: $0, category: categories?[row], prefersImages: prefersImages,
+                    row: table.columns.compactMap { $0.cells[row] })
             } ?? []
         }
         func note(_ problem: String, in row: Int) {
@@ -88,14 +92,34 @@ struct KeyColumn {
 }
 
 extension FileIndex {
+    private static func words(inNameOf path: String) -> [Substring] {
+        let name = path.replacingASCII("\\", with: "/").fileName
+        return (FileKind(path: name).isMedia ? name.withoutEnding : name).split {
+            $0.isASCII && !$0.isLetter && !$0.isNumber
+        }
+    }
+
     /// - Parameter category: may be the folder of a file that is named without one.
-    func bestMatches(of cell: String, category: String?, prefersImages: Bool) -> [Match] {
+    /// - Parameter row: the other cells. A clip such as `ID_000010_000020.mp4` belongs to the row of `ID` that has both its numbers.
+    func bestMatches(
+        of cell: String, category: String?, prefersImages: Bool, row: @autoclosure () -> [String] = []
+    ) -> [Match] {
         guard hasName(in: cell) else { return [] }
         var found = matches(of: cell) + (category.map { matches(of: "\($0)/\(cell)") } ?? [])
         func prefer(_ isBetter: (Match) -> Bool) {
             if found.contains(where: isBetter) { found = found.filter(isBetter) }
         }
         let named = FileKind(path: cell)
+        let length = Self.words(inNameOf: cell).count
+        func times(of match: Match) -> [Double?] {
+            Self.words(inNameOf: match.path).dropFirst(length).map { Double($0) }
+        }
+        prefer { times(of: $0).isEmpty }
+        if let first = found.first, !times(of: first).isEmpty {
+            let numbers = Set<Double?>(named.isMedia ? [] : row().compactMap { Double($0) })
+            found.removeAll { !numbers.isSuperset(of: times(of: $0)) }
+        }
+
         let wantsImage = named.isMedia ? named == .image : prefersImages
         prefer { (FileKind(path: $0.path) == .image) == wantsImage }
         let rank = found.map(\.rank).max()

@@ -184,7 +184,7 @@ extension ManifestRoles {
 
         let line = "columns of \(table.file): \(parts.joined(separator: ", "))"
         guard !unused.isEmpty else { return line }
-        let role = column(of: .category) == nil ? "category" : "ROLE"
+        let role = [ColumnRole.prompt, .category].first { column(of: $0) == nil }?.rawValue ?? "ROLE"
         return "\(line); unused: \(unused.joined(separator: ", ")) (to use one, add --column \(role)=HEADER)"
     }
 }
@@ -194,6 +194,15 @@ extension ManifestRecord.Field {
         var field = other
         field.line = line
         field.value = value
+        // A sample has one category, so each combination of tags is one.
+        if other.name == ColumnRole.category.rawValue, case .list(let values) = value {
+            let tags = values.compactMap { value -> String? in
+                if case .text(let tag) = value { tag } else { nil }
+            }
+            if tags.count == values.count {
+                field.value = tags.isEmpty ? .null : .text(tags.sorted().joined(separator: "+"))
+            }
+        }
         return field
     }
 }

@@ -1,3 +1,5 @@
+import Records
+
 /// Chooses the reading of a file of prompts whose keys are the names of the videos.
 struct PromptAssignment {
     let reading: PromptReading
@@ -56,6 +58,11 @@ struct PromptAssignment {
                 failures.append((reading, error))
             }
             if let last = found.last, last.reading.kind == .videos, last.count == last.prompts.count { break }
+        }
+        if isByOrder, let (reading, failure) = failures.first, case .nothing = failure {
+            throw SuiteError.unmatched(
+                "\(file): has \(CountText.text(reading.entries.count, "prompt")), but --match order needs one for each \(noun)"
+            )
         }
         let convincing = found.filter(\.isConvincing)
         let byPosition = found.first { $0.reading.kind == .none && $0.isByPosition }

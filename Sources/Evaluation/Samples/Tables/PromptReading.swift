@@ -118,7 +118,9 @@ struct PromptReading {
         var keyed = columns.map { reading($0, kind(of: $0, isAlone: columns.count == 1)) }
         // Some rows may have a `file` and others an `id`.
         let named = columns.filter { usual.contains($0.name) }
-        if named.count > 1, var mixed = named.first, mixed.cells.contains(nil) {
+        if named.count > 1, var mixed = named.first(where: { $0.cells.contains { $0 != nil } }),
+            mixed.cells.contains(nil)
+        {
             mixed.cells = mixed.cells.indices.map { row in named.lazy.compactMap { $0.cells[row] }.first }
             keyed.insert(reading(mixed, .videos), at: 0)
         }

@@ -80,7 +80,16 @@ struct TableJoin {
             entries[index] = entry
             key = reading.column
         }
-        if let text = report.text { remarks.notes.append(text) }
+        if let text = report.text, source.file == source.options.table, report.rule?.isExact == false {
+            // The rows of another split may have the same numbers.
+            let problem = "no row has the name of a file, so check this guess: \(text)"
+            if source.options.match == .name {
+                throw SuiteError.definition(file: source.file, reason: "no row has the name of a file")
+            }
+            remarks.warnings.append(problem)
+        } else if let text = report.text {
+            remarks.notes.append(text)
+        }
         for index in samples.indices where entries[index] != nil || prompted[index] != samples[index] {
             described[samples[index].id] = [prompted[index]]
         }

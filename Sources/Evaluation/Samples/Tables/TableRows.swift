@@ -87,9 +87,27 @@ extension FileIndex {
     init(_ paths: [String], below root: String) {
         self.init(endings: MediaContents.imageExtensions.union(FileName.videoEndings))
         let top = (root.isEmpty ? "." : root).standardizedPath
+        var clips: [String: [String]] = [:]
         for path in paths {
             let isBelow = !root.isEmpty && path.hasPrefix(root + "/")
-            add(path, absolute: isBelow ? top + path.dropFirst(root.count) : path.standardizedPath, root: top)
+            let absolute = isBelow ? top + path.dropFirst(root.count) : path.standardizedPath
+            add(path, absolute: absolute, root: top)
+
+            // A clip may be named after its source video, its start and its end.
+            var source = absolute.withoutEnding
+            for _ in 0..<2 {
+                guard let mark = source.lastIndex(of: "_"), Int(source[mark...].dropFirst()) != nil else {
+                    break
+                }
+                source = String(source[..<mark])
+                clips[source, default: []].append(path)
+            }
+        }
+        // More files of one name are a counter.
+        let mostClipsOfVideo = 50
+        for (source, paths) in clips.sorted(by: { $0.key < $1.key })
+        where paths.count <= mostClipsOfVideo && !source.hasSuffix("/") {
+            for path in paths { add(path, absolute: source, root: top) }
         }
     }
 
