@@ -149,7 +149,7 @@ package struct PromptTable: Sendable {
         var table = ColumnTable(records, header: document.header, file: file)
         if document.header != nil { table.takeHeaderAsRowIfItIsOne() }
         let roles = try ManifestRoles(table, options: options)
-        let key = try options.keyColumn.map { try table.place(of: $0, option: "--key-column") }
+        let key = try roles.statedKey
         let prompts = try table.promptColumns(options, key: key)
         readings = PromptReading.all(
             of: roles, records: options.takesWholeRows ? roles.renamed(records) : records,

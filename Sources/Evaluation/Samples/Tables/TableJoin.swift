@@ -38,14 +38,14 @@ struct TableJoin {
         if mayBeShifted, listed == table.rows.count { return false }
 
         try table.locateFiles(in: tree.map(FileIndex.init) ?? index, keepsIDs: false, options)
+        // The hashes of stored test sets name only an unusual column.
+        let column = table.roles.column(of: .prompt).flatMap {
+            $0.hasHeader && !ManifestColumns.prompt.contains($0.name) ? $0.name : nil
+        }
         var found: [String: [Sample]] = [:]
         for row in table.rows {
             guard let own = owners[row.file] else { continue }
             var sample = try table.sample(row, from: own)
-            // The hashes of stored test sets name only an unusual column.
-            let column = table.roles.column(of: .prompt).flatMap {
-                $0.hasHeader && !ManifestColumns.prompt.contains($0.name) ? $0.name : nil
-            }
             if row.record.field(ManifestColumns.prompt) != nil { sample.promptSource = column }
 
             let earlier = found[own.id] ?? []
