@@ -142,6 +142,9 @@ public enum MetricRegistry {
         return ids + families + groups.map(\.key) + ["all"]
     }
 
+    /// The same with the short names, as suggestions for a misspelt one.
+    package static var suggestedNames: [String] { names + ["flicker", "smoothness", "consistency"] }
+
     private static let byID = Dictionary((all + standIns).map { ($0.descriptor.id, $0) }) { first, _ in first
     }
 

@@ -9,9 +9,9 @@ struct I2VBench: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "i2vbench", abstract: "Evaluate image-to-video models.",
         discussion: """
-            Sweep a test set:    i2vbench sweep plan.yaml
-            Run an ablation:     i2vbench ablate my-clips --factorial
-            Read the report:     i2vbench report runs/plan --table main
+            Sweep a test set:    i2vbench sweep my-clips
+            Run an ablation:     i2vbench ablate my-clips
+            Save the report:     i2vbench report runs/my-clips --out results.md
 
             `score` does the same for finished videos. For a first try without downloads: i2vbench ablate demo-56
 
@@ -43,10 +43,6 @@ struct I2VBench: AsyncParsableCommand {
                 subcommands: [
                     GenerateCommand.self, StudyCommand.self, RunCommand.self, GridCommand.self,
                     CacheCommand.self, LicencesCommand.self,
-                ]),
-            CommandGroup(
-                name: "Developer",
-                subcommands: [
                     DemoCommand.self, InspectCommand.self, ConvertCommand.self, ExtractCommand.self,
                 ]),
         ])
@@ -88,12 +84,19 @@ struct I2VBench: AsyncParsableCommand {
     }
 
     private static func parseArguments() throws -> any ParsableCommand {
-        let check = OptionCheck(Array(CommandLine.arguments.dropFirst()))
+        let arguments = Array(CommandLine.arguments.dropFirst())
+        let check = OptionCheck(arguments)
         try check.requireRanges()
+        if arguments.first == AblateCommand._commandName,
+            let sweep = try AblateCommand.sweep(ofPlanIn: Array(arguments.dropFirst()))
+        {
+            return sweep
+        }
         do {
             return try parseAsRoot()
         } catch  where exitCode(for: error) == .validationFailure {
             try check.requireOwnNames()
+            try check.requireCommas()
             throw error
         }
     }

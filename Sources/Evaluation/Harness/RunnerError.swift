@@ -68,9 +68,10 @@ extension RunnerError: UserFacingError {
             ][kind]
             let noun = kind == "generator" ? "model" : kind
             let start = "unknown \(noun) “\(id)”. \(hint)"
-            if let listing, !hint.isEmpty, known.count > 12 {
-                return start + "`i2vbench \(listing)` shows all names."
-            }
+            let isLong = known.count > NearestNames.longestList
+            if let listing, isLong { return start + "`i2vbench \(listing)` shows all names." }
+            if known.isEmpty || isLong && !hint.isEmpty { return start.trimmingCharacters(in: .whitespaces) }
+            // Nothing else lists the user's categories or the tables of a report.
             let names = known.prefix(50).joined(separator: ", ") + (known.count > 50 ? ", …" : "")
             return start + "Known: \(names)."
         case .noSeeds(let found):

@@ -11,6 +11,7 @@ package enum ForeignNames {
         "frames": ["n_frames", "num_frames", "video_length", "sample_n_frames"],
         "frame-stride": ["sample_stride", "fs"],
         "tau": ["noise_level", "frameinit_noise_level", "frame_init_noise_level"],
+        "d0": ["cutoff", "stop_frequency"],
         "frameinit-filter": ["method", "filter_method"],
         "filter-order": ["n"],
         "no-frameinit": ["use_frameinit", "frameinit", "enable"],

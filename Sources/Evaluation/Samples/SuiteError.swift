@@ -90,7 +90,7 @@ extension SuiteError: UserFacingError, ReasonedError {
                 + "); ids must be unique, so delete or rename a row; for finished videos of one sample, add a column “seed” or “model”"
         case .missingFiles(let manifest, let files):
             "\(manifest): \(CountText.text(files.count, "listed file is", "listed files are")) "
-                + "missing (paths are relative to the manifest; `i2vbench run TABLE --data FOLDER` takes a test set's files from another folder):\n"
+                + "missing (paths are relative to the manifest; `i2vbench sweep TABLE --data FOLDER` takes a test set's files from another folder):\n"
                 + Self.lines(of: files)
         case .empty(let file, let expected, let found): "\(file): expected \(expected), found \(found)"
         case .unknownSample(let suite, let id): "the test set “\(suite)” has no sample “\(id)”"
@@ -146,37 +146,5 @@ extension SuiteError: UserFacingError, ReasonedError {
         @unknown default:
             return error.readableDescription
         }
-    }
-}
-
-/// Suggests the nearest valid names for a misspelt one.
-package enum NearestNames {
-    /// At most three similar names, best first. Similar means few edits (a third of the length), the same beginning,
-    /// or containing `name`.
-    package static func nearest(to name: String, in known: [String]) -> [String] {
-        // The comparison takes time with the square of the length; nobody misspells a whole text.
-        guard name.utf8.count <= 500 else { return [] }
-        if let own = ForeignNames.translation(of: name, among: known) { return [own] }
-        let wanted = name.lowercased()
-        let limit = max(2, wanted.count / 3)
-        return known.filter { $0.utf8.count <= 500 }.map { candidate -> (distance: Int, name: String) in
-            let lower = candidate.lowercased()
-            if wanted.count >= 3, lower.contains(wanted) || wanted.contains(lower) { return (1, candidate) }
-            return (distance(Array(wanted), Array(lower)), candidate)
-        }.filter { $0.distance <= limit }.sorted(by: <).prefix(3).map(\.name)
-    }
-
-    /// Insertions, deletions and substitutions between two words.
-    private static func distance(_ left: [Character], _ right: [Character]) -> Int {
-        var previous = Array(0...right.count)
-        for (row, character) in left.enumerated() {
-            var current = [row + 1]
-            for (column, other) in right.enumerated() {
-                let substitution = previous[column] + (character == other ? 0 : 1)
-                current.append(min(substitution, previous[column + 1] + 1, current[column] + 1))
-            }
-            previous = current
-        }
-        return previous[right.count]
     }
 }

@@ -50,7 +50,7 @@ public final class LiveView: Sendable {
         secret = isPublic ? StudyMaker.secret() : nil
         guard !stores.isEmpty else {
             throw RunnerError.option(
-                "folder", expected: "results of `i2vbench run` or `score`", found: folder,
+                "folder", expected: "results of `i2vbench sweep` or `score`", found: folder,
                 advice: "Give the folder that was passed as --out.")
         }
     }

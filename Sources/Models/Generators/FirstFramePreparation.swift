@@ -59,7 +59,7 @@ package struct FirstFramePreparation: Sendable, Hashable {
         if keptShare(fit) < 0.8 * keptShare(.crop) {
             return "\(loss); \(crop) keeps \(percent(keptShare(.crop)))"
         }
-        return keptShare(fit) < 0.5 ? "\(loss); choose --width and --height in its shape, with \(crop)" : nil
+        return keptShare(fit) < 0.5 ? loss : nil
     }
 
     private struct Size {

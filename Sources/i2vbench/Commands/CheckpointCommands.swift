@@ -14,7 +14,7 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
 
             With --network, the table also shows which tensor of the file is loaded into each of the \
             network's tensors.
-            """)
+            """, shouldDisplay: false)
 
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
@@ -110,7 +110,7 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
 struct ConvertCommand: AsyncParsableCommand, ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "convert",
-        abstract: "Convert a checkpoint to safetensors.")
+        abstract: "Convert a checkpoint to safetensors.", shouldDisplay: false)
 
     static let examples = """
         i2vbench demo render --count 1 --out my-videos

@@ -26,8 +26,8 @@ struct CompareCommand: ExampleCommand {
             """)
 
     static let examples = """
-        i2vbench run demo --limit 4 --frames 4 --steps 2 --metrics clipsim --out fast
-        i2vbench run demo --limit 4 --frames 4 --steps 4 --metrics clipsim --out slow
+        i2vbench sweep demo --limit 4 --frames 4 --steps 2 --metrics clipsim --out fast
+        i2vbench sweep demo --limit 4 --frames 4 --steps 4 --metrics clipsim --out slow
         i2vbench compare slow fast
         i2vbench compare slow fast --margin 2% --out comparison
         """

@@ -10,7 +10,7 @@ import Tensor
 struct DemoCommand: AsyncParsableCommand, ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",
-        abstract: "Render demo clips, or validate the metrics on them.",
+        abstract: "Render demo clips, or validate the metrics on them.", shouldDisplay: false,
         subcommands: [Render.self, Validate.self])
 
     static let examples = """

@@ -12,7 +12,7 @@ struct ExtractCommand: ExampleCommand {
             `i2vbench list networks --verbose` shows the inputs and outputs of every network. Input tensors \
             are found by the last part of their name: `input:clip_vit_b32/image` is `image`. Outputs have \
             the layout of the reference implementation.
-            """)
+            """, shouldDisplay: false)
 
     static let examples = """
         printf 'E\\0\\0\\0\\0\\0\\0\\0{"image":{"dtype":"U8","shape":[1,3,64,64],"data_offsets":[0,12288]}}' > in.safetensors

@@ -14,8 +14,8 @@ struct PruneCommand: ExampleCommand {
             """)
 
     static let examples = """
-        i2vbench run demo --limit 1 --steps 1 --metrics flicker
-        i2vbench run demo --limit 1 --steps 2 --metrics flicker
+        i2vbench sweep demo --limit 1 --steps 1 --metrics flicker
+        i2vbench sweep demo --limit 1 --steps 2 --metrics flicker
         i2vbench prune runs/demo
         i2vbench prune runs/demo --delete
         """

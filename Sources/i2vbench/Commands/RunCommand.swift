@@ -12,7 +12,7 @@ struct RunCommand: ShortHelpCommand {
 
             Exit codes: 0 success, 1 failure, 2 some samples or metrics are missing, 64 usage, 65 bad data, \
             69 weights unavailable, 130 interrupted.
-            """)
+            """, shouldDisplay: false)
 
     static let commonOptions = [
         "--dry-run", "--out", "--limit", "--metrics", "--weights", "--generator", "--ablate", "--vary",
@@ -49,68 +49,6 @@ struct RunCommand: ShortHelpCommand {
     }
 }
 
-struct AblateCommand: ShortHelpCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "ablate", abstract: "Run the FrameInit / T.Cond / S.Cond ablation.",
-        discussion: """
-            All variants use the same prompts, first frames and seeds. Variants that differ in one component are \
-            compared with paired tests. For each component and metric, the report says whether removing the \
-            component is better, worse or equivalent within --margin, or that there is not enough data. It also \
-            lists time, memory and TFLOP. --dry-run says if there are too few samples for the tests.
-
-            Running the same command again resumes it. Exit codes are those of `i2vbench run`.
-            """)
-
-    static let commonOptions = [
-        "--dry-run", "--rows", "--factorial", "--out", "--limit", "--metrics", "--weights", "--seeds",
-        "--steps", "--margin", "--device",
-    ]
-
-    static let examples = """
-        i2vbench ablate demo --limit 2 --steps 2 --metrics clipsim
-        i2vbench ablate demo --rows full,scond --dry-run
-        i2vbench ablate demo --factorial --dry-run
-        """
-
-    @OptionGroup var generation: GenerationOptions
-
-    @Option(
-        help: .value(
-            "rows",
-            "Variants, separated by commas. Each lists the disabled components (frameinit, tcond, scond), "
-                + "joined by +; full disables nothing. The default, paper, is short for "
-                + "full,frameinit,frameinit+tcond,frameinit+tcond+scond."))
-    var rows: String?
-
-    @Flag(
-        help: """
-            Run all eight combinations of the three components (the 2×2×2 design), and report main effects and \
-            interactions. Same as --rows factorial.
-            """)
-    var factorial = false
-
-    @OptionGroup var options: HarnessOptions
-    @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
-    @OptionGroup(title: "Sampling") var sampling: SamplingOptions
-    @OptionGroup(title: "Computing") var computing: SharedComputeOptions
-    @OptionGroup(title: "Messages") var messages: OutputOptions
-
-    func validate() throws {
-        try require(
-            rows == nil || !factorial, "--factorial runs all eight variants; remove --rows or --factorial.")
-    }
-
-    func run() throws {
-        let study = try Study.ablation(rows ?? (factorial ? "factorial" : "paper"))
-        var configuration = try generation.configuration(options, sampling.values, computing)
-        configuration.study = study
-        configuration.apply(checked: comparison.given)
-        try options.evaluate(
-            configuration, on: computing.device, folder: generation.folder(of: configuration, "-ablation"),
-            messages)
-    }
-}
-
 struct GridCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "grid", abstract: "Sweep the settings of FrameInit.",
@@ -119,8 +57,8 @@ struct GridCommand: ShortHelpCommand {
             a contact sheet (rows τ, columns D₀) and shows motion against consistency as a table and as a \
             chart with its Pareto front.
 
-            Running the same command again resumes it. Exit codes are those of `i2vbench run`.
-            """)
+            Running the same command again resumes it. Exit codes are those of `i2vbench sweep`.
+            """, shouldDisplay: false)
 
     static let commonOptions = [
         "--dry-run", "--tau", "--d0", "--baseline", "--out", "--limit", "--metrics", "--weights", "--seeds",

@@ -31,7 +31,7 @@ struct SlurmScripts {
         let sweep = evaluation.plan
         let source = submit.options.source
         (self.submit, name, program) = (submit, sweep.name, try ProgramFile.path())
-        plan = source.isBundled ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
+        plan = source.kind != .file ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
         planText = try source.originalText()
         folder = evaluation.folder
         datasets = sweep.suites.compactMap(\.data)

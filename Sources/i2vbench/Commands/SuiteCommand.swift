@@ -89,7 +89,7 @@ extension SuiteCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write a fixed sample list with file hashes.",
             discussion: """
-                Use the list in place of the dataset's folder: `i2vbench run ID --data LIST`. A different \
+                Use the list in place of the dataset's folder: `i2vbench sweep ID --data LIST`. A different \
                 seed or count selects different samples, so the scores are not comparable with those of \
                 the standard test set.
 

@@ -6,14 +6,17 @@ import Tensor
 struct SweepCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "sweep",
-        abstract: "Run an experiment plan: models × settings × test sets × seeds × metrics.",
+        abstract: "Generate and score videos for a test set or a plan.",
         discussion: """
-            A plan is a YAML file; options replace its values. Running it again resumes it.
+            A test set is a folder of clips, with a subfolder for each category and a prompt beside each clip: boats/001.mp4 and \
+            boats/001.txt. Repeating a command computes only what is missing.
 
-              suites:
+            A plan is a YAML file with several test sets, models or settings. Options replace its values.
+
+              test_sets:
                 - my-test-set           # a folder or manifest of your own
                 - { suite: ucf-101, data: ../ucf101, limit: 64 }
-              systems: [consisti2v, my_model.py]
+              models: [consisti2v, my_model.py]
               seeds: 0..2
               ablations: paper          # or factorial, or [full, FrameInit, T.Cond+S.Cond]
               metrics: [FVD, CLIPSIM]   # default: the test set's
@@ -23,7 +26,7 @@ struct SweepCommand: ShortHelpCommand {
 
             Further keys: name, paper (tables and figures that each finished sweep refreshes), weights, with_published, margin, until_decided, generator_weights, protocol, negative_prompt, crf, \
             lossless, real_clips, device, precision, exact, match, match_size, match_length, workers, free_gpu, time_limit. A test set can have its own name, \
-            categories, prompts, reference, annotations, metrics, ablations and options. A model under systems is a bundled one, a script, a control \
+            categories, prompts, reference, annotations, metrics, ablations and options. A model is a bundled one, a script, a control \
             such as still, a folder of videos, or imported videos such as systems/SEINE.json. It can override options, \
             weights and negative_prompt: { system: consisti2v, name: quick, options: { steps: 10 } }. Paths are \
             relative to the plan. Options that select frames and files are keys too, such as crop and exclude.
@@ -45,9 +48,9 @@ struct SweepCommand: ShortHelpCommand {
     static let firstDetail: String? = "Further keys"
 
     static let examples = """
-        echo '{ suites: [{ suite: demo, limit: 2 }], systems: [consisti2v], options: { steps: 2 }, metrics: [clipsim] }' > plan.yaml
+        i2vbench sweep demo --limit 2 --steps 2 --metrics clipsim
+        i2vbench sweep demo --vary tau=700,850 --print-plan > plan.yaml
         i2vbench sweep plan.yaml --dry-run
-        i2vbench sweep plan.yaml
         i2vbench sweep paper --table 3 --dry-run
         """
 
@@ -87,6 +90,7 @@ struct SweepCommand: ShortHelpCommand {
     }
 
     func run() throws {
+        try options.ablation.check(messages)
         if printPlan { return try printPlanText() }
         let part = try shard.map { RunPart.shard(try Shard($0)) } ?? .whole
         var sweep = try options.evaluation(allowsMissingDatasets: work.dryRun)

@@ -103,7 +103,7 @@ struct DeviceRole {
                 "--device", expected: "a single device for the custom model \(custom.id)",
                 found: list.name,
                 advice:
-                    "To run it on several GPUs, use `i2vbench run --workers N`, or “workers: N” in a plan.")
+                    "To run it on several GPUs, use `i2vbench sweep --workers N`, or “workers: N” in a plan.")
         }
         role = devices.count > 1 ? .coordinator(DeviceProcesses(devices: devices)) : .alone
         device =

@@ -4,20 +4,18 @@ import Files
 import Generators
 import I2VBenchKit
 import Media
+import Metrics
 
 /// What the commands that generate a suite's videos have in common.
 struct GenerationOptions: ParsableArguments {
     @Argument(
         help:
-            "Id of the test set, such as demo, or a folder or manifest of your own; see `i2vbench list suites`."
+            "A folder of clips or images, a table, or a name from `i2vbench list suites`."
     )
     var suite: String
 
     @Argument(
-        help: """
-            For `folder`: a manifest (CSV, JSON, JSONL, YAML) or a folder of images or videos. For a \
-            dataset: its folder, or a list from `i2vbench suite prepare`.
-            """)
+        help: "The same as --data.")
     var path: String?
 
     @Option(help: .value("path", "The folder with the files of a table or a dataset."))
@@ -47,6 +45,9 @@ struct GenerationOptions: ParsableArguments {
     func validate() throws {
         try require(
             !HarnessOptions.list(generator).isEmpty, "--generator is empty; see `i2vbench list generators`.")
+        if let path, PathKind(at: path) == nil, !MetricRegistry.ids(named: path).isEmpty {
+            throw ValidationError(OptionCheck.adviceOnCommas(before: path))
+        }
         try require(
             path == nil || data == nil, "give the data either as an argument or with --data, not both.")
     }

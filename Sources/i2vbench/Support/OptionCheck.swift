@@ -1,6 +1,8 @@
 import ArgumentParser
 import Benchmarks
+import Files
 import I2VBenchKit
+import Metrics
 import Tensor
 
 /// Looks at the options of a command line for what the parser does not know.
@@ -8,7 +10,17 @@ struct OptionCheck {
     private struct Given {
         var option: String
         var value: String?
+        var wordAfterValue: String?
     }
+
+    /// Options that people try, by an example of the one that they want. The parser would suggest another by its spelling.
+    private static let guesses: KeyValuePairs<String, [String]> = [
+        "--rows full,frameinit": ["--only", "--toggle", "--component", "--components", "--without"],
+        "--rows paper": ["--ablate", "--ablation", "--ablations"],
+        "--vary tau=700,850": ["--set", "--grid"],
+        "--generator consisti2v,my_model.py": ["--model", "--models", "--systems"],
+        "--table worst-cases": ["--worst", "--worst-cases"],
+    ]
 
     private let command: any ParsableCommand.Type
     private let options: [Given]
@@ -19,7 +31,8 @@ struct OptionCheck {
         options = words.indices.filter { words[$0].hasPrefix("--") }.map { index in
             let parts = words[index].split(separator: "=", maxSplits: 1).map(String.init)
             return Given(
-                option: parts[0], value: parts.count > 1 ? parts[1] : words.dropFirst(index + 1).first)
+                option: parts[0], value: parts.count > 1 ? parts[1] : words.dropFirst(index + 1).first,
+                wordAfterValue: words.dropFirst(index + 3 - parts.count).first)
         }
     }
 
@@ -33,6 +46,19 @@ struct OptionCheck {
         }
     }
 
+    /// For a rejected command line with `--metrics fvd fid`.
+    func requireCommas() throws {
+        guard let word = options.last(where: { $0.option == "--metrics" })?.wordAfterValue,
+            !word.hasPrefix("-"),
+            PathKind(at: word) == nil, !MetricRegistry.ids(named: word).isEmpty
+        else { return }
+        throw UsageError(description: Self.adviceOnCommas(before: word))
+    }
+
+    static func adviceOnCommas(before metric: String) -> String {
+        "unexpected argument “\(metric)”; separate metrics with commas, as in --metrics fvd,fid"
+    }
+
     /// For a command line that the parser has rejected.
     ///
     /// - Throws: `UsageError` if it has an option under the name that another program uses.
@@ -40,7 +66,11 @@ struct OptionCheck {
         let known = I2VBench.helpMessage(for: command, includeHidden: true, columns: 10_000)
             .matches(of: #/\n  (?:-., )?(--[a-z0-9-]+)/#).map { String($0.1) }
         for given in options where !known.contains(given.option) {
-            guard let own = ForeignNames.translation(of: given.option, among: known) else { continue }
+            let guess = Self.guesses.first { $0.value.contains(given.option) }?.key
+            let example = guess.flatMap { text in known.contains { text.hasPrefix($0 + " ") } ? text : nil }
+            guard let own = example ?? ForeignNames.translation(of: given.option, among: known) else {
+                continue
+            }
             throw UsageError(description: "unknown option \(given.option); did you mean \(own)?")
         }
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Files
 import Foundation
 import I2VBenchKit
+import Samples
 import Store
 
 /// Results as commands name them: a folder, `FOLDER@EXPERIMENT`, `FOLDER:RUN`, or the number of a run in `--store`.
@@ -59,6 +60,12 @@ struct RunReference: ExpressibleByArgument, Hashable {
                 advice: "Add the database, as in --store runs/demo/store.sqlite.")
         }
         let location = try StoreLocation(of: named, given: option)
+        if PathKind(at: named) == nil, PathKind(at: location.file) == nil,
+            let near = NearestNames.nearestPath(to: named),
+            PathKind(at: near + "/store.sqlite") != nil
+        {
+            throw SuiteError.unreadable(file: named, reason: "no such results; did you mean \(near)?")
+        }
         let isLast = number == nil && experiment == nil && location.reportedRun == nil
         let shards = try isLast ? UnmergedShards(in: location.folder.path) : nil
         guard let shards else {

@@ -7,11 +7,12 @@ import Tensor
 /// What the commands on plans have in common: the plan, its results folder, and values that replace the plan's.
 struct SweepOptions: ParsableArguments {
     @Argument(
-        help: .value("plan", "Plan file (YAML), or “paper” for the tables of the ConsistI2V paper."),
+        help: .value(
+            "plan", "A folder of clips or images, a table, a dataset's name, a plan file (YAML), or “paper”."),
         completion: .file())
     var plan: String
 
-    @Option(help: .value("folder", "Results folder (default: runs/ and the plan's name)."))
+    @Option(help: .value("folder", "Results folder (default: runs/ and the name of the test set or plan)."))
     var out: String?
 
     /// Slurm jobs read the plan as it was when they were submitted, and `reproduce` as it was run.
@@ -24,7 +25,7 @@ struct SweepOptions: ParsableArguments {
     @Option(
         help: .value(
             "path",
-            "Folder that holds the datasets, such as ucf-101/ and msr-vtt/; or SUITE=PATH, which can be repeated."
+            "Folder with the files of a table or of the datasets; or SUITE=PATH, which can be repeated."
         ))
     var data: [String] = []
 
@@ -34,15 +35,17 @@ struct SweepOptions: ParsableArguments {
     @Option(
         help: .value(
             "a,b",
-            "Models to run in place of the plan's systems. With a custom model, the paper's Table 5 is skipped."
+            "Models to run instead of consisti2v or the plan's: ids, scripts or folders of videos. With a custom model, the paper's Table 5 is skipped."
         ))
     var generator: String?
 
-    @Option(help: .value("a,b", "Metrics to use instead of the plan's, separated by commas."))
+    @Option(
+        help: .value("a,b", "Metrics to use instead of the default ones or the plan's, separated by commas."))
     var metrics: String?
 
     @OptionGroup var common: CommonOptions
     @OptionGroup var models: ModelOptions
+    @OptionGroup var ablation: AblationOptions
     @OptionGroup(title: "Verdicts") var comparison: PlanArguments<Groups.Baseline>
     @OptionGroup(title: "Input files") var images: PlanArguments<Groups.Images>
     @OptionGroup(title: "Frames") var rate: PlanArguments<Groups.RateOfPlan>
@@ -85,6 +88,7 @@ struct SweepOptions: ParsableArguments {
             computing.arithmetic.given)
         overrides.modelOptions = models.customOptions
         overrides.generators = HarnessOptions.list(generator ?? "")
+        overrides.ablations = ablation.chosen
         overrides.vary = models.vary
         overrides.options = sampling.values
         overrides.device = computing.chosenDevice?.name

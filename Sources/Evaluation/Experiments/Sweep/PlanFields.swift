@@ -7,6 +7,10 @@ import Yams
 final class PlanProblems {
     private(set) var list: [PlanProblem] = []
 
+    private static let listings = [
+        "field": "sweep --help-hidden", "metric": "list metrics", "test set": "list suites",
+    ]
+
     func add(_ text: String, at line: Int) { list.append(PlanProblem(line: line, text)) }
 
     func addUnknown(_ kind: String, _ name: String, _ known: [String], at line: Int) {
@@ -14,10 +18,12 @@ final class PlanProblems {
             return add("\(name): the environment variable \(variable) is not set", at: line)
         }
         let near = NearestNames.nearest(to: name, in: known)
-        let advice =
-            near.isEmpty
-            ? "expected one of \(known.joined(separator: ", "))"
-            : "did you mean \(near.map { "“\($0)”" }.joined(separator: " or "))?"
+        var advice = "expected one of \(known.joined(separator: ", "))"
+        if !near.isEmpty {
+            advice = "did you mean \(near.map { "“\($0)”" }.joined(separator: " or "))?"
+        } else if known.count > NearestNames.longestList, let listing = Self.listings[kind] {
+            advice = "see `i2vbench \(listing)`"
+        }
         add("unknown \(kind) “\(name)”; \(advice)", at: line)
     }
 
@@ -61,8 +67,30 @@ struct PlanFields {
             return isAbsent ? nil : (name.string, line, value)
         }
         for field in fields where !known.contains(field.name) {
-            problems.addUnknown("field", field.name, known, at: field.line)
+            if let place = Self.properPlace(of: field.name, among: known, isSetting: what == "options") {
+                problems.add("“\(field.name)” belongs \(place)", at: field.line)
+            } else {
+                problems.addUnknown("field", field.name, known, at: field.line)
+            }
         }
+    }
+
+    /// Where a key is valid that this record does not take; nil if it is only misspelt.
+    private static func properPlace(of name: String, among known: [String], isSetting: Bool) -> String? {
+        guard known.spelt(like: name) == nil, isSetting || known.contains("options") else { return nil }
+        if let key = SweepPlanReader.keys.spelt(like: name) {
+            return "at the top of the plan, as in “\(key): …”"
+        }
+        if ["data", "annotations"].contains(name) {
+            return "to a test set, as in “{ suite: ucf-101, \(name): … }”"
+        }
+
+        let settings = GeneratorRegistry.options.map(\.option.name)
+        let setting = settings.spelt(like: name) ?? ForeignNames.translation(of: name, among: settings)
+        guard let setting, !isSetting, ForeignNames.translation(of: name, among: known) == nil else {
+            return nil
+        }
+        return "under “options”, as in “options: { \(setting): … }”"
     }
 
     func node(_ name: String) -> Placed<Node>? {

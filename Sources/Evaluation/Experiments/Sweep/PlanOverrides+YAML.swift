@@ -16,6 +16,7 @@ extension PlanOverrides {
             let models = generators.map { PathKind(at: $0) == .file ? Self.fullPath($0) : $0 }
             fields.set("systems", Node(models.map { Node($0) }))
         }
+        if let ablations { fields.replaceEverywhere("ablations", with: Node(ablations)) }
         let changesSuites = hasCustomGenerator || !tables.isEmpty || !data.isEmpty || !annotations.isEmpty
         guard changesSuites else { return .mapping(fields) }
 
@@ -137,11 +138,16 @@ extension Node.Mapping {
             let isProgram = MetricRegistry.ids(named: name).isEmpty && PathKind(at: name) == .file
             return isProgram ? PlanOverrides.fullPath(name) : name
         }
-        self["metrics"] = Node(names.uniqued().map { Node($0) })
+        replaceEverywhere("metrics", with: Node(names.uniqued().map { Node($0) }))
+    }
+
+    /// Sets a key of the plan, and removes that of each test set.
+    fileprivate mutating func replaceEverywhere(_ key: String, with value: Node) {
+        self[key] = value
 
         var entries = suiteEntries
-        guard entries.contains(where: { $0["metrics"] != nil }) else { return }
-        for index in entries.indices { entries[index].mapping?["metrics"] = nil }
+        guard entries.contains(where: { $0[key] != nil }) else { return }
+        for index in entries.indices { entries[index].mapping?[key] = nil }
         self["suites"] = Node(entries)
     }
 

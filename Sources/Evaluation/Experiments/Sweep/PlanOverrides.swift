@@ -23,6 +23,8 @@ public struct PlanOverrides: Sendable {
     package var modelOptions: [String] = []
     /// Models in place of the plan's `systems`.
     package var generators: [String] = []
+    /// In place of those of the plan and its test sets, as `--rows` takes them.
+    package var ablations: String?
     package var values = PlanValues()
 
     public init() {}
@@ -52,6 +54,7 @@ public struct PlanOverrides: Sendable {
         if !generators.isEmpty { add("--generator", [generators.joined(separator: ",")]) }
         add("--generator-option", modelOptions)
         add("--vary", vary)
+        if let ablations { add("--rows", [ablations]) }
         return words
     }
 

@@ -5,37 +5,73 @@ import Harness
 import Store
 import Yams
 
-/// A plan file, or the name of a plan that comes with the program, with the values that replace its own.
+/// A plan file, a plan that comes with the program, or a test set, with the values that replace its own.
 package struct PlanSource: Sendable {
-    /// As the user gave it. A bundled plan behaves like a file of this name in the working directory.
+    /// As the user gave it. A plan without a file of its own behaves like one in the working directory.
     package let name: String
     package let overrides: PlanOverrides
-    package let isBundled: Bool
-    private let file: String
+    package let kind: Kind
+    private let copy: String?
 
     package static let bundled = ["paper"]
 
-    /// A file of the user's takes precedence over a bundled plan of the same name.
-    ///
     /// - Parameter copy: a file to read instead. Names and relative paths are still those of the original.
     package init(_ name: String, overrides: PlanOverrides = PlanOverrides(), copy: String? = nil) {
         self.name = name
         self.overrides = overrides
-        let bundled = PathKind(at: name) == .file ? nil : Self.bundled.first { $0 == name.lowercased() }
-        isBundled = bundled != nil
-        file =
-            copy ?? bundled.map { Bundle.module.bundleURL.appendingPathComponent("Plans/\($0).yaml").path }
-            ?? name
+        self.copy = copy
+        kind = Kind(name)
+    }
+
+    /// Names the results folder, and is where relative paths start.
+    private var file: String {
+        guard kind == .testSet else { return name }
+        let url = URL(fileURLWithPath: name).standardizedFileURL
+        return (PathKind(at: name) == .file ? url.deletingPathExtension() : url).lastPathComponent + ".yaml"
+    }
+
+    /// The user's file or folder that the results belong to; nil if there is none.
+    var input: String? {
+        switch kind {
+        case .file: name
+        case .bundled: nil
+        case .testSet: PathKind(at: name) == nil ? overrides.data.first : name
+        }
+    }
+
+    /// Whether the plan, or one of its test sets, chooses ablations.
+    package var hasAblations: Bool {
+        get throws {
+            guard let fields = try written().mapping else { return false }
+            return fields["ablations"] != nil || fields.suiteEntries.contains { $0["ablations"] != nil }
+        }
     }
 
     /// The plan without the values that replace its own.
-    package func originalText() throws -> String { try ManifestText.read(file) }
+    package func originalText() throws -> String {
+        if let copy { return try ManifestText.read(copy) }
+        switch kind {
+        case .file:
+            guard PathKind(at: name) != nil else {
+                throw SuiteError.unreadable(
+                    file: name, reason: "no such file or folder" + NearestNames.hint(forPath: name))
+            }
+            return try ManifestText.read(name)
+        case .bundled:
+            let plans = Bundle.module.bundleURL.appendingPathComponent("Plans")
+            return try ManifestText.read("\(plans.path)/\(name.lowercased()).yaml")
+        case .testSet:
+            let plan: Node = ["suites": [Node(name, .implicit, .doubleQuoted)], "systems": ["consisti2v"]]
+            return try Yams.serialize(node: plan, width: -1, allowUnicode: true)
+        }
+    }
 
     /// - Parameter allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
     /// - Throws: `SuiteError.syntax` for a file that is no YAML, `RunnerError.plan` with every problem.
     package func read(suites: SuiteRegistry, allowsMissingDatasets: Bool = false) throws -> SweepPlan {
         var plan = try reader(suites, allowsMissingDatasets: allowsMissingDatasets).read(root(suites))
         plan.run.planText = try originalText()
+        if overrides.ablations != nil { plan.name += "-ablation" }
         return plan
     }
 
@@ -50,7 +86,7 @@ package struct PlanSource: Sendable {
         if let dataset = selected.suites.first(where: { $0.annotations != nil })?.id {
             all.annotations = all.annotations.map { PathKind(at: $0) == nil ? $0 : "\(dataset)=\($0)" }
         }
-        return PlanSource(name, overrides: all, copy: file)
+        return PlanSource(name, overrides: all, copy: copy)
     }
 
     /// The plan's suites, also those whose data is missing.
@@ -78,13 +114,51 @@ package struct PlanSource: Sendable {
 
     private func reader(_ suites: SuiteRegistry, allowsMissingDatasets: Bool) throws -> SweepPlanReader {
         SweepPlanReader(
-            file: name, suites: suites, allowsMissingDatasets: allowsMissingDatasets,
+            file: file, isImplied: kind == .testSet, suites: suites,
+            allowsMissingDatasets: allowsMissingDatasets,
             givenValues: overrides.fullValues,
             givenSettings: try overrides.settings())
     }
 
     private func root(_ suites: SuiteRegistry) throws -> Node {
-        try overrides.choosingEntries(
-            of: YAMLReader.compose(ManifestText.read(file), file: name), suites: suites)
+        try overrides.choosingEntries(of: written(), suites: suites)
+    }
+
+    /// The plan under the keys that the reader knows.
+    private func written() throws -> Node {
+        let root = try YAMLReader.compose(originalText(), file: name)
+        var plan = try renaming(SweepPlanReader.synonyms, in: root)
+        for (list, names) in ["suites": ["test_set": "suite"], "systems": ["model": "system"]] {
+            guard var value = plan.mapping?[list] else { continue }
+            if var entries = value.sequence {
+                for index in entries.indices { entries[index] = try renaming(names, in: entries[index]) }
+                value = .sequence(entries)
+            }
+            plan.mapping = try plan.mapping?.replacing(list, with: renaming(names, in: value))
+        }
+        return plan
+    }
+
+    private func renaming(_ names: [String: String], in node: Node) throws -> Node {
+        guard let fields = node.mapping, names.keys.contains(where: { fields[$0] != nil }) else {
+            return node
+        }
+        let pairs = try fields.map { key, value in
+            guard let written = key.string, let own = names[written] else { return (key, value) }
+            guard fields[own] == nil else {
+                let problem = PlanProblem(
+                    line: key.mark?.line ?? 1, "“\(written)” is another name for “\(own)”; keep one")
+                throw RunnerError.plan(file: name, problems: [problem])
+            }
+            return (Node.scalar(.init(own, .implicit, .any, key.mark)), value)
+        }
+        return .mapping(Node.Mapping(pairs, .implicit, fields.style, fields.mark))
+    }
+}
+
+extension Node.Mapping {
+    /// Unlike the subscript, this keeps the key with its line.
+    fileprivate func replacing(_ name: String, with new: Node) -> Node.Mapping {
+        Node.Mapping(map { key, value in (key, key.string == name ? new : value) }, .implicit, style, mark)
     }
 }

@@ -57,7 +57,7 @@ public struct SweepEvaluation: Sendable {
     private var root: ResultFolder { context.folder }
 
     /// - Parameters:
-    ///   - plan: a plan file, or `paper` for the tables of the ConsistI2V paper.
+    ///   - plan: a plan file, a test set, or `paper` for the tables of the ConsistI2V paper.
     ///   - folder: where results go; `runs/` and the plan's name unless told otherwise.
     /// - Throws: `RunnerError.plan` with every problem of the plan, `SuiteError`.
     public init(
@@ -91,7 +91,7 @@ public struct SweepEvaluation: Sendable {
 
         let root =
             folder.map { ResultFolder($0) }
-            ?? ResultFolder(name: plan.name, for: source.isBundled ? nil : source.name)
+            ?? ResultFolder(name: plan.name, for: source.input)
         context = EvaluationContext(folder: root, suites: suites, locator: locator)
     }
 

@@ -51,6 +51,8 @@ public struct SweepPlan: Sendable {
     package var devices = DeviceList.cpu
     /// The tables and figures that a finished sweep writes; nil for none.
     package var paper: PlannedPaper?
+    /// Whether the user named only a test set, so that there is no file whose lines a message could name.
+    var isImplied = false
 
     /// The protocol for videos in their original format.
     package static let nativeProtocol = "native"
@@ -90,7 +92,7 @@ extension SweepPlan {
             run.reportFolder = suite.name
             run.suiteCount = suiteCount
             // A run is one suite's, and its command makes that one.
-            let isPlain = suiteCount == 1 && suite.name == suite.id
+            let isPlain = isImplied || suiteCount == 1 && suite.name == suite.id
             run.record(part.words(suite: isPlain ? nil : suite.name))
             return run
         }
@@ -122,6 +124,6 @@ extension SweepPlan {
     }
 
     func problem(_ text: String, at line: Int) -> RunnerError {
-        .plan(file: file, problems: [PlanProblem(line: line, text)])
+        .plan(file: file, problems: [PlanProblem(line: isImplied ? PlanProblem.commandLine : line, text)])
     }
 }

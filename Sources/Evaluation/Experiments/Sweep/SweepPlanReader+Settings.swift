@@ -88,7 +88,7 @@ extension SweepPlanReader {
             let isOurs = !MetricRegistry.ids(named: name.value).isEmpty
             let program = isOurs ? nil : program(name.value)
             if !isOurs, program == nil {
-                problems.addUnknown("metric", name.value, MetricRegistry.names, at: name.line)
+                problems.addUnknown("metric", name.value, MetricRegistry.suggestedNames, at: name.line)
             }
             if !seen.insert(name.value).inserted {
                 problems.add("metrics: “\(name.value)” is listed twice", at: name.line)

@@ -14,8 +14,13 @@ struct SweepPlanReader {
             "paper",
         ]
         + PlanOption.all.map(\.key)
+    /// The manual's words for two of them.
+    static let synonyms = ["test_sets": "suites", "models": "systems"]
+    static let keys = fields + synonyms.keys.sorted()
 
     let file: String
+    /// See `SweepPlan.isImplied`.
+    let isImplied: Bool
     let suites: SuiteRegistry
     /// Whether a public dataset may be absent, as in a dry run.
     let allowsMissingDatasets: Bool
@@ -30,21 +35,23 @@ struct SweepPlanReader {
     func read(_ root: Node) throws -> SweepPlan {
         let plan = draft(root)
         guard problems.list.isEmpty, let plan else {
-            throw RunnerError.plan(file: file, problems: problems.list.uniqued().sorted { $0.line < $1.line })
+            var list = problems.list.uniqued().sorted { $0.line < $1.line }
+            if isImplied { list = list.map { PlanProblem(line: PlanProblem.commandLine, $0.text) } }
+            throw RunnerError.plan(file: file, problems: list)
         }
         return plan
     }
 
     /// As much of the plan as can be read in spite of its problems.
     func draft(_ root: Node) -> SweepPlan? {
-        PlanFields(root, "the plan", known: Self.fields, problems: problems).map(plan)
+        PlanFields(root, "the plan", known: Self.keys, problems: problems).map(plan)
     }
 
     /// The settings for all models, the weakest first. Other parts of the plan may have problems.
     ///
     /// - Throws: `RunnerError.plan` if a setting cannot be read.
     func readCommonSettings(_ root: Node) throws -> [GivenSetting] {
-        guard let fields = PlanFields(root, "the plan", known: Self.fields, problems: problems) else {
+        guard let fields = PlanFields(root, "the plan", known: Self.keys, problems: problems) else {
             return []
         }
         let models = systems(fields).generators.map(\.choice)
@@ -86,7 +93,7 @@ struct SweepPlanReader {
             withPublished: fields.flag("with_published") ?? false,
             comparison: comparison,
             comparisonLine: fields.line(of: comparison == nil ? "systems" : "protocol"),
-            suiteCount: entries.count, devices: devices, paper: paper(fields))
+            suiteCount: entries.count, devices: devices, paper: paper(fields), isImplied: isImplied)
     }
 
     /// Paths of a plan are relative to its file.
@@ -211,7 +218,11 @@ extension SweepPlanReader {
         do {
             definition = try suites.definition(id)
         } catch SuiteError.unknownSuite {
-            problems.addUnknown("test set", id, suites.ids, at: given.line)
+            let nearPath = NearestNames.nearestPath(to: path(id)).map {
+                id.dropLast(id.fileName.count) + $0.fileName
+            }
+            problems.addUnknown(
+                "test set", id, suites.ids + (nearPath.map { [String($0)] } ?? []), at: given.line)
             return nil
         } catch {
             problems.add("\(error)", at: given.line)
@@ -235,7 +246,8 @@ extension SweepPlanReader {
         let mayBeMissing = allowsMissingDatasets && suite.source == .dataset
         guard let data else {
             if needsData, !mayBeMissing {
-                problems.add("the test set “\(suite.id)” needs its files: add “data: PATH”", at: line)
+                let remedy = isImplied ? "--data FOLDER" : "“data: PATH”"
+                problems.add("the test set “\(suite.id)” needs its files: add \(remedy)", at: line)
             }
             return
         }
@@ -245,7 +257,8 @@ extension SweepPlanReader {
         guard PathKind(at: path(data.value)) == nil, !(mayBeMissing && isOfPaper) else { return }
         guard isOfPaper, suite.source == .dataset else {
             return problems.add(
-                "data: \(path(data.value)) does not exist (paths are relative to the plan)", at: data.line)
+                "data: \(path(data.value)) does not exist"
+                    + (isImplied ? "" : " (paths are relative to the plan)"), at: data.line)
         }
         let advice = (try? DatasetRelease(suiteFolder: suites.folder(of: suite)))?.advice(for: suite)
         problems.add(

@@ -83,7 +83,7 @@ struct GeneratorInputs {
             let ids = zip(members, warnings).filter { $1 != nil }.map(\.0.id)
             return isRendered
                 ? example
-                : "\(count(ids)) will not be shown as given (\(PlanWarnings.listed(ids))): \(example)"
+                : "\(PlanWarnings.listed(ids)): \(example)"
         }
         return unreadable(zip(members, sizes).filter { $1 == nil }.map(\.0.sample)) + losses
     }

@@ -17,8 +17,8 @@ package struct NeededWeights: Sendable {
 
     private var needs: [Need] = []
     private let locator: WeightLocator
-    /// How the command chooses the weights of its generator.
-    private var generatorOption = "--generator-weights"
+    /// Whether `--weights` alone would leave the generator's weights as they are.
+    private var namesGeneratorWeights = false
 
     /// What runs need, for their metrics and generators.
     ///
@@ -27,6 +27,10 @@ package struct NeededWeights: Sendable {
         of configurations: [RunConfiguration], suites: SuiteRegistry, locator: WeightLocator = .standard
     ) throws {
         self.locator = locator
+        namesGeneratorWeights = configurations.contains { configuration in
+            configuration.generatorWeights != nil
+                || configuration.settings.contains { $0.name == VariantSetting.weights }
+        }
         for configuration in configurations {
             guard suites.ids.contains(configuration.task.suite) else { continue }
             let definition = try suites.definition(configuration.task.suite)
@@ -59,7 +63,6 @@ package struct NeededWeights: Sendable {
         locator: WeightLocator = .standard
     ) {
         self.locator = locator
-        generatorOption = "--weights"
         add(id, weights: weights, options: options)
     }
 
@@ -77,6 +80,7 @@ package struct NeededWeights: Sendable {
     /// What several runs need, each file once.
     package init(joining parts: [NeededWeights], locator: WeightLocator = .standard) {
         self.locator = locator
+        namesGeneratorWeights = parts.contains(where: \.namesGeneratorWeights)
         needs = parts.flatMap(\.needs).grouped(by: \.file.id).map { alike in
             Need(
                 file: alike[0].file, metrics: alike.flatMap(\.metrics).uniqued(),
@@ -242,10 +246,9 @@ package struct NeededWeights: Sendable {
 
     private var adviceWithoutGenerator: String {
         """
-        The model needs this file, so the command stops here.
+        The model needs this file. To try small built-in weights instead, use --weights demo\(namesGeneratorWeights ? " --generator-weights demo" : "").
         On a machine with internet access, run `\(command)` and `i2vbench weights export FOLDER`. Then copy that folder \
         here and run `i2vbench weights import FOLDER`, or serve it as a mirror and set I2VBENCH_MIRROR to its address.
-        To try the command with small built-in weights, use \(generatorOption) demo.
         """
     }
 }
@@ -276,7 +279,7 @@ extension OfficialFile {
             let named = MetricRegistry.ids(named: name)
             let chosen = known.filter { named.contains($0.id) }
             guard !chosen.isEmpty else {
-                throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.names)
+                throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.suggestedNames)
             }
             networks += ExtractorRegistry.networks(of: chosen.flatMap(\.allFeatures))
         }

@@ -208,7 +208,7 @@ package struct Manifest: Sendable {
             throw SuiteError.missingColumn(
                 file: file, line: 1,
                 expected:
-                    "a column with files: image, first_frame, video, file or path (or, for a test set, `i2vbench run TABLE --data FOLDER`)",
+                    "a column with files: image, first_frame, video, file or path (or, for a test set, `i2vbench sweep TABLE --data FOLDER`)",
                 found: header)
         }
         if let twice = names.first(where: { name in names.count { $0 == name } > 1 }) {

@@ -174,7 +174,7 @@ package enum ManifestText {
     static let foreign = [parquet, "xlsx", "xls", "ods", "numbers"] + archives
     static let archives = ["tar", "tgz", "gz", "zip", "7z", "rar"]
 
-    static func isTable(_ path: String) -> Bool { (extensions + foreign).contains(path.fileEnding) }
+    package static func isTable(_ path: String) -> Bool { (extensions + foreign).contains(path.fileEnding) }
 
     /// How to convert such a table.
     static func refusal(of file: String) -> SuiteError {

@@ -12,7 +12,8 @@ extension PlanResolver {
         ofTestSet id: String, files: String?, _ registry: SuiteRegistry, _ configuration: RunConfiguration
     ) throws -> RunSources {
         guard registry.ids.contains(id) else {
-            throw RunnerError.unknownName(kind: "test set", id, registry.ids)
+            throw RunnerError.unknownName(
+                kind: "test set", id, registry.ids + [NearestNames.nearestPath(to: id)].compactMap(\.self))
         }
         var registry = registry
         registry.inputOptions.needsPrompts = configuration.generators.contains {

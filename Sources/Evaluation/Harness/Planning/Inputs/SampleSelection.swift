@@ -67,7 +67,7 @@ extension PlanResolver {
                 found = [judge]
             }
             guard !found.isEmpty else {
-                throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.names)
+                throw RunnerError.unknownName(kind: "metric", name, MetricRegistry.suggestedNames)
             }
             for metric in found {
                 if let same = chosen.first(where: { $0.descriptor.id == metric.descriptor.id }) {

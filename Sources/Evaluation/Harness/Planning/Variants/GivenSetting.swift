@@ -100,11 +100,15 @@ extension GivenSetting {
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let name = parts[0].drop { $0 == "-" }
         let levels = try Self.levels(in: parts.count == 2 ? parts[1] : "", of: text)
+        let component = ["frameinit", "tcond", "scond"].spelt(like: String(name))
         let mayBeEmpty = Spelling(String(name)) == Spelling(VariantSetting.negativePrompt)
         guard !name.isEmpty, parts.count == 2, mayBeEmpty || !levels.contains("") else {
             throw RunnerError.option(
                 "--vary", expected: "a setting and its values", found: text,
-                advice: "For example: --vary text-guidance=1,4,7.5")
+                advice: component.map {
+                    "To test that component alone: `i2vbench ablate TESTSET --rows full,\($0)`"
+                }
+                    ?? "For example: --vary text-guidance=1,4,7.5")
         }
         self.init(String(name), levels: levels.map(Value.init(argument:)), origin: .commandLine)
     }

@@ -236,13 +236,18 @@ extension VariantPlanner {
             if setting.isFactor || setting.origin != .commandLine {
                 let known = models.flatMap(\.factory.settingNames).uniqued().sorted()
                 let near = NearestNames.nearest(to: setting.name, in: known).map { "“\($0)”" }
+                let isListedInHelp =
+                    known.count > NearestNames.longestList && models.allSatisfy { $0.choice.bundled != nil }
+                let all =
+                    isListedInHelp
+                    ? "`i2vbench sweep --help-hidden` lists them."
+                    : "There are: \(known.joined(separator: ", "))."
                 throw setting.error(
                     expected:
                         "a setting of \(models.map(\.choice.id.fileName).uniqued().joined(separator: " or "))",
                     found: setting.name,
                     advice: near.isEmpty
-                        ? "There are: \(known.joined(separator: ", "))."
-                        : "Did you mean \(near.joined(separator: " or "))?")
+                        ? all : "Did you mean \(near.joined(separator: " or "))?")
             }
             if let bundled {
                 try GeneratorRegistry.check([setting.name: setting.values[0].parsed], for: bundled.choice.id)

@@ -86,7 +86,7 @@ package struct ExperimentResults: Sendable {
         guard let experiment = experiment ?? last, experiment.suites.contains(where: { $0.run != nil }) else {
             throw RunnerError.option(
                 "run", expected: "a database that contains a run", found: store.path,
-                advice: "Create one with `i2vbench run` or `i2vbench score`.")
+                advice: "Create one with `i2vbench sweep` or `i2vbench score`.")
         }
         self.experiment = experiment
 

@@ -145,7 +145,12 @@ extension FrameNotes {
         let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
         guard let first = different.first else { return [] }
         let stride = theirs / first.rate
-        let hasStride = stride >= 1 && plan.suite.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
+        let fitsAll = members.allSatisfy { member in
+            let isLongEnough = Double(member.metadata.frames ?? 0) > stride * Double(Self.clipFrames - 1)
+            return isLongEnough && !FrameSelection.areDifferent(member.metadata.framesPerSecond, theirs)
+        }
+        let hasStride =
+            fitsAll && stride >= 1 && plan.suite.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
         let note =
             "the frame rate differs from the reference's (\(different.map(\.text).joined(separator: ", ")), reference "
             + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "

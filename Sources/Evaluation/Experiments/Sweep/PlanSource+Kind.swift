@@ -1,0 +1,50 @@
+import Files
+import Foundation
+import Samples
+import Yams
+
+extension PlanSource {
+    /// What the argument of `sweep` or `ablate` names.
+    package enum Kind: Sendable {
+        case file
+        case bundled
+        /// A folder, a table or a dataset. It stands for the plan that runs the bundled model on it.
+        case testSet
+
+        /// A file of the user's takes precedence over a bundled plan of the same name.
+        package init(_ name: String) {
+            let found = PathKind(at: name)
+            if found == .file {
+                self = Self.isTable(name) ? .testSet : .file
+            } else if PlanSource.bundled.contains(name.lowercased()) {
+                self = .bundled
+            } else {
+                let looksLikeFile = name.contains("/") || Self.planEndings.contains(name.fileEnding)
+                self = found == nil && looksLikeFile ? .file : .testSet
+            }
+        }
+
+        private static let planEndings = ["yaml", "yml", "json"]
+        /// In bytes. Parsing a dataset's annotations only to tell them from a plan would take seconds.
+        private static let largestPlan = 1_000_000
+
+        private static func isTable(_ file: String) -> Bool {
+            if ManifestText.isTable(file), !planEndings.contains(file.fileEnding) { return true }
+            guard let text = try? ManifestText.read(file) else { return false }
+            let mentionsModels = text.contains("systems") || text.contains("models")
+            if !["yaml", "yml"].contains(file.fileEnding), !mentionsModels { return true }
+            if text.utf8.count > largestPlan { return true }
+
+            // The plan's reader reports an error of syntax.
+            let root = try? YAMLReader.compose(text, file: file)
+            guard let fields = root?.mapping else {
+                return root?.sequence?.first?.mapping != nil || !planEndings.contains(file.fileEnding)
+            }
+            if ["suites", "test_sets", "systems"].contains(where: { fields[$0] != nil }) { return false }
+            return fields.contains { key, value in
+                let holdsRows = (value.sequence?.first ?? value.mapping?.first?.value)?.mapping != nil
+                return holdsRows && !SweepPlanReader.keys.contains(key.string ?? "")
+            }
+        }
+    }
+}
