@@ -19,15 +19,18 @@ extension ReportContent {
     /// What the same command gives in a fresh folder; nil if nothing was carried over.
     var withoutCarriedMetrics: ReportContent? {
         let carried = carriedMetrics
-        guard !carried.isEmpty else { return nil }
+        return carried.isEmpty ? nil : removing(metrics: carried)
+    }
+
+    func removing(metrics ids: Set<String>) -> ReportContent {
         var content = self
-        content.metrics.removeAll { carried.contains($0.id) }
-        content.scores.removeAll { carried.contains($0.metric) }
-        content.setValues.removeAll { carried.contains($0.metric) }
-        content.setGaps.removeAll { carried.contains($0.metric) }
-        content.failures.removeAll { carried.contains($0.stage) }
-        content.metricsOutsideSubset.removeAll(where: carried.contains)
-        content.sequences = sequences.filter { !carried.contains($0.key.metric) }
+        content.metrics.removeAll { ids.contains($0.id) }
+        content.scores.removeAll { ids.contains($0.metric) }
+        content.setValues.removeAll { ids.contains($0.metric) }
+        content.setGaps.removeAll { ids.contains($0.metric) }
+        content.failures.removeAll { ids.contains($0.stage) }
+        content.metricsOutsideSubset.removeAll(where: ids.contains)
+        content.sequences = sequences.filter { !ids.contains($0.key.metric) }
         return content
     }
 }

@@ -53,6 +53,7 @@ extension ReportContent {
     /// - Returns: nil for runs over different samples.
     /// - Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for a metric that was computed in different ways.
     public static func joined(_ contents: [ReportContent]) throws -> ReportContent? {
+        let contents = withoutConflictingDefaults(contents)
         guard var joined = contents.first,
             contents.allSatisfy({
                 ($0.suite.id, $0.suite.samplesHash) == (joined.suite.id, joined.suite.samplesHash)
@@ -197,21 +198,42 @@ extension ReportContent {
         return metrics.filter { ids.contains($0.id) }
     }
 
-    /// A table has one heading for a metric, and one label for its weights.
-    private static func requireOneQuantityPerMetric(_ contents: [ReportContent]) throws {
+    private static func withoutConflictingDefaults(_ contents: [ReportContent]) -> [ReportContent] {
+        guard contents.count > 1 else { return contents }
+        let conflicting = conflicts(among: contents)
+        return contents.map { content in
+            let ids = content.addedDefaults.filter { conflicting[$0] != nil }
+            var rest = content.removing(metrics: Set(ids))
+            rest.notes += ids.map { "\($0) is left out, because the experiments computed it differently" }
+            return rest
+        }
+    }
+
+    /// By metric: a difference that makes its values in two runs different quantities.
+    private static func conflicts(among contents: [ReportContent]) -> [String: BasisDifference] {
         let columns = contents.flatMap { content in
             content.computedMetrics.map { metric in
                 let system = content.setValues.first { $0.metric == metric.id }?.system
                 return ScoreColumn(system ?? "", metric, in: content, scores: [])
             }
         }
+        var found: [String: BasisDifference] = [:]
         for alike in columns.grouped(by: \.metric.id) {
             let differences = alike.dropFirst().flatMap { ColumnPair(alike[0], $0).differences }
-            guard let difference = differences.first(where: \.changesQuantity) else { continue }
+            found[alike[0].metric.id] = differences.first(where: \.changesQuantity)
+        }
+        return found
+    }
+
+    /// A table has one heading for a metric, and one label for its weights.
+    private static func requireOneQuantityPerMetric(_ contents: [ReportContent]) throws {
+        let conflicting = conflicts(among: contents)
+        for metric in contents.flatMap(\.metrics) {
+            guard let difference = conflicting[metric.id] else { continue }
             let isReference = difference.kind.isOfReferences
             let references = contents.compactMap(\.reference).uniqued()
             throw ReportError.incomparable(
-                what: alike[0].metric.id,
+                what: metric.id,
                 expected:
                     "one \(isReference ? "set of reference videos" : "version and one set of weights") in all experiments",
                 found: isReference

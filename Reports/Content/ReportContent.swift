@@ -47,6 +47,11 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var margins: Margins?
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
+    /// Ids of the default metrics that scripts for version 0.5.0 do not expect; empty if the metrics were chosen. They neither
+    /// decide a gate nor keep experiments from being joined.
+    package var addedDefaults: [String] = []
+    /// Ids of the default metrics that a note names as left out.
+    package var leftOutDefaults: [String] = []
     /// The categories to which the test set was limited; empty for all.
     package var chosenCategories: [String] = []
     /// Ids of the distribution metrics that have values only for more categories than those.

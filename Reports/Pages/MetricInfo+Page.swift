@@ -1,7 +1,7 @@
 import Statistics
 
 extension MetricInfo {
-    /// The metrics that the first page prefers if neither the user nor the suite has chosen some.
+    /// The nine main metrics, which come first if neither the user nor the suite has chosen some.
     package static let usualIDs = [
         "subject_consistency", "background_consistency", "temporal_flickering", "motion_smoothness",
         "dynamic_degree", "clipsim", "fvd@i3d-tats", "fid@inception-2015", "inception_score@c3d-ucf101",
@@ -20,6 +20,9 @@ extension MetricInfo {
         let known = Self.shortTitles.first { title.hasPrefix($0.key) }
         return Phrase.abridged(known.map { $0.value + title.dropFirst($0.key.count) } ?? title)
     }
+
+    /// Inside a sentence, without the variant: `ISIM` for `ISIM, first frame`.
+    package var familyName: String { Phrase.name(self).replacing(#/ \(.*/#, with: "") }
 
     /// `CLIPSIM ↑`
     var titleWithArrow: String { title + direction.arrow }

@@ -54,6 +54,8 @@ package struct RegressionGate: Sendable {
     package private(set) var tests = 1
     /// Metrics without a better direction, which cannot fail.
     package let unchecked: [MetricInfo]
+    /// Default metrics that are checked only if the user names them.
+    let unnamed: [MetricInfo]
 
     /// Why no check can be decided; nil if both suites are current.
     let obstacle: String?
@@ -62,12 +64,17 @@ package struct RegressionGate: Sendable {
     package init(_ comparison: RunComparison, metrics ids: [String]? = nil, obstacle: String? = nil) {
         self.obstacle = obstacle
         let baseline = comparison.baselineRun
+        let measured = baseline.content.metrics.filter(Self.isMeasured(in: baseline))
+        let unnamed =
+            ids == nil
+            ? measured.filter { baseline.content.addedDefaults.contains($0.id) && $0.carriedFrom == nil } : []
+        self.unnamed = unnamed
         let metrics =
             ids.map { ids in
                 (baseline.content.metrics + comparison.run.content.metrics).uniqued(by: \.id).filter {
                     ids.contains($0.id)
                 }
-            } ?? baseline.content.metrics.filter(Self.isMeasured(in: baseline))
+            } ?? measured.filter { !unnamed.contains($0) }
         let directed = metrics.filter { $0.direction != .neither }
         self.comparison = comparison
         unchecked = metrics.filter { $0.direction == .neither }

@@ -46,6 +46,7 @@ extension RegressionGate {
         let others: [String?] = [
             unchecked.isEmpty
                 ? nil : "Not checked, because neither direction is better: \(Phrase.names(unchecked)).",
+            unnamed.isEmpty ? nil : "Checked only if --metrics names them: \(Phrase.names(unnamed)).",
             comparison.newModels.isEmpty
                 ? nil
                 : "Not checked, because the baseline lacks them: \(Phrase.quoted(comparison.newModels)).",

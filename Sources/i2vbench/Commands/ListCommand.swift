@@ -5,6 +5,7 @@ import Foundation
 import Generators
 import Metrics
 import Networks
+import Reports
 
 struct ListCommand: ExampleCommand {
     enum Kind: String, ExpressibleByArgument, CaseIterable {
@@ -130,7 +131,8 @@ extension Listed {
             case .user: (nil, "your files")
             case .dataset: (dataset?.count ?? dataset?.release, "the data set")
             }
-        let metrics = suite.metrics + (suite.imageMetrics ?? [])
+        let main = suite.id == "folder" ? MetricInfo.usualIDs : []
+        let metrics = (main + suite.metrics + (suite.imageMetrics ?? [])).uniqued()
         json = [
             "id": suite.id, "title": suite.title, "version": suite.version, "summary": suite.summary,
             "samples": ExplicitNull(value: samples), "needs": needs, "frames": rules.frames,

@@ -114,7 +114,8 @@ struct RunTables {
 
     /// Metrics without weights, by what helps: a download, which one command does for all of them, or another file.
     private var unavailable: [String] {
-        let absent = content.metrics.compactMap { metric in
+        let absent = content.metrics.filter { !content.leftOutDefaults.contains($0.id) }.compactMap {
+            metric in
             metric.unavailable.map { (id: metric.id, cause: $0.cause, text: "\($0.reason) \($0.remedy)") }
         }
         let misfits = absent.filter { $0.cause == .otherWeights }
@@ -150,6 +151,7 @@ struct RunTables {
             return Notice("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].reason)")
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
+            .filter { !content.leftOutDefaults.contains($0.metric) }
             // A suite that has its own samples for each metric skips most scores by design.
             .filter { if case .otherSamples? = $0.cause { false } else { true } }
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }

@@ -48,12 +48,19 @@ public struct PlanResolver: Sendable {
         try Limits.checkVideos(
             samples: sources.samples.count, variants.systems.map(\.system), seeds: configuration.seeds.count)
         let members = try members(of: sources, for: variants.systems)
-        let suite = try RunPlan.SuiteReference(
-            sources.suite, variants.settings, metrics: sources.selection.metrics.map(\.descriptor.id))
-        let clips = try clips(sources, variants, members, suiteHash: suite.hash, configuration)
         let features = networks ?? FeatureExtractors(WeightChoice(sources.weights), locator: locator)
-        let plan = try plan(of: suite, sources, clips, features, configuration)
-        return try resolved(plan, sources, members, clips, features, configuration)
+
+        func completed(with metrics: [any Metric]) throws -> ResolvedPlan {
+            var sources = sources
+            sources.selection.metrics = metrics
+            let suite = try RunPlan.SuiteReference(
+                sources.suite, variants.settings, metrics: metrics.map(\.descriptor.id))
+            let clips = try clips(sources, variants, members, suiteHash: suite.hash, configuration)
+            let plan = try plan(of: suite, sources, clips, features, configuration)
+            return try resolved(plan, sources, members, clips, features, configuration)
+        }
+        guard configuration.addsMainMetrics else { return try completed(with: sources.selection.metrics) }
+        return try withMainMetrics(beside: sources.selection.metrics, plan: completed)
     }
 
     private func members(of sources: RunSources, for systems: [PlannedSystem]) throws -> [SampleRecord] {
@@ -124,6 +131,7 @@ public struct PlanResolver: Sendable {
             reference: reference.source)
         resolved.settingWarnings = (sources.generators?.warnings ?? []) + resolved.programWarnings
         resolved.clipWarnings = sources.warnings + (referenceClips?.warnings ?? []) + plan.avoidableFacts
+        resolved.hasOnlyShortReferences = referenceClips?.hasOnlyShortVideos ?? false
         resolved.videoTable = sources.finished.selected
         resolved.pairs = clips.pairs
         resolved.matchPairs = clips.matchPairs
@@ -181,6 +189,11 @@ public struct PlanResolver: Sendable {
         if !store.parentFolder.isEmpty { try RunnerError.makeFolder(store.parentFolder) }
         return try GuardedDecoder(storePath: store)
     }
+}
+
+extension RunConfiguration {
+    /// Datasets keep the metrics of their protocols, and a run that stops early has no distribution metrics.
+    var addsMainMetrics: Bool { metrics == nil && untilDecided.isEmpty && task.suite == "folder" }
 }
 
 extension Collection {

@@ -63,12 +63,17 @@ struct PlanWarnings {
         names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
     }
 
+    /// Without the default metrics that the plan's note names.
+    private var metrics: [MetricInfo] {
+        plan.metrics.filter { plan.defaultMetrics?.leftOut.contains($0.id) != true }
+    }
+
     private var computed: [MetricInfo] {
-        plan.metrics.filter { $0.unavailable == nil || awaited.contains($0.id) }
+        metrics.filter { $0.unavailable == nil || awaited.contains($0.id) }
     }
 
     private var missingWeights: [Notice] {
-        let absent = plan.metrics.filter { $0.unavailable != nil && !awaited.contains($0.id) }
+        let absent = metrics.filter { $0.unavailable != nil && !awaited.contains($0.id) }
         let misfits = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.cause == .otherWeights else { return nil }
             return Problem(metric: metric.id, text: "will not be computed: \(gap.reason) \(gap.remedy)")
@@ -161,7 +166,7 @@ struct PlanWarnings {
 
     private var smallSets: [Problem] {
         let needed = Shortfall.fewestSamplesOfSets
-        guard compared.count > 1, plan.selection.count < needed else { return [] }
+        guard compared.count > 1, plan.selection.count < needed, plan.defaultMetrics == nil else { return [] }
         let text =
             "will be computed, but not tested or ranked: distribution metrics need at least \(needed) samples, "
             + "found \(plan.selection.count)"

@@ -198,6 +198,8 @@ public struct ResolvedPlan: Sendable {
     var settingWarnings: [String] = []
     /// Whether the user chose the metrics, instead of taking the suite's.
     var areMetricsChosen = false
+    /// Whether no real video is long enough for the reference clips of some variant.
+    var hasOnlyShortReferences = false
     /// Whether the user said that there are no input images.
     var excludesImages = false
     /// Paths of the stores of other results folders that have some of the same systems.

@@ -116,6 +116,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
     var designNotes: [String]?
     /// The custom models and metrics; nil without any, and in plans of earlier versions. Not part of the plan's hash.
     var programs: [PlannedProgram]?
+    /// nil if the user or a dataset has chosen the metrics, and in plans of earlier versions. Not part of the plan's hash.
+    var defaultMetrics: DefaultMetrics?
     /// What to tell the user before the run starts, but not the readers of its report. Not stored.
     package var notices: [String] = []
 
@@ -125,7 +127,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
             reportFolder, reference, files, realClips, clipGaps, movementsInPaths, datasetWarnings,
             ownInputsHash, promptsFile, reportSettings, frames, frameNotes, isReferenceRateUnknown, stopping,
             omittedSetMetrics, planText, declaredGroups, designNotes, programs, cuts, wrongStarts,
-            imageWindows, facts, pixelStorage
+            imageWindows, facts, pixelStorage, defaultMetrics
     }
 
     public init(

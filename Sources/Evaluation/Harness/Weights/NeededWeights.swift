@@ -5,6 +5,7 @@ import Files
 import Foundation
 import Generators
 import Metrics
+import Reports
 
 /// The published weights that runs need and that are not on this machine.
 package struct NeededWeights: Sendable {
@@ -46,7 +47,8 @@ package struct NeededWeights: Sendable {
                 }
             }
             guard WeightChoice(weights).includesOfficial else { continue }
-            let usual = definition.metrics + (definition.imageMetrics ?? [])
+            let main = configuration.addsMainMetrics ? MetricInfo.usualIDs : []
+            let usual = main + definition.metrics + (definition.imageMetrics ?? [])
             for id in (configuration.metrics ?? usual).flatMap(MetricRegistry.ids) {
                 for file in try OfficialFile.files(forMetrics: id) {
                     add(file, for: id, weights: WeightChoice(weights))

@@ -9,7 +9,7 @@ import Media
 /// their ways of matching names. Everything after them is the same for all commands.
 struct RunSources {
     let suite: any Suite
-    let selection: SampleSelection
+    var selection: SampleSelection
     let weights: String
     let finished: FinishedVideos
     let references: GivenReferences

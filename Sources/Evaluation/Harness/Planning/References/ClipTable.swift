@@ -38,6 +38,8 @@ struct ClipTable {
         models = plan.systems.indices.map { ClipTable.Variant(cuts, system: $0, videos: videos[$0] ?? []) }
     }
 
+    var hasOnlyShortVideos: Bool { models.contains { $0.shortSamples.count == cuts.sources.count } }
+
     /// nil while it is unknown.
     subscript(variant: Int, sample: String) -> ClipSpec? {
         // A model's own frame rate would keep models from sharing a clip.

@@ -258,6 +258,8 @@ package struct StoredRun {
         content.crops = automaticCrops
         content.chosenCategories = plan.suite.chosenCategories ?? []
         content.mainMetrics = mainMetrics
+        content.addedDefaults = plan.defaultMetrics?.added ?? []
+        content.leftOutDefaults = plan.defaultMetrics?.leftOut ?? []
         content.margins = plan.reportSettings?.margins
         return content
     }

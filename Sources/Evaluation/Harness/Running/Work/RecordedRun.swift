@@ -91,7 +91,8 @@ final class RecordedRun {
         }
         let scores = try store.countScores(run: id, videos: units.map(\.video))
         let settled = try store.completedMetrics(run: id, videos: units.map(\.video))
-        let open = units.map { missing.metrics(for: member($0), $0, settled[$0.video]).count }
+        let lacking = units.map { missing.metrics(for: member($0), $0, settled[$0.video]) }
+        let open = lacking.map(\.count)
         outcome.scoredVideos = zip(units, open).count { $0.status == .finished && $1 == 0 }
         outcome.scores = units.count * resolved.metrics.count
         outcome.finishedScores = scores[.finished] ?? 0
@@ -103,6 +104,13 @@ final class RecordedRun {
         outcome.unopenedFiles = [resolved.plan.files, resolved.plan.reference?.counts]
             .reduce(0) { $0 + ($1?.unopened ?? 0) }
         outcome.unavailableMetrics = resolved.plan.metrics.filter { $0.unavailable != nil }.map(\.id)
+        if let added = resolved.plan.defaultMetrics?.added {
+            // No other default metric has sets or references that could fail.
+            let ids = Set(lacking.joined().map(\.descriptor.id)).union(outcome.unavailableMetrics)
+            outcome.lacksOnlyAddedMetrics =
+                ids.isSubset(of: added) && outcome.finishedVideos == outcome.videos
+                && outcome.unopenedFiles == 0
+        }
         outcome.work = work
         outcome.work.forwards = resolved.features.forwardCounts
         return outcome

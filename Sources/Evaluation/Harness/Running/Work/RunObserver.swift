@@ -71,6 +71,8 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     public var unopenedFiles = 0
     /// Ids of metrics with missing weights.
     public var unavailableMetrics: [String] = []
+    /// True if nothing is missing but values of `DefaultMetrics.added`.
+    var lacksOnlyAddedMetrics: Bool?
     /// The work that this process did.
     public var work = Work()
     /// Whether the run was interrupted.
@@ -112,7 +114,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     /// 0, 2 (some samples or metrics are missing), 69 (no metric has its weights), 130 (interrupted).
     public var exitCode: Int32 {
         if isInterrupted { return 130 }
-        if isComplete { return 0 }
+        if isComplete || lacksOnlyAddedMetrics == true { return 0 }
         if !unavailableMetrics.isEmpty, scores == 0 { return 69 }
         return 2
     }

@@ -1,0 +1,120 @@
+import Benchmarks
+import Files
+import Metrics
+import Reports
+import Samples
+import Tensor
+
+/// What became of the default metrics of the user's own files.
+struct DefaultMetrics: Sendable, Hashable, Codable {
+    /// Ids of the main metrics that version 0.5.0 did not compute by default. Scripts of that time do not expect them, so they
+    /// decide no exit code. They are not in the test set's definition, which is part of its hash.
+    var added: [String] = []
+    /// Ids of those without any value. One note names them all.
+    var leftOut: [String] = []
+}
+
+extension PlanResolver {
+    private struct Omission {
+        var metric: MetricInfo
+        var reason: String
+    }
+
+    /// Plans the main metrics too, as far as the inputs support them.
+    ///
+    /// - Parameter plan: completes the plan with some metrics.
+    func withMainMetrics(beside defaults: [any Metric], plan: ([any Metric]) throws -> ResolvedPlan) throws
+        -> ResolvedPlan
+    {
+        let main = try MetricInfo.usualIDs.map(MetricRegistry.metric)
+        let all = (main + defaults).uniqued(by: \.descriptor.id)
+        let added = main.filter { metric in !defaults.contains { $0.descriptor.id == metric.descriptor.id } }
+
+        var complete: ResolvedPlan?
+        var omissions: [Omission]
+        do {
+            let resolved = try plan(all)
+            complete = resolved
+            omissions = try added.compactMap { metric in
+                try obstacle(to: metric, in: resolved).map {
+                    Omission(metric: metric.descriptor.info, reason: $0)
+                }
+            }
+        } catch let error as any UserFacingError {
+            // An error that these metrics have not caused comes again without them.
+            omissions = added.map { Omission(metric: $0.descriptor.info, reason: "\(error)".withoutFullStop) }
+        }
+
+        let supported = all.filter { metric in !omissions.contains { $0.metric.id == metric.descriptor.id } }
+        var resolved = try (omissions.isEmpty ? complete : nil) ?? plan(supported)
+        let addedIDs = added.map(\.descriptor.id)
+        omissions += Self.emptyColumns(of: resolved, added: addedIDs)
+        resolved.plan.defaultMetrics = DefaultMetrics(added: addedIDs, leftOut: omissions.map(\.metric.id))
+        guard !omissions.isEmpty else { return resolved }
+
+        let groups = omissions.grouped(by: \.reason).map { alike in
+            "\(alike.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(alike[0].reason))"
+        }
+        let note = "left out: " + groups.joined(separator: "; ")
+        resolved.plan.designNotes?.append(note)
+        resolved.plan.notices.append(note)
+        return resolved
+    }
+
+    /// Why a distribution metric would have no value for some model; nil if nothing is known against it.
+    private func obstacle(to metric: any Metric, in resolved: ResolvedPlan) throws -> String? {
+        let plan = resolved.plan
+        if metric.descriptor.inputs.contains(.referenceSet) {
+            if case .none = resolved.reference { return MetricInput.referenceSet.lack }
+            if resolved.hasOnlyShortReferences { return "the reference videos are too short" }
+        }
+
+        let demands = metric.demands(framesPerSecond: plan.suite.settings.framesPerSecond)
+        let side = resolved.planned(metric).weights == .demo ? 0 : demands.side
+        var reader = VideoHeader.Reader(guardedDecoder)
+        for (position, source) in resolved.sources.enumerated() {
+            var vectors = 0
+            var reason = "needs \(demands.vectors) videos"
+            let videos = FramePlanner.videos(
+                of: source, at: position, samples: plan.selection, plan.suite.settings)
+            for video in videos where vectors < demands.vectors {
+                let stored = try video.path.flatMap {
+                    try reader.headerWithLength(of: $0, exactUpTo: demands.frames + 1)
+                }
+                guard let header = video.expected ?? stored, let frames = header.frames else { continue }
+                if frames < demands.frames {
+                    reason = "needs \(demands.frames) frames"
+                } else if min(header.width, header.height) < side {
+                    reason = "needs \(side)×\(side) pixels"
+                } else {
+                    let seeds = video.path == nil ? max(1, plan.systems[position].seeds.count) : 1
+                    vectors += seeds * (metric.descriptor.takesImages ? frames : 1)
+                }
+            }
+            if vectors < demands.vectors { return reason }
+        }
+        return nil
+    }
+
+    /// These stay in the plan: programs expect their keys, and weights may still arrive.
+    private static func emptyColumns(of resolved: ResolvedPlan, added: [String]) -> [Omission] {
+        let plan = resolved.plan
+        return plan.metrics.compactMap { metric in
+            if added.contains(metric.id), metric.unavailable != nil {
+                return Omission(metric: metric, reason: "no weights yet")
+            }
+            let lacks = Set(resolved.members.map { plan.lack(of: metric, on: $0) })
+            guard plan.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first else {
+                return nil
+            }
+            let reason =
+                switch input {
+                case .objectLabel, .sceneLabel: "no labels"
+                case .prompt: "no prompts; add --prompts FILE"
+                case .firstFrame where resolved.suite.finished != nil: "no input images; add --images FOLDER"
+                default: input.lack
+                }
+            return Omission(metric: metric, reason: reason)
+        }
+    }
+}
