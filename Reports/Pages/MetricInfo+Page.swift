@@ -18,7 +18,7 @@ extension MetricInfo {
     /// The title for a narrow column. What follows a known title, such as ` (long)`, stays.
     package var shortTitle: String {
         let known = Self.shortTitles.first { title.hasPrefix($0.key) }
-        return Phrase.abridged(known.map { $0.value + title.dropFirst($0.key.count) } ?? title)
+        return known.map { $0.value + title.dropFirst($0.key.count) } ?? title
     }
 
     /// Inside a sentence, without the variant: `ISIM` for `ISIM, first frame`.

@@ -73,9 +73,9 @@ final class ReportContext {
             let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
             return "\(content.title): ablation of \(subject)"
         }
-        return content.title + ": "
-            + (systems.count > 4
-                ? "\(systems.count) \(rowNoun)s" : systems.map(\.title).joined(separator: ", "))
+        let names = systems.map(\.title).joined(separator: ", ")
+        let isLong = systems.count > 4 || systems.count > 1 && Phrase.wordCount(names) > 12
+        return "\(content.title): \(isLong ? "\(systems.count) \(rowNoun)s" : names)"
     }
 
     /// A name of its test set with the status, unless that is current.

@@ -2,40 +2,18 @@
 ///
 /// Source: `i2vbench demo validate`; the metrics' cards have the values.
 struct Weakness {
-    /// What sentences call such videos.
-    let name: String
     /// Names of the metrics that it improves, without their variants.
     private let improved: Set<String>
-    /// Names of the metrics that it makes worse.
-    private let counterweights: Set<String>
     /// The metric of single videos that shows it.
     let measure: String
 
-    static let all = [blurred, still]
-
-    static let blurred = Weakness(
-        name: "blurry",
-        improved: [
-            "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
-            "psnr", "ssim",
-        ],
-        counterweights: [
-            "imaging_quality", "i2v_subject", "isim_average", "fid", "kid", "fvd", "kvd", "lpips",
-        ], measure: "imaging_quality")
-
     static let still = Weakness(
-        name: "static",
         improved: [
             "temporal_flickering", "motion_smoothness", "subject_consistency", "background_consistency",
             "i2v_subject", "i2v_background", "isim_average",
-        ], counterweights: ["dynamic_degree", "fvd", "kvd"], measure: "dynamic_degree")
+        ], measure: "dynamic_degree")
 
     func improves(_ metric: MetricInfo) -> Bool { improved.contains(metric.name) }
-
-    /// Whether a metric that finds no such loss is evidence that there is none. FVD of a small set rewards still videos.
-    func isRuledOut(by metric: MetricInfo) -> Bool {
-        counterweights.contains(metric.name) && (name != "static" || metric.name == measure)
-    }
 }
 
 extension MetricInfo {

@@ -8,7 +8,7 @@ struct OpenQuestion {
     private(set) var bound: Double?
     /// The fewest samples behind an undecided comparison.
     let samples: Int?
-    /// nil if it cannot be estimated, or if no test set could be that large.
+    /// An upper limit that only JSON and CSV files have, because readers take it for a forecast. nil if it cannot be estimated, or if no test set could be that large.
     private(set) var samplesNeeded: Int?
     /// For a distribution metric: the samples that would show the clearest of the undecided differences, if it is the true one.
     private(set) var samplesToConfirm: Int?
@@ -56,15 +56,8 @@ extension Assessment {
     /// there is a verdict whatever the true difference is. nil for a sequential test.
     fileprivate var samplesForAnyVerdict: Int? { samples(toNarrow: jointInterval, toHalfWidth: margin / 2) }
 
-    /// The number of samples that would show this difference in about four of five experiments, if it is the true one. nil if it
-    /// is within the margin, so that it would not matter.
-    var samplesToConfirm: Int? {
-        guard abs(difference) > margin else { return nil }
-        return samples(toNarrow: jointInterval, toHalfWidth: abs(difference) / Self.clarityForPower)
-    }
-
-    /// The same for a distribution metric, from its tested statistic, which does not change with the number of samples. nil if
-    /// that leans the other way.
+    /// The number of samples that would show this difference in a distribution metric in about four of five experiments, if it is the
+    /// true one. nil if it is within the margin, or if the tested statistic leans the other way.
     var samplesToConfirmSets: Int? {
         guard let kernel, method == .maxT, abs(difference) > margin, kernel.difference * difference > 0 else {
             return nil

@@ -66,7 +66,7 @@ package struct TablesCSV: Sendable {
 
     /// The header, then the rows.
     func lines(_ table: Table) -> [[String]] {
-        var header = table.columns.map { $0.csvTitle ?? $0.titleWithGroup }
+        var header = (table.csvColumns ?? table.columns).map { $0.csvTitle ?? $0.titleWithGroup }
         var rows = (table.csvRows ?? table.rows).map { $0.map(\.csvText) }
         if let additions = table.csvAdditions {
             header += additions.titles

@@ -158,7 +158,7 @@ struct CategoryResults {
         let metric = column.metric
         let mean = column.mean(in: category) ?? 0
         let overall = column.mean(in: nil) ?? 0
-        let place = Phrase.abridged(category)
+        let place = category
         let name = suite.name(metric)
         var title =
             "\(name.withCapital)\(suite.variants.count > 1 ? " of \(suite.labels[column.system])" : "") is "
@@ -305,7 +305,7 @@ extension CategoryResults {
             .flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(onCommonSamples)
         let all = [base].compactMap(\.self) + shown
         func row(_ category: String?) -> [Table.Cell] {
-            let name = category.map { Table.Cell(Phrase.abridged($0)) } ?? Table.Cell([.strong("All")])
+            let name = category.map { Table.Cell($0) } ?? Table.Cell([.strong("All")])
             return [name, "\(category.flatMap { counts[$0] } ?? leading.samples.count)"]
                 + all.map { column in
                     let isDistinct = category.map(column.distinct.contains) ?? false
@@ -338,7 +338,7 @@ extension CategoryResults {
             ]
         }
         let distinct = shown.filter { !$0.distinct.isEmpty }.map { column in
-            "\(suite.name(column.metric)) in \(Phrase.list(column.distinct.map { Phrase.abridged($0) }))"
+            "\(suite.name(column.metric)) in \(Phrase.list(column.distinct))"
         }
         var verdict = "Even large gaps below may be chance: \(doubt)"
         if !distinct.isEmpty {
@@ -358,7 +358,7 @@ extension CategoryResults {
         func place(_ tied: [String]) -> String {
             let names =
                 tied.count > 4
-                ? "\(tied.count) categories alike" : Phrase.list(tied.map { Phrase.abridged($0) })
+                ? "\(tied.count) categories alike" : Phrase.list(tied)
             return "in \(names) (\(text(column.mean(in: tied[0]), in: column)))"
         }
 
@@ -385,7 +385,7 @@ extension CategoryResults {
 
     private func title(of column: Column, beside changes: [PageSuite.Change]) -> String {
         if isOfOneModel {
-            return Phrase.abridged(column.metric.title, to: 40) + column.metric.direction.arrow
+            return column.metric.title + column.metric.direction.arrow
         }
         return column.change.map { suite.title(of: $0, beside: changes) } ?? suite.labels[column.system]
     }
@@ -410,7 +410,7 @@ extension CategoryResults {
         let extreme =
             suite.largestChange(in: leading, startsSentence: true)
             ?? "\(suite.name(leading.metric).withCapital) is \(leading.metric.sign > 0 ? "lowest" : "highest")"
-        return "\(extreme) in the category \(Phrase.abridged(category)), but this may be chance: \(doubt)"
+        return "\(extreme) in the category \(category), but this may be chance: \(doubt)"
     }
 }
 

@@ -34,7 +34,7 @@ package struct Finding {
         /// Doing nothing scores better, or all variants move far less than real videos.
         case stillness
         case equivalent
-        /// Nothing rules out that a lead comes from blurry or static videos.
+        /// Nothing rules out that a lead comes from static videos.
         case uncheckedLead
         case undecided
         /// No further interaction of a factorial design is significant.
@@ -72,7 +72,7 @@ package struct Finding {
     var leads: [Lead] = []
 
     var spans: [Span] {
-        let place = suite.map { [Span.text(Phrase.abridged($0, to: 24) + ": ")] } ?? []
+        let place = suite.map { [Span.text($0 + ": ")] } ?? []
         let rest = ([text, remark] + claims.compactMap(\.text)).filter { !$0.isEmpty }.joined(
             separator: " ")
         return place + [.strong(title.withSingleFullStops)]
@@ -166,7 +166,7 @@ extension Finding {
             let scope =
                 Set(own.map(\.id)) == metrics
                 ? "" : " (\(Phrase.list(own.map(Phrase.name), atMost: 2, of: "metric")))"
-            return Phrase.abridged(other.suite ?? "", to: 24) + scope
+            return (other.suite ?? "") + scope
         }
         merged.text += " Likewise in \(Phrase.list(places, atMost: 3, of: "test set"))."
         if !merged.remark.isEmpty, Set(alike.map(\.remark)).count > 1 {
@@ -188,10 +188,10 @@ extension Finding {
 extension PageSuite {
     /// Its findings in the order of a page.
     var outline: [Finding] {
-        Finding.outline(findings + [[self].faultyVideos].compactMap(\.self), factors: design.factors)
+        Finding.outline(findings + [[self].videosWithEvents].compactMap(\.self), factors: design.factors)
     }
 
-    /// All but those about categories and faulty videos.
+    /// All but those about categories and events.
     var findings: [Finding] {
         var effects = comparableParts.flatMap { EffectFindings($0).findings }
         for index in effects.indices { effects[index].claims += caveats(about: effects[index].leads) }
@@ -238,5 +238,5 @@ extension PageSuite {
     /// `a, b and three more metrics`
     func names(_ metrics: [MetricInfo]) -> String { Phrase.list(metrics.map(name), atMost: 2, of: "metric") }
 
-    func name(_ metric: MetricInfo) -> String { Phrase.abridged(Phrase.name(metric), to: 40) }
+    func name(_ metric: MetricInfo) -> String { Phrase.name(metric) }
 }

@@ -98,7 +98,7 @@ extension FirstPage {
     }
 
     private static func heading(_ text: String, of suite: String?) -> Block {
-        .heading(2, text + (suite.map { " (\(Phrase.abridged($0)))" } ?? ""))
+        .heading(2, text + (suite.map { " (\($0))" } ?? ""))
     }
 
     /// Each table with its legend, then the caveats of them all.
@@ -112,7 +112,6 @@ extension FirstPage {
             blocks.append(
                 table.measures.isEmpty
                     ? Self.noValues : .table(table.onPage(details: links.details, below: findings)))
-            if let reason = table.reasonForPuzzlingMark { blocks.append(.paragraph([.text(reason)])) }
         }
         let carried = suites.flatMap { $0.content.metrics.filter($0.context.isCarried) }
         let caveats = tables.flatMap(\.suites).caveats { caveat in

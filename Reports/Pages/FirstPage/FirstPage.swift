@@ -77,7 +77,7 @@ package struct FirstPage {
         missing: [String] = [], command: String? = nil, reproduction: PaperReproduction? = nil
     ) {
         self.command = command
-        self.title = reproduction == nil ? Phrase.start(of: title, words: 14) : PaperReproduction.title
+        self.title = reproduction == nil ? title : PaperReproduction.title
         self.design = design
         self.missing = missing
         self.reproduction = reproduction
@@ -115,7 +115,7 @@ package struct FirstPage {
         ]
         .compactMap(\.self)
         findings = Finding.outline(
-            overall + lines + [requestedSuites.upToDate.faultyVideos].compactMap(\.self),
+            overall + lines + [requestedSuites.upToDate.videosWithEvents].compactMap(\.self),
             factors: design.factors)
     }
 
@@ -161,7 +161,7 @@ package struct FirstPage {
     /// Says which suites are not current. It always leads the page.
     private static func status(of suites: [PageSuite], names: [String], missing: [String]) -> Finding? {
         func sentence(_ names: [String]) -> String {
-            Phrase.list(names.map { Phrase.abridged($0) }, atMost: 2, of: "test set") + "."
+            Phrase.list(names, atMost: 2, of: "test set") + "."
         }
 
         var findings: [Finding] = []

@@ -66,12 +66,11 @@ package struct MainEffects {
     }
 
     var blocks: [Block] {
-        let notes = [legend, suite.reasonForPuzzlingMark(quotesDifferences: true) { _ in contrasts }]
         let table = Table(
             Table.Names("main-effects"), title: [.text("A main effect is \(Self.definition).")],
             columns: Table.texts("Metric") + Table.numbers(components),
             rows: rows.map { row in ([row.metric.titleWithArrow] + row.cells).map { Table.Cell($0) } },
-            note: [.text(notes.compactMap(\.self).joined(separator: " "))])
+            note: [.text(legend)])
         return [.heading(2, title), .table(table)]
     }
 

@@ -266,9 +266,9 @@ extension MainTable {
 
     private func title(of measure: Measure) -> String {
         let metric = measure.metric
-        let name = layout == .variantRows ? metric.shortTitle : Phrase.abridged(metric.title, to: 40)
+        let name = layout == .variantRows ? metric.shortTitle : metric.title
         let unit = metric.unit == "1" ? "" : " (\(metric.unit))"
-        let suite = measure.suite.map { Phrase.abridged($0, to: 24) + ": " } ?? ""
+        let suite = measure.suite.map { $0 + ": " } ?? ""
         return (namesSuites ? suite : "") + name + unit + metric.direction.arrow
             + (isUntested(measure) ? " °" : "")
             + (isNoise(measure) ? " (mostly noise)" : "")
@@ -336,17 +336,6 @@ extension MainTable {
         table.namesSuites = suites.count > 1
         return table.table(
             legend: table.legend(hasVariantRows: layout == .variantRows), caveats: [], details: details)
-    }
-
-    /// Why a large difference is undecided beside a small one that is significant; nil if none is.
-    var reasonForPuzzlingMark: String? {
-        for suite in requestedSuites {
-            let reason = suite.reasonForPuzzlingMark(quotesDifferences: false) { metric in
-                suite.variants.compactMap { suite.change(to: $0, in: metric)?.contrast }
-            }
-            if let reason { return (suites.count > 1 ? "\(suite.name ?? ""): " : "") + reason }
-        }
-        return nil
     }
 
     private func table(legend: [String], caveats: [String], details: String?) -> Table {
@@ -461,6 +450,7 @@ extension MainTable {
             sentences.append(
                 "Against \(Phrase.list(references, last: "or")): \(explained.joined(separator: ", ")).")
         }
+        sentences += testedDistances(of: measures)
         let carried = measures.filter(\.isCarried).map(\.metric).uniqued(by: \.id)
         if !explained.isEmpty, !carried.isEmpty {
             sentences.append("Carried over, and not part of the findings: \(Phrase.names(carried)).")
@@ -476,6 +466,21 @@ extension MainTable {
                 "°\u{A0}Not tested" + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
         }
         return sentences
+    }
+
+    /// A small change in FVD can be significant beside a large one that is not, because the test is of another distance.
+    private func testedDistances(of measures: [Measure]) -> [String] {
+        func distance(_ measure: Measure) -> String? {
+            let suite = markedSuites[measure.source]
+            let changes = suite.variants.compactMap { suite.change(to: $0, in: measure.metric) }
+            return changes.compactMap { suite.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
+                .name
+        }
+        return measures.filter(\.metric.isFrechetDistance).grouped(by: distance).compactMap { alike in
+            let metrics = alike.map(\.metric).uniqued(by: \.id)
+            let verb = metrics.count == 1 ? "is" : "are"
+            return distance(alike[0]).map { "\(Phrase.names(metrics)) \(verb) tested by \($0)." }
+        }
     }
 
     /// ` (✓ ✓ ✓)` where only that heads a variant's column, or else nothing.

@@ -77,9 +77,6 @@ extension PageSuite {
 
         var finding = isTested ? noEffect(of: factor) : notTested(factor)
         finding.factor = factor
-        // One estimate of the samples is enough for the line of a component.
-        let hasEstimate = factor.kind == .component && finding.claims.contains { $0.samplesNeeded != nil }
-        finding.remark = clearestGap(along: factor, withEstimate: !hasEstimate) ?? ""
         return finding
     }
 
@@ -142,86 +139,55 @@ extension PageSuite {
                 baselines: covered.baselines.uniqued(), samples: question.samples, bound: question.bound,
                 samplesNeeded: question.samplesNeeded)
         }
-        let setting = isOneRemoval ? context(of: covered, along: factor) : ""
-        var text =
-            "\(metrics.count == 1 ? name(metrics[0]).withCapital : "Every metric") is undecided\(setting)"
-        if !equivalent.isEmpty {
-            let verb = equivalent.count == 1 ? "is" : "are"
-            let sides = factor.kind == .component ? "with and without it" : "across the \(context.noun)s"
-            text =
-                "\(names(equivalent).withCapital) \(verb) equivalent \(sides)\(setting)\(samples). The rest is undecided"
-        }
+        var text = clearestGap(along: factor) ?? ""
         // A blank model, say, has no test, so equivalence cannot be claimed for all.
-        if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested" }
-        text += estimate(for: questions) + "."
-        let bounds = questions.prefix(2).compactMap { question in
-            question.boundText.map { "\($0) in \(name(question.metric))" }
-        }
-        if equivalent.isEmpty, !bounds.isEmpty {
-            text += " Differences above \(Phrase.list(bounds)) are ruled out."
-        }
-
+        if questions.isEmpty { text = "The tested pairs are equivalent, but not every pair could be tested." }
         let isChoiceOfModel = factor.kind == .model && !isBlock
         let title =
             isChoiceOfModel
-            ? "No difference between the \(context.noun)s was shown." : "\(subject(factor)): no effect shown."
+            ? "Which \(context.noun) is better is undecided." : "\(subject(factor)): undecided."
         return Finding(kind: .undecided, title: title, text: text, claims: claims)
     }
 
-    /// `; about 300 samples would decide`, or nothing.
-    private func estimate(for questions: [OpenQuestion]) -> String {
-        guard let most = questions.compactMap(\.samplesNeeded).max() else { return "" }
-        let estimated = questions.filter { $0.samplesNeeded != nil }.map(\.metric)
-        let advice = "; about \(most) samples would decide"
-        return estimated.count < questions.count ? "\(advice) \(Phrase.names(estimated))" : advice
+    private struct Gap {
+        var contrast: VariantContrast
+        var metric: MetricInfo
+        var test: Assessment
     }
 
-    /// Where to look first among the differences without a verdict; nil if all are small.
+    /// Where to look first among the differences without a verdict; nil if there is none.
     ///
     /// Gaps are compared by their t value. By their size, the noisiest metric would nearly always have the largest.
-    private func clearestGap(along factor: Factor, withEstimate: Bool) -> String? {
-        struct Gap {
-            var pair: VariantContrast
-            var metric: MetricInfo
-            var test: Assessment
-        }
+    private func clearestGap(along factor: Factor) -> String? {
         let quotable = metrics.filter { !context.report.isNoise($0) }
+        let contrasts = factor.kind == .component ? decidingContrasts(of: factor) : pairs(along: factor)
         var gaps: [Gap] = []
-        for pair in pairs(along: factor) where shows(pair) {
+        for contrast in contrasts where shows(contrast) {
             for metric in quotable {
-                guard let test = test(pair, metric), test.verdict == .notEnoughData else { continue }
-                gaps.append(Gap(pair: pair, metric: metric, test: test))
+                guard let test = test(contrast, metric), test.verdict == .notEnoughData, test.difference != 0
+                else { continue }
+                gaps.append(Gap(contrast: contrast, metric: metric, test: test))
             }
         }
         func rank(_ gap: Gap) -> [Double] { [gap.test.clarity, gap.metric.size(of: gap.test)] }
-        // Half the margin is where equivalence becomes unlikely.
-        guard let gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }),
-            gap.metric.size(of: gap.test) > 0.5
-        else { return nil }
+        guard let gap = gaps.max(by: { rank($0).lexicographicallyPrecedes(rank($1)) }) else { return nil }
 
-        let ends = (gap.pair.baselines + gap.pair.variants).map { name(of: $0, along: factor) }
-        var cause = factor.kind == .component ? "Without \(factor.name)" : "From \(ends[0]) to \(ends[1])"
-        if pairs(along: factor).count > 1 { cause += context(of: gap.pair, along: factor) }
-
-        // A factorial design quotes a single pair only if its main effect would hide much of the gap.
-        if let average = decidingContrasts(of: factor).first, !average.isPair,
-            let effect = test(average.reversed, gap.metric),
-            abs(gap.test.difference) < 1.5 * abs(effect.difference)
-        {
-            let value = NumberFormat.signed(effect.difference, of: gap.metric)
-            return "Its main effect on \(name(gap.metric)) is \(value), but that may be chance."
-        }
-        let outlier =
-            gap.test.dominantSample.map { ", mostly from one sample (\(Phrase.abridged($0)))" } ?? ""
-        let advice = withEstimate ? confirmation(of: gap.test, in: gap.metric) : ""
-        return
-            "\(cause), \(name(gap.metric)) \(gap.test.difference < 0 ? "falls" : "rises") (\(values(gap.pair, gap.metric)))\(outlier), "
-            + "but that may be chance.\(advice)"
+        let ends = (gap.contrast.variants + gap.contrast.baselines).map { name(of: $0, along: factor) }
+        var sides = factor.kind == .component ? "without it" : "with \(ends[0]) than with \(ends[1])"
+        if contrasts.count > 1 { sides += context(of: gap.contrast, along: factor) }
+        let direction = gap.test.difference < 0 ? "lower" : "higher"
+        return "\(name(gap.metric).withCapital) is \(direction) \(sides) \(extent(of: gap))."
     }
 
-    /// A sentence with a space before it; empty if the samples cannot be estimated.
-    func confirmation(of test: Assessment, in metric: MetricInfo) -> String {
-        let needed = context.videoMetrics.contains(metric) ? test.samplesToConfirm : test.samplesToConfirmSets
-        return needed.map { " If it is real, about \($0) samples would confirm it." } ?? ""
+    /// `in 9 of 10 samples`. A distribution metric has no such count, and gets its two values.
+    private func extent(of gap: Gap) -> String {
+        let bySample = pairedScores(gap.contrast, gap.metric).grouped(by: \.sample)
+        guard !bySample.isEmpty else {
+            return "(\(values(gap.contrast.reversed, gap.metric, separator: " against ")))"
+        }
+        let agreeing = bySample.count { clusters in
+            clusters.flatMap(\.differences).reduce(0, +) * gap.test.difference > 0
+        }
+        return "in \(agreeing) of \(CountText.text(bySample.count, "sample"))"
     }
 }

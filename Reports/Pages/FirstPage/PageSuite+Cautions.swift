@@ -129,63 +129,39 @@ extension PageSuite {
 }
 
 extension [PageSuite] {
-    private struct Faults {
-        var suite: PageSuite
-        var variant: String
-        var affected: Int
-        var inspected: Int
-    }
-
-    /// One line for all test sets and variants; nil if no video looks faulty.
-    var faultyVideos: Finding? {
-        let all = flatMap { suite -> [Faults] in
-            let counts = suite.context.report.events?.counts ?? []
+    /// One line for all test sets and variants; nil if no video has an event. Real videos have cuts and freezes too, so it does
+    /// not judge them.
+    var videosWithEvents: Finding? {
+        var counts: [EventSummary.Count] = []
+        var kinds: [VideoEvent.Kind] = []
+        var examples: [String] = []
+        for suite in self {
             // A model whose videos are nearly all blank or frozen has a line at the top.
             let defective = suite.context.grid.caveats().flatMap { caveat -> [String] in
                 if case .defect = caveat.kind, caveat.invalidates { caveat.variants } else { [] }
             }
-            return counts.filter {
-                suite.design.variant($0.variant) != nil && !defective.contains($0.variant)
-            }.map {
-                Faults(suite: suite, variant: $0.variant, affected: $0.affected ?? 0, inspected: $0.inspected)
+            let variants = Set(suite.design.variants.map(\.id)).subtracting(defective)
+            guard let events = suite.context.report.events else { continue }
+            counts += events.counts.filter { variants.contains($0.variant) }
+            let found = events.found.filter { variants.contains($0.video.system) }
+            kinds += found.map(\.kind)
+
+            guard let event = found.grouped(by: \.video.system).max(by: { $0.count < $1.count })?.first else {
+                continue
             }
+            let owner = suite.design.variants.count > 1 ? " of \(suite.labels[event.video.system])" : ""
+            let testSet = suite.name.map { " in \($0)" } ?? ""
+            examples.append("\(suite.content.name(of: event.video))\(owner)\(testSet), frame \(event.frame)")
         }
-        let faulty = all.filter { $0.affected > 0 }
-        guard let worst = faulty.max(by: { $0.affected * $1.inspected < $1.affected * $0.inspected }) else {
-            return nil
-        }
-        let suite = worst.suite
-        let found = (suite.context.report.events?.found ?? []).filter { $0.video.system == worst.variant }
-        let byKind = found.grouped(by: \.kind).sorted { $0.count > $1.count }
-        guard let example = byKind.first?.first else { return nil }
+        guard let example = examples.first else { return nil }
 
-        var subject = "\(worst.affected) of \(CountText.text(worst.inspected, "video"))"
-        if suite.design.variants.count > 1 { subject += " of \(suite.labels[worst.variant])" }
-        let faults = Phrase.list(byKind.map(\.[0].kind.phrase), last: worst.affected == 1 ? "and" : "or")
-        let place =
-            "\(Phrase.abridged(suite.content.name(of: example.video), to: 60)) at frame \(example.frame)"
-        var finding = Finding(
-            kind: .events, title: "\(subject) \(worst.affected == 1 ? "has" : "have") \(faults)",
-            text: found.count == 1 ? "(\(place))." : "(for example, \(place)).",
-            remark: "Faulty videos still count in the means.")
-        guard faulty.count > 1 else {
-            finding.suite = suite.name
-            return finding
-        }
-
-        let affected = all.map(\.affected).reduce(0, +)
-        let inspected = all.map(\.inspected).reduce(0, +)
-        let testSet = suite.name.map { " in \($0)" } ?? ""
-        if affected == inspected {
-            let events = flatMap { $0.context.report.events?.found ?? [] }
-            finding.title = "All videos look faulty."
-            finding.text =
-                "An automatic check found that each has \(Phrase.list(events.map(\.kind.phrase).uniqued(), last: "or"))."
-        } else {
-            finding.text = "Worst\(testSet): \(finding.title)."
-            finding.title = "\(affected) of \(inspected) videos look faulty."
-        }
-        return finding
+        let affected = counts.compactMap(\.affected).reduce(0, +)
+        let videos = CountText.text(counts.map(\.inspected).reduce(0, +), "video")
+        let byFrequency = kinds.grouped(by: \.self).sorted { $0.count > $1.count }
+        let phrases = Phrase.list(byFrequency.map(\.[0].phrase), last: affected == 1 ? "and" : "or")
+        return Finding(
+            kind: .events, title: "\(affected) of \(videos) \(affected == 1 ? "has" : "have") \(phrases)",
+            text: "(\(kinds.count == 1 ? "" : "such as ")\(example)).")
     }
 }
 
@@ -295,7 +271,7 @@ extension PageSuite {
         let component = design.step(from: lead.winner, to: lead.loser)?.component
         let subject = component ?? "“\(labels[lead.winner])”"
         return
-            "Caution: \(subject) may gain in \(name(lead.metric)) partly just because its videos change less between frames."
+            "With \(subject), videos change less between frames, which flatters \(name(lead.metric))."
     }
 
     /// Every video has the same weight, so one large category can outvote all others.
@@ -307,12 +283,7 @@ extension PageSuite {
             var gain: Double
         }
         guard content.suite.categories.count > 1 else { return nil }
-        let clusters = zip(lead.contrast.variants, lead.contrast.baselines).flatMap { variant, baseline in
-            PairedScores(
-                context.aggregates.all(variant, lead.metric.id),
-                context.aggregates.all(baseline, lead.metric.id)
-            ).clusters
-        }
+        let clusters = pairedScores(lead.contrast, lead.metric)
         let categories = clusters.grouped(by: \.category).map { members in
             let sum = members.reduce(0) { $0 + $1.means.value - $1.means.baseline }
             return Category(name: members[0].category, samples: members.count, gain: lead.metric.sign * sum)
@@ -340,7 +311,7 @@ extension PageSuite {
         return !means.isEmpty && means.allSatisfy { metric.sign * own > metric.sign * $0 }
     }
 
-    /// Warnings about blurry and static videos that the caveats of these findings do not give.
+    /// Warnings about static videos that the caveats of these findings do not give.
     func doubts(beside findings: [Finding]) -> [Finding] {
         let namesControl = findings.flatMap(\.claims).contains { $0.kind == .control }
         let unexplained = findings.filter { !$0.claims.contains { $0.kind == .lessMotion } }
@@ -348,23 +319,13 @@ extension PageSuite {
             .compactMap(\.self)
     }
 
-    /// Names the leads that a weakness could explain which no metric of the run would reveal.
+    /// Names the leads that static videos could explain, if no metric of the run would reveal that.
     private func unchecked(_ leads: [Lead]) -> Finding? {
-        let unmeasured = Weakness.all.filter { weakness in
-            leads.contains { weakness.improves($0.metric) }
-                && !context.scoredMetrics.contains {
-                    weakness.isRuledOut(by: $0) && !context.report.isNoise($0)
-                }
-        }
-        guard !unmeasured.isEmpty else { return nil }
-        let favoured = leads.map(\.metric).uniqued().filter { metric in
-            unmeasured.contains { $0.improves(metric) }
-        }
+        let favoured = leads.map(\.metric).uniqued().filter(Weakness.still.improves)
+        guard dynamicDegree == nil, !favoured.isEmpty else { return nil }
         return Finding(
-            kind: .uncheckedLead,
-            title:
-                "\(names(favoured).withCapital) can favour \(Phrase.list(unmeasured.map(\.name), last: "or")) videos.",
-            text: "Measure \(Phrase.list(unmeasured.map(\.measure))), too.")
+            kind: .uncheckedLead, title: "\(names(favoured).withCapital) can favour static videos.",
+            text: "Measure \(Weakness.still.measure), too.")
     }
 
     /// Says in which metrics doing nothing scores best.
@@ -392,8 +353,8 @@ extension PageSuite {
             title:
                 "\(isAlone ? "\(labels[most]) moves" : "All \(context.noun)s move") less than the real clips",
             text:
-                "(dynamic degree \(isAlone ? "" : "at most ")\(value(most, metric)); real clips \(value(real.id, metric))). "
-                + "Less motion makes consistency scores look better.",
+                "(dynamic degree \(isAlone ? "" : "at most ")\(value(most, metric)); real clips \(value(real.id, metric))), "
+                + "which flatters consistency.",
             claims: [
                 Claim(
                     kind: .lessMotion, metrics: [metric.id], variants: design.variants.map(\.id),

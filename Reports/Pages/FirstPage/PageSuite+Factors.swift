@@ -59,6 +59,15 @@ extension PageSuite {
         }
     }
 
+    /// One for each sample and pair of variants.
+    func pairedScores(_ contrast: VariantContrast, _ metric: MetricInfo) -> [PairedScores.Cluster] {
+        zip(contrast.variants, contrast.baselines).flatMap { variant, baseline in
+            PairedScores(
+                context.aggregates.all(variant, metric.id), context.aggregates.all(baseline, metric.id)
+            ).clusters
+        }
+    }
+
     /// nil unless the variants are significantly better than the baselines, or higher.
     func lead(of contrast: VariantContrast, in metric: MetricInfo) -> Lead? {
         Lead(contrast, in: metric, test: test(contrast, metric)).flatMap {

@@ -114,7 +114,7 @@ extension PageSuite {
             let effect = test(interaction.factor.kind == .component ? step.reversed : step, metric)
             return "\(NumberFormat.signed(effect?.difference, of: metric)) with \(level)"
         }
-        let ends = interaction.factor.ends.map { Phrase.abridged($0) }
+        let ends = interaction.factor.ends
         let action =
             interaction.factor.kind == .component
             ? "The effect" : "The effect of going from \(ends[0]) to \(ends[1])"

@@ -245,7 +245,7 @@ extension ReproducedTable {
         // Outdated results get no such file.
         let isWritten = measured.contains { $0.source.context.content.provenance.suiteStatus != .outdated }
         if links.hasPaperTables, isWritten {
-            let addition = table.isAblation ? "time and memory" : "the paper's other models"
+            let addition = table.isAblation ? "times" : "the paper's other models"
             spans += [.reference("Table \(number) with \(addition)", to: "table-\(number).md"), "."]
         }
 

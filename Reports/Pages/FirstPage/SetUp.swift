@@ -100,12 +100,15 @@ struct SetUp {
             ].compactMap(\.self)
         }
         let absent = suites.flatMap { suite in
-            suite.content.metrics.filter { !suite.context.scoredMetrics.contains($0) }
+            suite.content.metrics.filter {
+                !suite.context.scoredMetrics.contains($0) && !suite.content.leftOutDefaults.contains($0.id)
+            }
         }
         let unscored = absent.isEmpty ? [] : ["no values for \(Phrase.names(absent.uniqued(by: \.id)))"]
+        let hasFailedSets = suites.flatMap(\.content.setGaps).contains(where: \.isFailure)
         let forms = suites.flatMap(\.content.videoForms).uniqued()
         let form = forms.isEmpty ? [] : [Phrase.list(forms, atMost: 3, of: "format")]
-        return listed(form + (gaps.isEmpty ? ["no computation failed"] : gaps) + unscored)
+        return listed(form + (gaps.isEmpty && !hasFailedSets ? ["no computation failed"] : gaps) + unscored)
     }
 
     private var costs: String {

@@ -25,7 +25,7 @@ package struct VariantLabels {
         isAblation = others.isEmpty && !components.isEmpty
         for factor in others where !design.hiddenFactors.contains(factor.name) {
             let texts = design.variants.reduce(into: [String: String]()) {
-                $0[$1.id] = design.printedLevel(of: $1.id, in: factor).map { Phrase.abridged($0) }
+                $0[$1.id] = design.printedLevel(of: $1.id, in: factor)
             }
             keys.append(Key(title: name(of: factor), texts: texts))
         }
@@ -38,15 +38,7 @@ package struct VariantLabels {
             }
             keys.append(Key(title: components.map(names.title).joined(separator: ", "), texts: texts))
         }
-        for system in systems {
-            // The middle of a name with levels says what sets it apart.
-            let hasLevels = design.variant(system.id)?.levels.isEmpty == false
-            labels[system.id] = Phrase.abridged(system.title, to: hasLevels ? 64 : 32)
-        }
-        // Names that differ only in their middle keep it.
-        for alike in systems.grouped(by: { labels[$0.id] }) where alike.count > 1 {
-            for system in alike { labels[system.id] = system.title }
-        }
+        for system in systems { labels[system.id] = system.title }
     }
 
     package subscript(id: String) -> String { labels[id] ?? id }
@@ -57,10 +49,10 @@ package struct VariantLabels {
         return !keys.isEmpty && !levels.contains([]) && Set(levels).count == levels.count
     }
 
-    func name(of factor: Factor) -> String { Phrase.abridged(names.title(of: factor)) }
+    func name(of factor: Factor) -> String { names.title(of: factor) }
 
     /// `steps 10`, `S.Cond off`, or the name of a model.
     func level(_ level: String, of factor: Factor) -> String {
-        (factor.kind == .model ? "" : name(of: factor) + " ") + Phrase.abridged(level)
+        (factor.kind == .model ? "" : name(of: factor) + " ") + level
     }
 }

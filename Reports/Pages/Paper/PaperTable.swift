@@ -145,6 +145,10 @@ extension PaperTable {
             groupStarts: ours.isEmpty || theirs.isEmpty ? [] : [ours.count], note: rankingNote(found))
         result.keyColumns = 1
         result.rowSources = rows.map(\.source) + theirs.map { _ in results.citation(of: table) }
+        // Ours is the peak of the whole process, which says nothing about a variant.
+        if !ours.isEmpty, let place = shown.firstIndex(where: { table.columns[$0].cost == .memory }) {
+            result.showOnlyInCSV(1 + place)
+        }
         return result
     }
 

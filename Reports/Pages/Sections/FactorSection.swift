@@ -384,17 +384,19 @@ struct CostSection: ReportSection {
             return nil
         }
         let isAblation = systems.isAblation
-        return Table(
+        var table = Table(
             isAblation ? Table.Names("costs") : Table.Names("costs", latex: "cost", csv: "cost"),
             "Cost of generation.",
-            "Time and memory were measured in this experiment. Memory is the peak host memory (RAM) of the process, which "
-                + "includes the variants and metrics that ran before. TFLOP are counted for one forward pass of the U-Net: "
+            "Time was measured in this experiment. TFLOP are counted for one forward pass of the U-Net: "
                 + "all matrix products, or like the paper's profiler, which skips fused attention.",
             Table.texts(isAblation ? "Variant" : "Model")
                 + Table.numbers(
                     "Seconds per video ↓", "Peak memory (host), GiB ↓", "U-Net TFLOP ↓",
                     "U-Net TFLOP, paper's count ↓"),
             systems.map { [Table.Cell($0.title)] + cost(of: $0) })
+        // The peak is that of the whole process, with all that ran before a variant.
+        table.showOnlyInCSV(2)
+        return table
     }
 
     fileprivate func cost(of system: System) -> [Table.Cell] {

@@ -128,11 +128,11 @@ struct RuntimeSection: ReportSection {
         let stages =
             Self.stageTitles.filter { found.contains($0.key) }
             + found.subtracting(Self.stageTitles.map(\.key)).sorted().map { (key: $0, value: $0) }
-        return Table(
+        var table = Table(
             .init(latex: "runtime", csv: "generation-time"), "Generation time.",
             "Wall-clock seconds per video and stage. Total is the model's median time after warm-up: it excludes the mean Load, Wait (idle between "
                 + "requests) and Save (while the model goes on). TFLOP: operations of all stages (two per multiply-add, without text "
-                + "encoding); GFLOP/s: operations divided by the measured time. Memory is host memory (RAM).",
+                + "encoding); GFLOP/s: operations divided by the measured time.",
             [Table.Column("Model").inCSV("Generator")] + Table.numbers("Videos")
                 + Table.numbers(
                     stages.flatMap { ["\($0.value), s"] + ($0.key == "denoise" ? ["Step, s"] : []) })
@@ -157,6 +157,9 @@ struct RuntimeSection: ReportSection {
                 return [Table.Cell(content.title(of: cost.system)), "\(cost.videos)"]
                     + texts.map { Table.Cell($0) }
             })
+        // The peak memory is that of the whole process.
+        table.showOnlyInCSV(table.columns.count - 4)
+        return table
     }
 
     private var scoringTime: Table {

@@ -1,18 +1,17 @@
-/// For each factor and metric with an undecided comparison: what is ruled out, and what would decide.
+/// For each factor and metric with an undecided comparison: what is ruled out.
 struct UndecidedSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
         let rows = PageSuite(whole: context).comparableParts.flatMap(rows(of:))
         guard !rows.isEmpty else { return [] }
-        let table = Table(
-            Table.Names("undecided"), "What is ruled out, and what would decide.",
+        var table = Table(
+            Table.Names("undecided"), "What is ruled out.",
             "The limits hold together, for all pairs that differ in the factor, or for its main effect in a factorial "
-                + "design. About so many samples give a verdict whatever the true difference is; a large difference needs fewer. "
-                + "For a distribution metric, they would confirm the measured difference, if it is real and exceeds the margin. "
-                + "Comparisons that stopped early have no such number.",
+                + "design.",
             Table.texts("Factor", "Metric") + Table.numbers("Ruled out above", "Samples", "Samples needed"),
             rows)
+        table.showOnlyInCSV(4)
         return [.heading(2, "Undecided comparisons"), .table(table)]
     }
 

@@ -138,6 +138,8 @@ public struct Table: Sendable, Equatable {
     var csvAdditions: CSVAdditions?
     /// Replace the rows in the CSV file, which has no marks and keeps the verdicts of ``Comparisons``.
     var csvRows: [[Cell]]?
+    /// Those of `csvRows`, if they are others.
+    var csvColumns: [Column]?
     /// Whether Markdown exchanges rows and columns if the table is too wide.
     var turnsToFit = false
     /// Whether it is printed as in a paper, and never split.
@@ -202,6 +204,23 @@ extension Table {
         var table = self
         table.note = standaloneNote ?? note
         return table
+    }
+
+    /// Keeps a column out of the pages. Programs still find it at its place in the CSV file.
+    mutating func showOnlyInCSV(_ column: Int) {
+        csvColumns = csvColumns ?? columns
+        csvRows = csvRows ?? rows
+        columns.remove(at: column)
+        for row in rows.indices { rows[row].remove(at: column) }
+    }
+
+    /// Gives the CSV file the released verdicts, and after them the cells of the page.
+    mutating func setReleasedRows(_ released: [[Cell]], verdictsIn places: [Int]) {
+        csvRows = released
+        var additions = csvAdditions ?? CSVAdditions(titles: [], cells: rows.map { _ in [] })
+        additions.titles += places.map { "\(columns[$0].title) (report)" }
+        for (index, row) in rows.enumerated() { additions.cells[index] += places.map { row[$0].csvText } }
+        csvAdditions = additions
     }
 
     mutating func add(notes sentences: [String]) {
