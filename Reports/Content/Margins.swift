@@ -59,8 +59,12 @@ package struct Margins: Sendable, Hashable {
         return ([general.text] + exceptions).joined(separator: ",")
     }
 
-    /// Whether nobody has chosen the margin of a metric.
-    func isDefault(for metric: MetricInfo) -> Bool { !hasGeneral && exception(for: metric) == nil }
+    /// With the automatic margin in place of the released default.
+    var forPages: Margins {
+        var chosen = self
+        if !hasGeneral { chosen.general = .automatic }
+        return chosen
+    }
 
     private func exception(for metric: MetricInfo) -> Choice? {
         byMetric[metric.id] ?? metric.standsFor.flatMap { byMetric[$0] }
@@ -117,9 +121,5 @@ extension Margins: Codable {
 
 extension ReportContent {
     /// The margins of sentences and marks: each metric's own, unless the user chose one for it or for all.
-    var pageMargins: Margins {
-        var chosen = margins ?? Margins()
-        if !chosen.hasGeneral { chosen.general = .automatic }
-        return chosen
-    }
+    var pageMargins: Margins { (margins ?? Margins()).forPages }
 }

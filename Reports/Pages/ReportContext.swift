@@ -299,18 +299,19 @@ extension ReportContext {
 
     /// A table with the verdicts of the first page. Programs read its CSV file, which keeps those of ``Comparisons``.
     func tested(_ make: (Judge) -> Table?) -> Table? {
-        var table = make(withPageVerdict)
-        table?.csvRows = make { own, _, _ in own }?.rows
+        guard var table = make(withPageVerdict), let released = make({ own, _, _ in own.forCSV }) else {
+            return nil
+        }
+        table.setReleasedRows(
+            released.rows,
+            verdictsIn: table.columns.indices.filter { table.columns[$0].alignment == .trailing })
         return table
     }
 
     private func withPageVerdict(_ own: Assessment, _ contrast: VariantContrast, _ metric: MetricInfo)
         -> Assessment
     {
-        guard var test = report.test(contrast, metric) else { return own }
-        test.interval = test.interval ?? own.interval
-        test.differences = own.differences
-        return test
+        report.test(contrast, metric)?.completed(by: own) ?? own
     }
 
     func rewardsDefect(_ metric: MetricInfo, of systems: [String]) -> Bool {

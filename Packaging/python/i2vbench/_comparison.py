@@ -40,6 +40,8 @@ class Finding:
     uncorrected_p_value: float | None = field(default=None, compare=False)
     #: How the scores were not computed alike, such as ``"crop"`` or ``"length"``.
     differences: tuple[str, ...] = ()
+    #: The verdict of a report, which has a margin for each metric and one error rate for all of them.
+    page_verdict: str | None = field(default=None, compare=False)
 
     @property
     def is_significant(self) -> bool:
@@ -75,7 +77,7 @@ class Comparison:
     def _table(self) -> tuple[list[str], list[list[str]], list[str]]:
         overall = [finding for finding in self.findings if finding.category is None]
         has_several_pairs = len({(finding.system, finding.baseline) for finding in overall}) > 1
-        header = ["metric", *(["model"] if has_several_pairs else []), "first", "second", "difference", "p", "verdict"]
+        header = ["metric", *(["model"] if has_several_pairs else []), "first", "second", "difference", "verdict"]
         has_suites = any(finding.suite for finding in overall)
         header = [*(["suite"] if has_suites else []), *header]
         rows = []
@@ -91,8 +93,7 @@ class Comparison:
                     f"{first:.{decimals}f}",
                     f"{second:.{decimals}f}",
                     f"{finding.difference * finding.scale:+.{decimals}f}",
-                    "< 0.001" if finding.p_value < 0.001 else f"{finding.p_value:.3f}",
-                    (finding.verdict or "").replace("_", " "),
+                    (finding.page_verdict or finding.verdict or "").replace("not_enough_data", "undecided"),
                 ]
             )
         outcome = [f"outcome: {self.outcome}"] if self.outcome else []
@@ -121,6 +122,7 @@ def _finding(record: Mapping[str, Any]) -> Finding:
         interval=(interval["lower"], interval["upper"]) if interval else None,
         direction=record.get("direction"),
         verdict=record.get("verdict"),
+        page_verdict=record.get("page_verdict"),
         scale=record.get("scale", 1),
         suite=record.get("suite"),
         uncorrected_p_value=record.get("p_value"),

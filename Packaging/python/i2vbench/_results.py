@@ -222,14 +222,18 @@ class Result:
         """A ``pandas.DataFrame`` with a row for each metric and each pair of variants that differ in one factor.
 
         ``difference`` is the variant's mean minus the baseline's, and ``lower`` and ``upper`` are its 95 % confidence
-        interval. Numbers are unscaled.
+        interval. Numbers are unscaled. ``page_verdict`` is the verdict that the report shows.
         """
         keys = ["metric", "factor", "from", "to", "variant", "baseline", "difference", "p_value", "adjusted_p_value", "verdict"]
         rows = [
-            [*map(contrast.get, keys), *map((contrast.get("interval") or {}).get, ("lower", "upper"))]
+            [
+                *map(contrast.get, keys),
+                *map((contrast.get("interval") or {}).get, ("lower", "upper")),
+                contrast.get("page_verdict"),
+            ]
             for contrast in self._record.get("contrasts") or []
         ]
-        return importlib.import_module("pandas").DataFrame(rows, columns=[*keys, "lower", "upper"])
+        return importlib.import_module("pandas").DataFrame(rows, columns=[*keys, "lower", "upper", "page_verdict"])
 
     def to_markdown(self) -> str:
         """The report's first page. Its links are relative to :attr:`folder`."""

@@ -50,6 +50,8 @@ package struct Assessment: Sendable, Codable, Equatable {
     var dominantSample: String?
     /// True if both sides have the same videos, so that nothing was measured.
     var isIdentical: Bool?
+    /// See `forCSV`.
+    private var hasReleasedWords: Bool?
 
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
@@ -71,8 +73,30 @@ package struct Assessment: Sendable, Codable, Equatable {
         guard isIdentical != true else { return "identical videos" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         guard notTested == nil else { return "not tested" + unlike }
-        let reason = jointInterval != nil && isUndecidedDespiteInterval ? " after the correction" : ""
-        return verdict.words + reason + unlike
+        let isUndecided = verdict == .notEnoughData && hasReleasedWords != true
+        return (isUndecided ? "undecided" : verdict.words) + unlike
+    }
+
+    /// Programs read “not enough data” in CSV files, where pages say “undecided”.
+    var forCSV: Assessment {
+        var other = self
+        other.hasReleasedWords = true
+        return other
+    }
+
+    /// As a page judges a test that is not among those of `Evidence`.
+    func judgedLikePage(in metric: MetricInfo, _ margins: Margins) -> Assessment {
+        var other = self
+        other.direction = metric.withNeutralMotion.direction
+        return other.judged(with: margins.margin(of: metric))
+    }
+
+    /// The test of a page, with what only the released test of the same difference has.
+    func completed(by released: Assessment) -> Assessment {
+        var test = self
+        test.interval = interval ?? released.interval
+        test.differences = released.differences
+        return test
     }
 
     /// Whether its interval, which is not corrected, suggests a difference that the verdict does not confirm.

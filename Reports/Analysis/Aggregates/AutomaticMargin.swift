@@ -34,28 +34,3 @@ extension MetricInfo {
         .absolute(scale == 100 ? count : count * scale / 100)
     }
 }
-
-extension Margins {
-    /// Says for which metrics the default margin is less than half of the automatic one, or more than twice; nil for none.
-    ///
-    /// - Parameter assessment: any test of a metric that was made with the default margin.
-    static func advice(_ metrics: [MetricInfo], assessment: (MetricInfo) -> Assessment?) -> String? {
-        func misfits(where isFar: (Double) -> Bool) -> [MetricInfo] {
-            metrics.filter { metric in
-                guard let test = assessment(metric), test.isTested, metric.direction != .neither else {
-                    return false
-                }
-                return isFar(
-                    test.margin * metric.scale
-                        / metric.automaticMargin.width(baseline: test.baselineMean * metric.scale))
-            }
-        }
-        let clauses = zip(["wide", "narrow"], [misfits { $0 > 2 }, misfits { $0 < 0.5 }]).filter {
-            !$1.isEmpty
-        }
-        .map { "far too \($0) for \(Phrase.names($1))" }
-        guard !clauses.isEmpty else { return nil }
-        return
-            "The default margin is \(clauses.joined(separator: ", and ")); --margin auto has one for each metric."
-    }
-}

@@ -115,7 +115,7 @@ package struct Leaders: Sendable {
             case .noise(let videos): "mostly noise with \(CountText.text(videos, "video"))"
             case .differentVideos: "different videos"
             case .disagreement: Shortfall.disagreementText
-            case .noTest: Verdict.notEnoughData.words
+            case .noTest: "not tested"
             }
         }
     }

@@ -19,8 +19,10 @@ package struct RegressionGate: Sendable {
         package let metric: MetricInfo
         package let pair: RunComparison.Pair
         /// nil if the metric could not be compared.
-        package let assessment: Assessment?
+        package fileprivate(set) var assessment: Assessment?
         package fileprivate(set) var outcome = Outcome.undecided
+        /// The outcome that the margins of a report would give.
+        fileprivate(set) var outcomeWithPageMargin = Outcome.undecided
         /// Why it is undecided.
         package fileprivate(set) var reason: String?
         /// About how many samples would decide it, if the difference and its spread stay as they are.
@@ -115,6 +117,12 @@ package struct RegressionGate: Sendable {
             for index in gate.checks.indices {
                 let pValue = gate.checks[index].fixedPValue == nil ? nil : adjusted.popFirst()
                 gate.checks[index].decide(adjustedPValue: pValue, tests: tests)
+
+                var other = gate.checks[index]
+                other.assessment = other.assessment?.judged(
+                    with: gate.comparison.margins.forPages.margin(of: other.metric))
+                other.decide(adjustedPValue: pValue, tests: tests)
+                gate.checks[index].outcomeWithPageMargin = other.outcome
             }
             return gate
         }
@@ -133,8 +141,17 @@ package struct RegressionGate: Sendable {
     var blockingDefects: [VideoDefect] { defects.filter { !$0.isAllowed } }
 
     /// The worst outcome of all checks; undecided if there is none, or if the videos have defects.
-    package var outcome: Outcome {
-        let outcomes = checks.map(\.outcome) + blockingDefects.map { _ in .undecided }
+    package var outcome: Outcome { worst(of: checks.map(\.outcome)) }
+
+    var outcomeWithPageMargins: Outcome { worst(of: checks.map(\.outcomeWithPageMargin)) }
+
+    /// The report's verdict on the difference that a check is about.
+    package func pageTest(of check: Check) -> Assessment? {
+        comparison.finding(of: check.pair, in: check.metric).map(comparison.pageTest)
+    }
+
+    private func worst(of checked: [Outcome]) -> Outcome {
+        let outcomes = checked + blockingDefects.map { _ in .undecided }
         return Outcome.allCases.last(where: outcomes.contains) ?? .undecided
     }
 
@@ -154,10 +171,7 @@ package struct RegressionGate: Sendable {
 
 extension RegressionGate.Check {
     fileprivate init(_ metric: MetricInfo, of pair: RunComparison.Pair, in comparison: RunComparison) {
-        let finding = comparison.findings.first {
-            $0.metric == metric.id && $0.category == nil && $0.system == pair.system
-                && $0.baseline == pair.baseline
-        }
+        let finding = comparison.finding(of: pair, in: metric)
         let columns = comparison.columns.first { $0.metric.id == metric.id && $0.pair == pair }
         self.init(
             metric: metric, pair: pair, assessment: finding?.assessment,

@@ -41,8 +41,8 @@ package final class RunComparison: Sendable {
     package let missingModels: [String]
     package let newModels: [String]
     package let allowed: Allowances
-    /// Says where the default margin does not fit; nil if a margin was chosen.
-    package let marginAdvice: String?
+    /// One for each pair.
+    private let pageTests: [PageTests]
     /// By pair and metric, also where they were not tested.
     let columns: [PairedColumns]
 
@@ -68,12 +68,13 @@ package final class RunComparison: Sendable {
     ///   - named: none for all rows with one title in both runs, or the only row of each.
     ///   - margins: nil for those of the first run.
     ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass.
+    ///   - shared: the ranked report of both sides, if they are one run.
     ///
     /// Throws: ``ReportError/incomparable(what:expected:found:advice:)`` for runs on different suites or versions of one,
     /// and without rows that belong together and were taken under one protocol and with one kind of weights, ``ReportError/unknown(kind:id:referredBy:known:)`` for a row that is not there.
     package init(
         _ run: Report, with baseline: Report, pairs named: [Pair] = [], margins: Margins? = nil,
-        allowed: Allowances = Allowances()
+        allowed: Allowances = Allowances(), shared: Report? = nil
     )
         throws
     {
@@ -110,7 +111,6 @@ package final class RunComparison: Sendable {
         }
         newModels = unpaired(one, candidates.map(\.0))
         missingModels = unpaired(other, candidates.map(\.1))
-        let isMarginChosen = margins != nil || one.margins != nil
         let margins = margins ?? one.margins ?? Margins()
         self.margins = margins
         self.allowed = allowed
@@ -152,10 +152,13 @@ package final class RunComparison: Sendable {
                 $0.work.findings($0.columns)
             })
         self.findings = findings
-        marginAdvice =
-            isMarginChosen
-            ? nil
-            : Margins.advice(one.metrics) { metric in findings.first { $0.metric == metric.id }?.assessment }
+        pageTests = works.map { work in
+            PageTests(
+                .init(report: run, system: work.system),
+                against: .init(report: baseline, system: work.baseline), in: shared,
+                metrics: one.metrics.filter { !missing.contains($0.id) }, margins: margins,
+                families: works.count * one.suiteCount)
+        }
         totals =
             columns.contains { $0.sequence != nil }
                 || VBenchTotals.dimensions.contains { missing.contains($0.metric) }
@@ -163,6 +166,24 @@ package final class RunComparison: Sendable {
             : works.flatMap {
                 VBenchTotals.differences($0.system, run.aggregates, to: $0.baseline, baseline.aggregates)
             }
+    }
+
+    /// The test that readers see. A finding's own has the released margin and correction.
+    package func pageTest(of finding: PairedFinding) -> Assessment {
+        guard let metric = run.content.metrics.first(where: { $0.id == finding.metric }),
+            let place = pairs.firstIndex(of: Pair(system: finding.system, baseline: finding.baseline))
+        else { preconditionFailure("a finding of another comparison") }
+        let joint = finding.category == nil ? pageTests[place].test(in: metric) : nil
+        return joint?.completed(by: finding.assessment)
+            ?? finding.assessment.judgedLikePage(in: metric, margins.forPages)
+    }
+
+    /// Over all videos.
+    func finding(of pair: Pair, in metric: MetricInfo) -> PairedFinding? {
+        findings.first {
+            $0.metric == metric.id && $0.category == nil && $0.system == pair.system
+                && $0.baseline == pair.baseline
+        }
     }
 
     /// Every metric is a question of its own, asked of the compared pairs of systems, and once more of all categories.

@@ -171,11 +171,17 @@ extension SuiteComparisons {
                 ]
             }
         }
+        let findings = entries { part in
+            part.comparison.findings.map { WithPageVerdict($0, part.comparison.pageTest(of: $0)) }
+        }
+        let checks = entries { part in
+            (part.gate?.checks ?? []).map { WithPageVerdict($0, part.gate?.pageTest(of: $0)) }
+        }
         let samples = gates.compactMap(\.samples).min()
         let gate = outcome.map { outcome -> JSONObject in
             [
                 "outcome": outcome, "samples_needed": samplesNeeded,
-                "checks": entries { $0.gate?.checks ?? [] },
+                "checks": checks,
                 "unchecked": gates.flatMap(\.unchecked).map(\.id).uniqued(),
                 "defects": entries { $0.gate?.defects ?? [] }, "tests": gates[0].tests, "samples": samples,
                 "unseen_failure_rate": samples.map(RegressionGate.unseenFailureRate),
@@ -185,7 +191,7 @@ extension SuiteComparisons {
         let record: JSONObject = [
             // The version is raised when a field is removed or changes its meaning.
             "format": "i2vbench.comparison", "format_version": 1, "run": facts(last.run),
-            "baseline_run": facts(last.baselineRun), "findings": entries(\.comparison.findings),
+            "baseline_run": facts(last.baselineRun), "findings": findings,
             "totals": totals.isEmpty ? nil : totals, "gaps": entries(\.comparison.gaps),
             "apart": apart.isEmpty ? nil : apart,
             "notices": parts.flatMap {

@@ -1,17 +1,19 @@
 import Statistics
 
-/// A comparison of `report.json`, with the verdict that the pages give it.
+/// A comparison of a JSON file, with the verdict that the pages give it.
 ///
 /// Its own verdict has the released margin and correction, and can be another one. In files, all fields stand side by side.
-package struct WithPageVerdict<Value: Sendable & Codable & Equatable>: Sendable, Equatable {
+package struct WithPageVerdict<Value: Sendable>: Sendable {
     package let value: Value
     /// nil if the pages have no test of it.
     package let pageVerdict: Verdict?
     /// Unscaled.
     package let pageMargin: Double?
 
+    private enum CodingKeys: String, CodingKey { case pageVerdict, pageMargin }
+
     /// - Parameter isNeutral: true for an interaction, which is neither good nor bad.
-    fileprivate init(_ value: Value, _ test: Assessment?, isNeutral: Bool = false) {
+    init(_ value: Value, _ test: Assessment?, isNeutral: Bool = false) {
         self.value = value
         if isNeutral, let test, test.verdict.isDifference {
             pageVerdict = test.difference > 0 ? .higher : .lower
@@ -22,16 +24,18 @@ package struct WithPageVerdict<Value: Sendable & Codable & Equatable>: Sendable,
     }
 }
 
-extension WithPageVerdict: Codable {
-    private enum CodingKeys: String, CodingKey { case pageVerdict, pageMargin }
+extension WithPageVerdict: Equatable where Value: Equatable {}
 
+extension WithPageVerdict: Decodable where Value: Decodable {
     package init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: CodingKeys.self)
         value = try Value(from: decoder)
         pageVerdict = try fields.decodeIfPresent(Verdict.self, forKey: .pageVerdict)
         pageMargin = try fields.decodeIfPresent(Double.self, forKey: .pageMargin)
     }
+}
 
+extension WithPageVerdict: Encodable where Value: Encodable {
     package func encode(to encoder: any Encoder) throws {
         try value.encode(to: encoder)
         var fields = encoder.container(keyedBy: CodingKeys.self)

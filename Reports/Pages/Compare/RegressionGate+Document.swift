@@ -53,43 +53,27 @@ extension RegressionGate {
             uninspected.isEmpty
                 ? nil
                 : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
-            extraSamples, marginConflict ?? comparison.marginAdvice, correction,
+            extraSamples, marginConflict, correction,
         ]
         return flaws + comparison.unlikeScores + open + comparison.groupingNotes + others.compactMap(\.self)
     }
 
     /// Says where the gate's default margin gives another answer than the margin of the report.
     private var marginConflict: String? {
-        struct Conflict {
-            var metric: MetricInfo
-            var answer: String
-            var answerOfReport: String
-        }
-        func answer(_ test: Assessment) -> String {
-            if test.isNoWorseThanMargin { return "passes" }
-            return test.lead < 0 ? "is significantly worse" : "is undecided"
-        }
-
-        let pageMargins = comparison.run.content.pageMargins
-        let conflicts = checks.compactMap { check -> Conflict? in
-            // A check that is held back for another reason does not depend on the margin.
-            guard let test = check.assessment, comparison.margins.isDefault(for: check.metric),
-                test.isNoWorseThanMargin == (check.outcome == .passed)
-            else { return nil }
-            let asInReport = test.judged(with: pageMargins.margin(of: check.metric))
-            guard answer(test) != answer(asInReport) else { return nil }
-            return Conflict(metric: check.metric, answer: answer(test), answerOfReport: answer(asInReport))
-        }
-        guard !conflicts.isEmpty else { return nil }
-
-        let sentences = conflicts.grouped { [$0.answer, $0.answerOfReport] }.map { alike in
-            let metrics = alike.map(\.metric).uniqued()
-            return
-                "In \(Phrase.names(metrics)), the model \(alike[0].answer) with the gate's default margin of "
-                + "\(comparison.margins.words(for: metrics)), but \(alike[0].answerOfReport) with the report's margin of "
-                + "\(pageMargins.words(for: metrics))."
-        }
-        return sentences.joined(separator: " ") + " --margin \(pageMargins.text) uses the report's margins."
+        let other = outcomeWithPageMargins
+        guard other != outcome else { return nil }
+        let deciding = checks.filter { $0.outcomeWithPageMargin == other && $0.outcome != other }.map(
+            \.metric
+        ).uniqued()
+        let result =
+            switch other {
+            case .passed: "pass"
+            case .undecided: "be undecided"
+            case .failed: "fail"
+            }
+        let place = deciding.isEmpty ? "" : " in \(Phrase.names(deciding))"
+        return
+            "With the report's margins (--margin \(comparison.margins.forPages.text)), the gate would \(result)\(place)."
     }
 
     private var extraSamples: String? {
@@ -108,15 +92,12 @@ extension RegressionGate {
 
     private var correction: String? {
         let assessments = checks.compactMap(\.assessment)
-        guard let verdicts = VerdictLegend(assessments, margins: nil, metrics: []).correction else {
-            return nil
-        }
+        guard assessments.contains(where: \.isTested) else { return nil }
         if assessments.contains(where: { $0.method == .confidenceSequence }) {
-            return "\(verdicts) To fail, the whole interval has to lie beyond the margin."
+            return "To fail, the whole interval of the confidence sequence has to lie beyond the margin."
         }
-        return tests > 1
-            ? "\(verdicts) To fail, it has to remain significant after Holm's correction over all \(tests) checks."
-            : verdicts
+        let correction = tests > 1 ? " after Holm's correction over all \(tests) checks" : ""
+        return "To fail, a loss needs p < \(NumberFormat.exact(Comparison.level))\(correction)."
     }
 
     /// The conclusion and a table for each pair of models, short enough for a pull request.
@@ -132,7 +113,7 @@ extension RegressionGate {
         let pair = checks[0].pair
         let model = comparison.run.content.system(called: pair.system)
         let baseline = comparison.baselineRun.content.system(called: pair.baseline)
-        let rows = checks.map { check in
+        func row(_ check: Check, verdict: Assessment?) -> [Table.Cell] {
             let metric = check.metric
             let found = check.assessment
             return [
@@ -145,7 +126,7 @@ extension RegressionGate {
                 Table.Cell(NumberFormat.signed(found?.difference, of: metric)),
                 Table.Cell(NumberFormat.interval(found?.interval, of: metric)),
                 Table.Cell(check.samples.map(String.init) ?? NumberFormat.missing),
-                Table.Cell(found?.words ?? "not compared"),
+                Table.Cell(verdict?.words ?? "not compared"),
                 Table.Cell(check.outcome.rawValue, emphasis: check.outcome == .passed ? .none : .best),
             ]
         }
@@ -153,12 +134,14 @@ extension RegressionGate {
             pair.system == pair.baseline
             ? [comparison.run.name, comparison.baselineRun.name].map { "\(pair.system) of \($0)" }
             : [pair.system, pair.baseline]
-        return Table(
+        var table = Table(
             Table.Names("gate"), "\(names[0]) against \(names[1]).",
             "Difference: new minus baseline, with its \(comparison.run.confidence) confidence interval. N: samples.",
             Table.texts("Metric") + Table.numbers("New", "Baseline", "Difference", "Interval", "N")
                 + Table.texts("Verdict", "Gate"),
-            rows
-        ).explained(nil)
+            checks.map { row($0, verdict: pageTest(of: $0)) })
+        table.setReleasedRows(
+            checks.map { row($0, verdict: $0.assessment?.forCSV) }, verdictsIn: [table.columns.count - 2])
+        return table.explained(nil)
     }
 }

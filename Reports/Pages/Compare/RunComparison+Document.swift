@@ -24,16 +24,12 @@ extension RunComparison {
                     + "so samples are taken in its order, up to the first test that decides, and categories are "
                     + "not tested. \(legend.joined(separator: " "))")
         }
-        let test = PairedPermutationTest()
         return .text(
             "Videos of the same sample and seed are paired. Difference: first minus second, with its "
                 + "\(run.confidence) confidence interval. \(legend.joined(separator: " ")) "
                 + "The tests by category are corrected separately. d: mean difference divided by the standard "
                 + "deviation of the differences between samples (Cohen's d of paired values). Higher in: percentage of "
-                + "pairs with the higher first value, ties counting half. The test is a two-sided sign-flip permutation "
-                + "test that keeps the seeds of a sample together (exact for up to \(test.exactLimit) samples that differ, "
-                + "otherwise \(test.draws) draws, seed \(test.seed)); for distribution metrics it is a paired "
-                + "delete-block jackknife with Student's t.")
+                + "pairs with the higher first value, ties counting half.")
     }
 
     /// Sentences that explain the verdicts and p values over all videos.
@@ -41,9 +37,9 @@ extension RunComparison {
         let overall = findings.filter { $0.category == nil }
         guard !overall.isEmpty else { return [] }
         let metrics = run.content.metrics.filter { metric in overall.contains { $0.metric == metric.id } }
-        let legend = VerdictLegend(overall.map(\.assessment), margins: margins, metrics: metrics)
+        let legend = VerdictLegend(joint: overall.map(pageTest), margins: margins.forPages, metrics: metrics)
         return ["The verdict is about the first model, compared with the second."] + legend.sentences
-            + groupingNotes + [marginAdvice].compactMap(\.self)
+            + groupingNotes
     }
 
     /// Sentences that say which samples were resampled together.
@@ -62,12 +58,15 @@ extension RunComparison {
         func table(
             csv: String, _ title: String, _ first: String, _ rows: [(String, PairedFinding, MetricInfo)]
         ) -> Block {
-            let table = Table(
+            var table = Table(
                 pair.names(csv: csv), title, "",
                 Table.texts(first) + means
                     + Table.numbers("Difference", "Interval", "d", "Higher in, %", "p", "Pairs")
                     + Table.texts("Verdict"),
-                rows.map { [Table.Cell($0)] + cells($1, $2) })
+                rows.map { [Table.Cell($0)] + cells($1, pageTest(of: $1), $2) })
+            table.setReleasedRows(
+                rows.map { [Table.Cell($0)] + cells($1, $1.assessment.forCSV, $2) },
+                verdictsIn: [table.columns.count - 1])
             return .table(table.explained(nil))
         }
         let byCategory = metrics.compactMap { metric -> Block? in
@@ -117,7 +116,7 @@ extension RunComparison {
         ]
     }
 
-    private func cells(_ finding: PairedFinding, _ metric: MetricInfo) -> [Table.Cell] {
+    private func cells(_ finding: PairedFinding, _ test: Assessment, _ metric: MetricInfo) -> [Table.Cell] {
         func mean(_ value: Double, _ run: Report, _ title: String) -> Table.Cell {
             let system = run.content.systems.first { $0.title == title }
             return Table.Cell(
@@ -128,13 +127,13 @@ extension RunComparison {
             mean(finding.baselineMean, baselineRun, finding.baseline),
             Table.Cell(
                 NumberFormat.signed(finding.difference, of: metric),
-                emphasis: finding.verdict.isDifference ? .best : .none),
+                emphasis: test.verdict.isDifference ? .best : .none),
         ]
             + [
                 NumberFormat.interval(finding.interval, of: metric),
                 NumberFormat.fixed(finding.effect?.standardised, decimals: 2),
                 NumberFormat.fixed(finding.effect?.superiority, decimals: 0, scale: 100),
-                finding.pValueText, "\(finding.pairs)", finding.words,
+                test.pValueText, "\(finding.pairs)", test.words,
             ].map { Table.Cell($0) }
     }
 

@@ -64,7 +64,7 @@ struct ComparisonSection: ReportSection {
             cells: metrics.map { metric in
                 others.map { pair in
                     let test = comparisons.assessment(of: pair.system, against: pair.baseline, in: metric.id)
-                    return cell(test, of: metric, pair).csvText
+                    return cell(test?.forCSV, of: metric, pair).csvText
                 }
             })
         return table

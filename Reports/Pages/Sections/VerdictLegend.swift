@@ -12,9 +12,13 @@ struct VerdictLegend {
     }
 
     /// For the tests of ``Evidence``.
-    init(_ assessments: [Assessment], of content: ReportContent, metrics: [MetricInfo]) {
-        self.init(assessments, margins: content.pageMargins, metrics: metrics)
+    init(joint assessments: [Assessment], margins: Margins, metrics: [MetricInfo]) {
+        self.init(assessments, margins: margins, metrics: metrics)
         isJoint = true
+    }
+
+    init(_ assessments: [Assessment], of content: ReportContent, metrics: [MetricInfo]) {
+        self.init(joint: assessments, margins: content.pageMargins, metrics: metrics)
     }
 
     var sentences: [String] { [equivalence, correction, kernel, openVerdicts].compactMap(\.self) + reasons }
@@ -52,10 +56,9 @@ struct VerdictLegend {
         guard assessments.contains(where: { $0.verdict == .notEnoughData && $0.notTested == nil }) else {
             return nil
         }
-        let meaning = "Not enough data: neither a difference nor equivalence was shown."
+        let meaning = "Undecided: neither a difference nor equivalence was shown."
         guard assessments.contains(where: \.isUndecidedDespiteInterval) else { return meaning }
-        return meaning + " An interval may still exclude zero: it is for one comparison alone, "
-            + "while the verdict needs a p value that is corrected for all of them."
+        return meaning + " The printed intervals are not corrected, so they may still exclude zero."
     }
 
     private var reasons: [String] {

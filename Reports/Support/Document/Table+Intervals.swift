@@ -44,9 +44,7 @@ extension Table {
         let margins = rows.joined().compactMap(\.remarks.margin)
         guard let level = margins.first?.level else { return "" }
         let showsEnds = margins.contains(where: \.showsEnds)
-        for row in rows.indices {
-            for column in columns.indices { rows[row][column].remarks.margin?.showsEnds = showsEnds }
-        }
+        changeCells { $0.remarks.margin?.showsEnds = showsEnds }
         let interval = "\(NumberFormat.short(level * 100)) % confidence interval"
         return showsEnds ? " Brackets: \(interval)." : " ±: half the width of the \(interval)."
     }

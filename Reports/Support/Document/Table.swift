@@ -206,6 +206,16 @@ extension Table {
         return table
     }
 
+    mutating func changeCells(_ change: (inout Cell) -> Void) {
+        func changed(_ cell: Cell) -> Cell {
+            var cell = cell
+            change(&cell)
+            return cell
+        }
+        rows = rows.map { $0.map(changed) }
+        csvRows = csvRows?.map { $0.map(changed) }
+    }
+
     /// Keeps a column out of the pages. Programs still find it at its place in the CSV file.
     mutating func showOnlyInCSV(_ column: Int) {
         csvColumns = csvColumns ?? columns
@@ -270,9 +280,7 @@ extension Table {
                 isMixed ? " Every value depends on some \(first.words)." : " All networks had \(first.words)."
             return ""
         }
-        for row in rows.indices {
-            for column in columns.indices { rows[row][column].remarks.marksWeights = true }
-        }
+        changeCells { $0.remarks.marksWeights = true }
         return " " + warnings.map { "\($0.mark) made with \($0.words)" }.joined(separator: ", ") + "."
     }
 

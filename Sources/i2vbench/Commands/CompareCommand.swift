@@ -8,9 +8,8 @@ struct CompareCommand: ExampleCommand {
         commandName: "compare", abstract: "Test whether an experiment is better or worse than a baseline.",
         discussion: """
             Videos of the same sample and seed are paired. For each metric, the result has the mean \
-            difference with its confidence interval, the p value of a permutation test with Holm's \
-            correction, and a verdict: better, worse, equivalent (the interval lies within --margin), or \
-            not enough data. FVD and other distribution metrics are compared with a paired jackknife if both \
+            difference with its confidence interval, and the verdict that a report would give: better, worse, equivalent (within \
+            --margin) or undecided. FVD and other distribution metrics are compared if both \
             experiments have the same samples, seeds and reference videos. --out and --json add the results by category.
 
             Models with the same name are compared. To compare others, name them with --system and \
@@ -162,7 +161,8 @@ struct CompareCommand: ExampleCommand {
             do {
                 let comparison = try RunComparison(
                     reports[0], with: reports[1], pairs: [pair].compactMap(\.self), margins: margin.margins,
-                    allowed: allowances ?? Allowances())
+                    allowed: allowances ?? Allowances(),
+                    shared: try runs.isOneRun ? rankedReport(of: runs.run) : nil)
                 let gate =
                     failIfWorse && isChecked
                     ? RegressionGate(
@@ -179,6 +179,12 @@ struct CompareCommand: ExampleCommand {
         }
         if let firstError, parts.allSatisfy({ failIfWorse && $0.gate == nil }) { throw firstError }
         return SuiteComparisons(parts, gaps: gaps)
+    }
+
+    private func rankedReport(of run: ExperimentResults.Run) throws -> Report {
+        var content = try run.report().content(withPeople: false)
+        content.margins = margin.margins ?? content.margins
+        return try Report(content)
     }
 
     /// The baseline's files may be replaced: a new model often writes its videos to the same folder.
@@ -223,7 +229,7 @@ struct CompareCommand: ExampleCommand {
                     + [
                         NumberFormat.interval(found?.interval, of: metric),
                         check.samples.map(String.init) ?? NumberFormat.missing,
-                        found?.words ?? "not compared",
+                        gate.pageTest(of: check)?.words ?? "not compared",
                         check.outcome.rawValue,
                     ]
             }
@@ -255,13 +261,14 @@ struct CompareCommand: ExampleCommand {
             guard finding.system == pair.system, finding.baseline == pair.baseline,
                 let metric = comparison.run.content.metrics.first(where: { $0.id == finding.metric })
             else { continue }
+            let test = comparison.pageTest(of: finding)
             table.rows.append([
                 metric.id + metric.direction.arrow, NumberFormat.cell(finding.mean, of: metric),
                 NumberFormat.cell(finding.baselineMean, of: metric),
                 NumberFormat.cell(finding.difference, of: metric),
                 NumberFormat.interval(finding.interval, of: metric),
-                NumberFormat.fixed(finding.effect?.standardised, decimals: 2), finding.pValueText,
-                finding.samples == nil ? "\(finding.pairs) blocks" : "\(finding.pairs)", finding.words,
+                NumberFormat.fixed(finding.effect?.standardised, decimals: 2), test.pValueText,
+                finding.samples == nil ? NumberFormat.missing : "\(finding.pairs)", test.words,
             ])
         }
         return table.rows.isEmpty

@@ -1,0 +1,73 @@
+import Files
+import Records
+import Statistics
+
+/// The tests that a report makes of one pair of models, or would make if it had just these two.
+struct PageTests: Sendable {
+    /// One of the two models.
+    struct Side: Sendable {
+        var report: Report
+        var system: System
+    }
+
+    private let ids: VariantContrast
+    private let sharedReport: Report?
+    private let ofPair: Deferred<Ranking?>
+
+    /// The models of two runs often have the same id.
+    private static let roles = VariantContrast("model", against: "baseline")
+
+    /// - Parameters:
+    ///   - shared: the report that has both models; nil if they are from two runs.
+    ///   - families: the number of pairs and test sets that share the error rate.
+    init(
+        _ model: Side, against baseline: Side, in shared: Report?, metrics: [MetricInfo], margins: Margins,
+        families: Int
+    ) {
+        ids = VariantContrast(model.system.id, against: baseline.system.id)
+        sharedReport = shared
+        ofPair = Deferred {
+            let first = model.report.content
+            var content = ReportContent(
+                title: first.title, suite: first.suite, systems: [], metrics: metrics, scores: [],
+                provenance: first.provenance)
+            content.margins = margins
+            content.provenance.suiteCount = families
+            content.sampleGroups = RelatedSamples.groups([
+                first.sampleGroups, baseline.report.content.sampleGroups,
+            ])
+            content.add(baseline, as: Self.roles.baselines[0])
+            content.add(model, as: Self.roles.variants[0])
+            return ReportAnalysis(content, model.report.bootstrap, isRanked: true).ranking
+        }
+    }
+
+    func test(in metric: MetricInfo) -> Assessment? {
+        // A report does not test its controls and real clips.
+        sharedReport?.test(ids, metric)
+            ?? ofPair.value?.evidence(for: metric).test(Self.roles, in: metric.withNeutralMotion)
+    }
+}
+
+extension ReportContent {
+    /// Adds a model's values under another id. The caller has decided that it may be compared.
+    fileprivate mutating func add(_ side: PageTests.Side, as id: String) {
+        let source = side.report.content
+        var system = System(id: id, title: id)
+        system.seeds = side.system.seeds
+        systems.append(system)
+        storedVideos[id] = source.storedVideos[side.system.id]
+
+        for metric in metrics {
+            sequences[Column(system: id, metric: metric.id)] = source.sequence(of: side.system.id, metric.id)
+            for var score in side.report.aggregates.all(side.system.id, metric.id) {
+                score.video.system = id
+                scores.append(score)
+            }
+            if var set = source.set(side.system.id, metric.id).map(source.withReference) {
+                set.system = id
+                setValues.append(set)
+            }
+        }
+    }
+}
