@@ -7,6 +7,8 @@ extension ReportContent {
         var contents: String
         /// Its frame size, bars and frame rate, as far as they are known.
         var format: ScoreBasis
+        /// From the results folder if the file lies there, and otherwise from where the command was given.
+        package var path: String?
 
         package init(sample: String, seed: UInt64? = nil, contents: String, format: ScoreBasis = ScoreBasis())
         {

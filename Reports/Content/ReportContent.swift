@@ -1,3 +1,5 @@
+import Files
+
 @_exported import Records
 import Statistics
 
@@ -86,6 +88,11 @@ public struct ReportContent: Sendable, Codable, Equatable {
     /// The same without the paths of this machine, for others.
     public var withoutPaths: ReportContent {
         var content = self
+        for (system, videos) in storedVideos {
+            for (index, video) in videos.enumerated() where video.path?.hasPrefix("/") == true {
+                content.storedVideos[system]?[index].path = video.path?.fileName
+            }
+        }
         for place in systems.indices {
             content.systems[place].folder = systems[place].folderName
             content.systems[place].settings = systems[place].settings?.map { setting in

@@ -149,6 +149,13 @@ struct WorstCases: Sendable {
         return result
     }
 
+    /// nil if the metric has no values for single frames.
+    func worstFrame(of video: ReportContent.VideoKey, in metric: String) -> Int? {
+        guard let timeline = timelines[video], let measure = measures.first(where: { $0.metric.id == metric })
+        else { return nil }
+        return worstFrame(of: timeline, against: nil, measure)
+    }
+
     /// Among the frames that the metric reads, the one that is furthest behind the same frame of the baseline.
     private func worstFrame(
         of timeline: ReportContent.Timeline, against baseline: ReportContent.Timeline?,

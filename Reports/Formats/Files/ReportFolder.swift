@@ -276,14 +276,23 @@ extension ReportFolder {
             exists(path),
             !written.contains(hash(of: path) ?? "")
         else { return }
-        var name = path + ".edited"
+        let name = try Self.setAside(file(path))
+        note?(
+            "note: \(file(path).relativePath) was edited; that version is kept as \(path.dropLast(path.fileName.count))\(name)"
+        )
+    }
+
+    /// Renames a file that the user has edited, and returns its new name.
+    static func setAside(_ file: URL) throws -> String {
+        var copy = file.appendingPathExtension("edited")
         var number = 1
-        while exists(name) {
+        var status = stat()
+        while lstat(copy.path, &status) == 0 {
             number += 1
-            name = "\(path).edited-\(number)"
+            copy = file.appendingPathExtension("edited-\(number)")
         }
-        try Self.translating(file(name)) { try FileManager.default.moveItem(at: file(path), to: file(name)) }
-        note?("note: \(file(path).relativePath) was edited; that version is kept as \(name)")
+        try translating(copy) { try FileManager.default.moveItem(at: file, to: copy) }
+        return copy.lastPathComponent
     }
 
     private func finish(replacing groups: Set<Group>, subject: String?) throws {

@@ -111,6 +111,36 @@ package struct SweepDocument {
         }
     }
 
+    /// The first page for a place outside the results folder; nil if no suite has been run yet.
+    ///
+    /// - Parameter animate: returns a GIF of some videos of a suite; nil if they cannot be read.
+    package func standalonePage(at file: URL, animate: (_ suite: String, SideBySide) throws -> [UInt8]?)
+        rethrows -> StandalonePage?
+    {
+        guard let page else { return nil }
+        let chart = page.chart
+        let featured = part(named: page.featuredSuite)
+        let videos = featured.pages.firstPage.sideBySide
+        let gif = try videos.flatMap { try animate(featured.suite, $0) }
+        let animation = videos.flatMap {
+            gif == nil ? nil : FirstPage.Animation(path: "videos.gif", videos: $0)
+        }
+
+        var charts: [String: Chart] = [:]
+        for part in parts {
+            for own in part.context.charts.categories.values { charts["\(part.folder)/\(own.path)"] = own }
+        }
+        if let chart { charts[chart.path] = chart }
+
+        let name = MarkdownRenderer.detailsFileName
+        var links = links(details: name, page: name, ofSuite: name)
+        links.isStandalone = true
+        return StandalonePage(page.document(chart: chart, animation: animation, links: links), at: file) {
+            path in
+            charts[path].map { Array($0.svg.utf8) } ?? gif ?? []
+        }
+    }
+
     /// - Parameter name: nil on the page of a single suite.
     private func part(named name: String?) -> Part { parts.first { $0.name == name } ?? parts[0] }
 

@@ -289,7 +289,7 @@ extension CategoryResults {
     /// Empty without categories, or without scores of single videos.
     ///
     /// - Parameter details: the address of the tables of all metrics and categories.
-    func blocks(led leading: Column, details: String) -> [Block] {
+    func blocks(led leading: Column, details: String?) -> [Block] {
         let ordered = order(in: leading)
         guard ordered.count > 1 else { return [] }
         let metric = leading.metric
@@ -325,7 +325,7 @@ extension CategoryResults {
         let showsEverything =
             isOfOneModel && categories.omitted == 0 && shown.count == suite.context.videoMetrics.count
         let further = showsEverything ? "a chart for each metric" : "every metric by category"
-        note += ["The ", .reference("details", to: details), .text(" have \(further).")]
+        if let details { note += ["The ", .reference("details", to: details), .text(" have \(further).")] }
         let table = Table(
             Table.Names("main-categories"), title: [.text(subject(leading, base: base))],
             columns: Table.texts("Category")

@@ -142,7 +142,7 @@ extension FirstPage {
                 continue
             }
             guard let leading = leadingColumn(of: results) else { continue }
-            let section = results.blocks(led: leading, details: details)
+            let section = results.blocks(led: leading, details: links.isStandalone ? nil : details)
             guard !section.isEmpty else { continue }
             blocks += [Self.heading("By category", of: suite.name)] + section
 
@@ -158,7 +158,7 @@ extension FirstPage {
                         path: links.file(suite.name, own.path), alternative: own.drawing.title, caption: []))
             }
         }
-        if !others.isEmpty {
+        if !others.isEmpty, !links.isStandalone {
             blocks.append(
                 .paragraph(["Categories of the other test sets: "] + others.joined(separator: [", "]) + ["."])
             )

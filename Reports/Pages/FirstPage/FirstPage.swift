@@ -25,6 +25,8 @@ package struct FirstPage {
         var publishedTable: (String?, String) -> String = { "tables/\($1).md" }
         /// Whether `table-N.md` are in the page's folder.
         var hasPaperTables = false
+        /// Whether the page is read without its results folder.
+        var isStandalone = false
 
         static let detailsAnchor = "#details"
         static let categoriesAnchor = "#by-category"

@@ -241,6 +241,7 @@ extension ReproducedTable {
 
     /// Links to the table in the paper's layout, and to the paper's tables by category.
     fileprivate func furtherTables(_ links: FirstPage.Links) -> [Span] {
+        guard !links.isStandalone else { return [] }
         var spans: [Span] = []
         // Outdated results get no such file.
         let isWritten = measured.contains { $0.source.context.content.provenance.suiteStatus != .outdated }

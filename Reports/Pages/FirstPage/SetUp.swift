@@ -42,7 +42,7 @@ struct SetUp {
             + links.files.flatMap { [Span.text(" · "), $0] }
         return [.heading(2, "Set-up"), .list([data(links)] + items)] + notes
             + (command.isEmpty || command.count > Self.longestCommand ? [] : [.literal(command)])
-            + [.paragraph(files)]
+            + (links.isStandalone ? [] : [.paragraph(files)])
     }
 
     /// The usual settings of a sampler, and those that the user gave. The details have all.

@@ -1,12 +1,15 @@
 import ArgumentParser
+import Files
 import Foundation
 import I2VBenchKit
 import Store
 
 struct ReportCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
-        commandName: "report", abstract: "Regenerate or combine the reports of experiments.",
+        commandName: "report", abstract: "Save a report as one page, print a table, or combine experiments.",
         discussion: """
+            --out FILE.md writes the first page and its pictures, ready to commit. --out FOLDER writes all formats.
+
             The folder of a sweep gets the report of each test set and one for all. Several experiments over the same samples are combined into one report. Those on different test sets, such \
             as ucf-101 and msr-vtt, fill the columns of the papers' tables.
 
@@ -25,7 +28,8 @@ struct ReportCommand: ShortHelpCommand {
     static let examples = """
         i2vbench demo render --count 1 --out my-videos
         i2vbench score my-videos --weights demo --metrics clipsim
-        i2vbench report runs/my-videos --table summary --metrics clipsim
+        i2vbench report runs/my-videos --out results.md
+        i2vbench report runs/my-videos --table worst-cases
         i2vbench report runs/my-videos --table main --style plain --formats latex
         i2vbench report runs/my-videos --figure frames --sample worst --out paper
         i2vbench report runs/my-videos --bundle --out to-send
@@ -39,8 +43,8 @@ struct ReportCommand: ShortHelpCommand {
 
     @Option(
         help: .value(
-            "folder",
-            "Output folder (default: the results folder; for an earlier experiment, one in its history/)."
+            "path",
+            "A Markdown file, or a folder (default: the results folder; for an earlier experiment, one in its history/)."
         ))
     var out: String?
 
@@ -71,6 +75,14 @@ struct ReportCommand: ShortHelpCommand {
     @OptionGroup var margin: PlanArguments<Groups.Margin>
     @OptionGroup(title: "One table or figure") var excerpt: ExcerptArguments
 
+    /// nil unless `--out` names a Markdown file. With options that need several files, it is a folder whatever its name.
+    private var pageFile: URL? {
+        guard let out, out.lowercased().hasSuffix(".md"), PathKind(at: out) != .folder, !bundle,
+            ["all", "markdown"].contains(formats)
+        else { return nil }
+        return URL(fileURLWithPath: out)
+    }
+
     func validate() throws {
         if bundle, paper { throw ValidationError("--bundle copies videos, which --paper does not show.") }
         if bundle, excerpt.isSingle {
@@ -89,6 +101,7 @@ struct ReportCommand: ShortHelpCommand {
         let found = results.flatMap(\.runs)
         for run in found { run.noteStatus() }
         if excerpt.isSingle { return try deliver(files(for: request, of: results), of: request) }
+        if let pageFile { return try write(page(of: results, at: pageFile, request)) }
         if !paper, try isBySuite(results) { return try writeSuites(of: results, formats: formats) }
 
         let runs = try found.map(read)
@@ -279,6 +292,45 @@ extension ReportCommand {
     }
 }
 
+// One page.
+extension ReportCommand {
+    private func page(of results: [ExperimentResults], at file: URL, _ request: ExcerptRequest) throws
+        -> StandalonePage
+    {
+        let only = results.count == 1 ? results[0] : nil
+        let found = results.flatMap(\.runs)
+        var names = results.flatMap(\.suites).map(\.name).uniqued()
+        var reports: [String: JoinedReport] = [:]
+        if !paper, try isBySuite(results) {
+            for runs in found.grouped(by: \.name) { reports[runs[0].name] = try joined(runs, among: results) }
+        } else if !paper {
+            names = [found[0].name]
+            reports[names[0]] = try JoinedReport(found.map(read), withPublished: withPublished)
+        }
+
+        let suites = try names.map { name in
+            var report = try reports[name].map { try Report($0.content.withoutPaths) }
+            report?.bold = bold
+            return SweepDocument.Suite(name, report.map(ReportPages.init))
+        }
+        let document = SweepDocument(
+            title: only?.title ?? "Results by test set", command: results[0].experiment?.command, suites,
+            paperTables: only?.paperTables ?? [:])
+        if let page = try document.standalonePage(at: file, animate: { try reports[$0]?.animation(of: $1) }) {
+            return page
+        }
+        return StandalonePage(
+            MarkdownRenderer().render(try paperDocument(suitesOfPaper(found.map(read)), request)), at: file)
+    }
+
+    private func write(_ page: StandalonePage) throws {
+        try page.write(note: printToStandardError)
+        let pictures =
+            " and \(CountText.text(page.pictureCount, "picture")) in \(page.pictureFolder.relativePath)/"
+        print("Wrote \(out ?? "")\(page.pictureCount > 0 ? pictures : "")".withoutControlCharacters)
+    }
+}
+
 // One table or figure.
 extension ReportCommand {
     private func files(for request: ExcerptRequest, of results: [ExperimentResults]) throws -> [ExcerptFiles]
@@ -332,6 +384,9 @@ extension ReportCommand {
                 files.count == 1 && files[0].images.isEmpty,
                 "These formats need several files. Add --out FOLDER.")
             return print(files[0].text, terminator: "")
+        }
+        if let pageFile, files.count == 1, files[0].images.isEmpty, files[0].path.hasSuffix(".md") {
+            return try write(StandalonePage(files[0].text, at: pageFile))
         }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
         // The origin has the files' names, so that other tables, figures and formats stay.

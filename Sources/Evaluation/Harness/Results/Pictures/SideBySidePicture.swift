@@ -1,7 +1,21 @@
 import Benchmarks
+import Foundation
 import Media
 import Reports
 import Store
+
+extension JoinedReport {
+    /// The animated picture of some videos, without writing to a results folder; nil if none can be read any more.
+    package func animation(of videos: SideBySide) throws -> [UInt8]? {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
+            "i2vbench-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: folder) }
+        var runs = runs
+        for index in runs.indices { _ = try runs[index].report.forgetOverwrittenFiles() }
+        let path = try SideBySidePicture(source: PictureSource(runs, folder: folder)).write(videos)
+        return try path.map { Array(try Data(contentsOf: folder.appendingPathComponent($0))) }
+    }
+}
 
 /// Draws the animated picture of a report's first page.
 struct SideBySidePicture {

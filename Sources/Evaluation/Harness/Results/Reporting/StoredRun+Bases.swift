@@ -77,10 +77,11 @@ extension StoredRun {
             guard let file = unit.file else { return }
             let selection = frameSelection(of: unit)
             // Two models may be the panels of one file.
-            let video = ReportContent.StoredVideo(
+            var video = ReportContent.StoredVideo(
                 sample: unit.sample, seed: seed(unit),
                 contents: "\(file.sha256) \(selection.timeText ?? "") \(selection.cropText ?? "")",
                 format: format(of: unit, crop: selection.crop))
+            video.path = plan.directory.map { String(file.path.trimmingPrefix($0 + "/")) } ?? file.path
             videos[plan.systems[unit.system].id, default: []].append(video)
         }
     }

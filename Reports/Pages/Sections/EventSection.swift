@@ -1,0 +1,36 @@
+/// What was found in the pixels. It follows the summary table.
+struct EventSection: ReportSection {
+    let context: ReportContext
+
+    static let tableNames = Table.Names("events")
+
+    var blocks: [Block] {
+        let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }
+        return counts + (items.isEmpty ? [] : [.list(items)])
+    }
+
+    var counts: [Block] {
+        guard let events = report.events else { return [] }
+        guard events.counts.contains(where: { $0.inspected > 0 }) else {
+            return [.paragraph([.text(events.gap ?? "")])]
+        }
+        let kinds = VideoEvent.Kind.allCases
+        let rows = report.selection.chosen(events.counts, by: \.variant).map { count -> [Table.Cell] in
+            let own = events.found.filter { $0.video.system == count.variant }
+            let numbers = kinds.map { kind in
+                count.affected == nil ? NumberFormat.missing : "\(own.count { $0.kind == kind })"
+            }
+            let videos = count.affected.map { "\($0) of \(count.inspected)" } ?? "not looked for"
+            return ([content.title(of: count.variant), videos] + numbers).map { Table.Cell($0) }
+        }
+        let titles = kinds.map(\.title.withCapital)
+        let table = Table(
+            Self.tableNames, title: [.strong("Events.")],
+            explanation: [
+                " Found in the pixels; they change no score. ", .code(EventSummary.fileName),
+                " lists them, with frames counted from 0.",
+            ], columns: [context.systemColumn] + Table.numbers(["Videos with events"] + titles), rows: rows,
+            note: events.gap.map { [.text($0)] } ?? [])
+        return [.table(table)]
+    }
+}
