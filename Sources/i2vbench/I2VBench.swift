@@ -47,8 +47,12 @@ struct I2VBench: AsyncParsableCommand {
                 ]),
         ])
 
+    static let start = ContinuousClock.now
+
     /// Parses, runs, and turns whatever was thrown into a message on standard error and an exit code.
     static func main() async {
+        // A static value is computed when it is first read.
+        _ = start
         do {
             // The parser's help traps in a terminal that has no room for its two columns.
             if let columns = ProcessInfo.processInfo.environment["COLUMNS"].flatMap({ Int($0) }), columns < 40

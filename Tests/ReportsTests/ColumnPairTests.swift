@@ -146,11 +146,10 @@ struct ColumnPairTests {
         old.metrics = content.metrics
         let standard = try RunComparison(Report(content), with: Report(old))
         #expect(standard.findings[0].verdict == .equivalent)
-        #expect(standard.marginAdvice?.contains("far too wide") == true)
+        #expect(standard.pageTest(of: standard.findings[0]).verdict == .worse)
         let automatic = try RunComparison(Report(content), with: Report(old), margins: Margins("auto"))
         #expect(automatic.findings[0].margin == 0.004)
         #expect(automatic.findings[0].verdict == .worse)
-        #expect(automatic.marginAdvice == nil)
     }
 
     /// - Parameter kernel: the distance without pairs of one sample.

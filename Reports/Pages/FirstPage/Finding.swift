@@ -81,6 +81,9 @@ package struct Finding {
 
     package var plain: String { spans.map(\.plain).joined() }
 
+    /// For the terminal, which leaves examples to the report.
+    package var brief: String { kind == .events ? title + "." : plain }
+
     func placed(in suite: String?) -> Finding {
         var finding = self
         finding.suite = suite

@@ -229,14 +229,19 @@ extension MainTable {
         }
     }
 
+    /// False for a distribution metric.
+    package func hasVideoScores(_ measure: Measure) -> Bool {
+        context(of: measure).videoMetrics.contains(measure.metric)
+    }
+
     /// Whether the values of a measure are mostly noise.
     package func isNoise(_ measure: Measure) -> Bool { report(of: measure).isNoise(measure.metric) }
 
     /// Whether no comparison of a measure was tested. The mark is then at its title instead of its cells.
     package func isUntested(_ measure: Measure) -> Bool { untestedMeasures.contains(measure) }
 
-    package func result(_ measure: Measure, _ system: System) -> ResultCell? {
-        context(of: measure).grid[system.id, measure.metric]
+    package func result(_ measure: Measure, _ system: System, category: String? = nil) -> ResultCell? {
+        context(of: measure).grid[system.id, measure.metric, category]
     }
 
     func context(of measure: Measure) -> ReportContext { suites[measure.source].context }
@@ -275,6 +280,28 @@ extension MainTable {
     }
 
     package func heading(of system: System) -> String { labels[system.id] }
+
+    /// `w/o FrameInit`, `also w/o T.Cond`; nil unless each variant removes one more component.
+    package var headingsOfChain: [String]? {
+        guard suites.count == 1, let suite = suites.first, suite.reference == .previous else { return nil }
+        return systems.map { system in
+            guard let place = suite.variants.firstIndex(of: system.id), place > 1,
+                let component = suite.design.step(from: suite.variants[place - 1], to: system.id)?.component
+            else { return heading(of: system) }
+            return "also w/o \(component)"
+        }
+    }
+
+    /// The same table with only the nine main ones of the default metrics.
+    package var withMainDefaults: MainTable {
+        let main = measures.filter { measure in
+            let content = context(of: measure).content
+            return content.addedDefaults.isEmpty || MetricInfo.usualIDs.contains(measure.metric.id)
+        }
+        guard !main.isEmpty, main != measures else { return self }
+        return MainTable(
+            suites.map { Source(name: $0.name, context: $0.context) }, main, systems, labels, layout)
+    }
 
     /// The levels of a system, one for each key. One without any has its name in place of the first.
     package func levels(of system: System) -> [String] {
@@ -388,10 +415,12 @@ extension MainTable {
     }
 
     /// What the marks mean.
-    package func legend(hasVariantRows: Bool) -> [String] {
+    ///
+    /// - Parameter isBrief: true for the terminal.
+    package func legend(hasVariantRows: Bool, isBrief: Bool = false) -> [String] {
         hasVariantRows
-            ? markLegend(of: measures, unit: "row", previous: "the row above")
-            : markLegend(of: measures, unit: "column", previous: "the column to the left")
+            ? markLegend(of: measures, unit: "row", previous: "the row above", isBrief: isBrief)
+            : markLegend(of: measures, unit: "column", previous: "the column to the left", isBrief: isBrief)
     }
 
     /// The caveats of the variants and metrics shown, and of the metrics that have no value to show.
@@ -412,7 +441,8 @@ extension MainTable {
     /// - Parameters:
     ///   - unit: what holds one variant.
     ///   - previous: where the variant before it is.
-    func markLegend(of measures: [Measure], unit: String, previous: String) -> [String] {
+    func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
+    {
         let used = Set(measures.flatMap { measure in systems.compactMap { mark(measure, $0) } })
         let isSelected = suites[0].context.report.selection.variants != nil
         let compared = markedSuites.filter { $0.variants.count > 1 && !$0.metrics.isEmpty }
@@ -421,7 +451,8 @@ extension MainTable {
             .better: "significantly better", .worse: "significantly worse",
             .movesMore: "moves significantly more", .movesLess: "moves significantly less",
             .different: "significantly different",
-            .equivalent: margin.map { "equivalent within \($0)" } ?? Self.equivalence,
+            .equivalent: margin.map { "equivalent within \($0)" }
+                ?? (isBrief ? "equivalent" : Self.equivalence),
             .identical: "identical videos",
             .undecided: "undecided",
         ]
@@ -443,7 +474,7 @@ extension MainTable {
             let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
             return alike.count == compared.count ? text : "\(text) (\(names))"
         }
-        let isChain = !isSelected && compared.contains { $0.reference == .previous }
+        let isChain = !isBrief && !isSelected && compared.contains { $0.reference == .previous }
         var sentences =
             isChain ? ["Each \(unit) removes one more component."] : []
         if !explained.isEmpty {
@@ -456,8 +487,14 @@ extension MainTable {
             sentences.append("Carried over, and not part of the findings: \(Phrase.names(carried)).")
         }
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
-        if used.contains(.untested) {
-            let reasons = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
+        let untested = measures.filter { measure in systems.contains { mark(measure, $0) == .untested } }
+        if isBrief, !untested.isEmpty,
+            untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) })
+        {
+            sentences.append("°\u{A0}Mostly noise below \(Shortfall.fewestSamplesOfSets) samples.")
+        } else if !untested.isEmpty {
+            let reasons =
+                untested
                 .uniqued { [isNoise($0), report(of: $0).aggregates.hasSeveralCuts(in: $0.metric)] }.map {
                     markedSuites[$0.source].reasonForNoTest(in: $0.metric)
                 }.uniqued()

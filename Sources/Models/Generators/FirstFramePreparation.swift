@@ -59,7 +59,7 @@ package struct FirstFramePreparation: Sendable, Hashable {
         if keptShare(fit) < 0.8 * keptShare(.crop) {
             return "\(loss); \(crop) keeps \(percent(keptShare(.crop)))"
         }
-        return keptShare(fit) < 0.5 ? loss : nil
+        return keptShare(fit) < 0.5 ? "only the middle \(percent(keptShare(fit))) of the image is used" : nil
     }
 
     private struct Size {

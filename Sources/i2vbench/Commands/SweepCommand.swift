@@ -118,7 +118,7 @@ struct SweepCommand: ShortHelpCommand {
     }
 
     private func show(_ results: SweepReport, of sweep: SweepEvaluation) throws {
-        if messages.verbose { for outcome in results.outcomes { messages.note(outcome.work.text) } }
+        messages.noteWork(of: results.outcomes)
         let interrupted = results.outcomes.first(where: \.isInterrupted)
         if let interrupted {
             for run in results.runs {

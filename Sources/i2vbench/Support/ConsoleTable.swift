@@ -5,7 +5,14 @@ import Reports
 /// A table for terminals: columns as wide as their longest cell, long headings on several lines.
 struct ConsoleTable {
     /// Tables of results and the text around them are kept within this many terminal columns.
-    static let lineWidth = 100
+    static let lineWidth = min(100, columns(ofTerminal: STDOUT_FILENO) ?? .max)
+
+    /// nil for a file or a pipe.
+    fileprivate static func columns(ofTerminal descriptor: Int32) -> Int? {
+        var size = winsize()
+        guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return nil }
+        return max(40, Int(size.ws_col))
+    }
 
     private let header: [String]
     /// Indices of the columns that are aligned right.
@@ -125,6 +132,17 @@ extension String {
                 } ?? false
             return total + (isWide ? 2 : 1)
         }
+    }
+
+    /// A terminal would break long lines within words. Logs keep each message on one line, and so do indented lines, which are
+    /// commands to copy or parts of lists.
+    func fitted(to descriptor: Int32) -> String {
+        guard let width = ConsoleTable.columns(ofTerminal: descriptor) else { return self }
+        let lines = components(separatedBy: "\n").map { line in
+            line.terminalWidth <= width || line.hasPrefix(" ")
+                ? line : line.wrapped(to: width - 2).joined(separator: "\n  ")
+        }
+        return lines.joined(separator: "\n")
     }
 
     /// The text broken at spaces into lines of at most `width` terminal cells. A longer word gets a line of its own.

@@ -173,6 +173,7 @@ struct WorkOptions: ParsableArguments {
 
         let interruption = Interruption()
         let console = ConsoleObserver(messages, endsWithResults: endsWithResults)
+        driver.announce = console.announce
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
         return try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
@@ -296,10 +297,10 @@ extension HarnessOptions {
         }
 
         let found = done.reports[0]
-        if messages.verbose { messages.note(found.outcome.work.text) }
+        messages.noteWork(of: [found.outcome])
         try messages.show(
             JSONResult(found, perVideo: work.values.perVideo),
-            messages.text(of: found, perVideo: work.values.perVideo))
+            messages.text(of: found, store: evaluation.context.storePath, perVideo: work.values.perVideo))
         if case .score(let videos, _, _) = configuration.task,
             let hint = FolderHints.hint(for: found.report, words: videos)
         {
@@ -310,6 +311,15 @@ extension HarnessOptions {
 }
 
 extension OutputOptions {
+    func noteWork(of outcomes: [RunOutcome]) {
+        if verbose { for outcome in outcomes { note(outcome.work.text) } }
+        let videos = outcomes.compactMap(\.videosOfGenerators).reduce(0, +)
+        guard videos > 0 else { return }
+        let new = min(videos, outcomes.compactMap(\.newVideos).reduce(0, +))
+        let time = ProgressReporter.duration((ContinuousClock.now - I2VBench.start) / .seconds(1))
+        note("Generated \(CountText.text(new, "video")) and reused \(videos - new) in \(time)")
+    }
+
     /// Says how far an interrupted run has come, and where its numbers are.
     ///
     /// - Parameter results: its folder or store.

@@ -220,7 +220,7 @@ struct PlanText {
             + (gpus.isEmpty ? "on a machine with an NVIDIA GPU" : "to use this machine's \(gpus)")
     }
 
-    /// What somebody wants to know before the work begins: what it is worth, and how long it takes if that is long.
+    /// What somebody wants to know before the work begins.
     var notices: [Notice] {
         let warnings = zip(plan.warnings, plan.warningNotes).map {
             Notice("warning: \($0)", about: .note($1))
@@ -233,42 +233,49 @@ struct PlanText {
         var lines: [String] = []
         if !DemoSuites.ids.contains(plan.suite.id), plan.systems.contains(where: { $0.weights == .demo }) {
             lines.append(
-                "note: the demo model was trained only on the toy scenes of `i2vbench demo "
-                    + "render`, so it gives poor videos for photographs")
+                "note: the demo model knows only toy scenes, not photographs")
         }
         if let rule = plan.stopping, rule.order.count <= SequentialTest.samplesForEstimatedBound {
             lines.append(
                 "note: with \(CountText.text(rule.order.count, "sample")), --until-decided finds only large differences; "
                     + "it is meant for test sets of more than \(SequentialTest.samplesForEstimatedBound)")
         }
-        // A sweep announces all its suites before it starts the first.
-        let suite = plan.reportFolder.map { "\($0): " } ?? ""
-        let making = estimate.generationSeconds ?? 0
-        let about = plan.stopping == nil ? "about" : "at most about"
-        if making > Self.longWork {
-            lines.append(
-                "\(suite)generating \(CountText.text(estimate.missingVideos, "video")) takes \(about) "
-                    + "\(ProgressReporter.duration(making)) on this machine"
-                    + (making > 86_400 && plan.stopping == nil
-                        ? "; `i2vbench sweep --shard` and `i2vbench slurm` can split the work across machines"
-                        : ""))
-        }
-        let scoring = estimate.scoringSeconds ?? 0
-        if scoring > Self.longWork {
-            let share = slowest.map { "; slowest: \($0)" } ?? ""
-            lines.append(
-                "\(suite)scoring takes \(about) \(ProgressReporter.duration(scoring))\(spread)\(share)")
-        }
         return lines
     }
 
-    /// `raft_things, 4 min 2 s; omit dynamic_degree to save this time`; nil for short work.
+    /// `ConsistI2V on clips: 10 samples, 1 seed, about 30 s`; nil for scoring that takes less than a minute.
+    var headline: String? {
+        let variants = plan.systems.filter { $0.kind != .reference }
+        let isGenerating = variants.contains { $0.kind == .generated }
+        let seconds = (estimate.generationSeconds ?? 0) + (estimate.scoringSeconds ?? 0)
+        guard isGenerating || seconds > Self.longWork else { return nil }
+
+        var facts = [CountText.text(estimate.samples, "sample")]
+        if isGenerating {
+            facts.append(
+                plan.seeds.count == 1 && plan.seeds != [0]
+                    ? plannedSeeds : CountText.text(plan.seeds.count, "seed"))
+        }
+        if !estimate.untimed.isEmpty {
+            facts.append("time unknown")
+        } else if seconds >= 1 {
+            facts.append(
+                "\(plan.stopping == nil ? "about" : "at most") \(ProgressReporter.duration(seconds))")
+        }
+        let models = variants.count == 1 ? variants[0].title : "\(variants.count) variants"
+        let subject =
+            isGenerating
+            ? "\(models) on \(plan.suiteName)" : "Scoring \(CountText.text(estimate.videos, "video"))"
+        return "\(subject): \(facts.joined(separator: ", "))"
+    }
+
+    /// `raft_things, 4 min 2 s (dynamic_degree)`; nil for short work.
     private var slowest: String? {
         guard estimate.scoringSeconds ?? 0 > Self.noticeableWork, estimate.networks.count > 1,
             let network = estimate.networks.first
         else { return nil }
-        return "\(network.network), \(ProgressReporter.duration(network.seconds)); omit "
-            + "\(network.metrics.joined(separator: ", ")) to save this time"
+        return "\(network.network), \(ProgressReporter.duration(network.seconds)) "
+            + "(\(network.metrics.joined(separator: ", ")))"
     }
 
     private static func form(_ settings: SuiteProtocol) -> String {

@@ -61,7 +61,7 @@ final class ProgressReporter: @unchecked Sendable {
         lock.withLock {
             guard style != .silent else { return }
             clearBar()
-            write(line + "\n")
+            write(line.withoutControlCharacters.fitted(to: STDERR_FILENO) + "\n")
         }
     }
 
@@ -216,15 +216,26 @@ final class ConsoleObserver: NoticeObserver {
     /// Of all test sets so far.
     private let secondsOnCPU = Mutex(0.0)
 
-    func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
+    /// Prints what will be done and how long it takes, once for each test set.
+    @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate) {
         let text = PlanText(plan: plan, estimate: estimate)
+        let topic = Notice.Topic.plan(plan.suiteName)
+        guard !Self.hasAnnounced(topic), let headline = text.headline else { return }
+        receive(Notice(headline, about: topic))
+
         let seconds = secondsOnCPU.withLock { seconds in
             seconds += text.secondsOfNetworksOnCPU
             return seconds
         }
-        var notices = text.notices
-        if let advice = PlanText.gpuAdvice(secondsOnCPU: seconds) { notices.append(Notice(note: advice)) }
-        for notice in notices where !Self.hasAnnounced(notice.topic) { receive(notice) }
+        guard let advice = PlanText.gpuAdvice(secondsOnCPU: seconds), !Self.hasAnnounced(.note(advice)) else {
+            return
+        }
+        receive(Notice(note: advice))
+    }
+
+    func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
+        for notice in PlanText(plan: plan, estimate: estimate).notices where !Self.hasAnnounced(notice.topic)
+        { receive(notice) }
     }
 
     func begin(_ stage: RunStage, total: Int, done: Int) {

@@ -2,7 +2,7 @@ import Foundation
 import I2VBenchKit
 import Reports
 
-/// What a command prints of its results: the remarks on its runs, each once, then the findings and the main table.
+/// What a command prints of its results: the remarks on its runs, each once, then the main table and the findings.
 struct ResultScreen {
     /// One suite, with its name if there are several.
     struct Run {
@@ -12,44 +12,45 @@ struct ResultScreen {
 
     var runs: [Run]
     var page: FirstPage
-    /// Replaces the page's table.
+    /// Replaces the page's table, and asks for all details.
     var table: MainTable?
     var listsFailures = false
     var perVideo = false
 
     /// The remarks and the legend say these in full.
-    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .events, .unlike, .defect]
+    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .unlike, .defect]
 
     var text: String {
         let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
-        let findings = page.findings.filter { !Self.remarked.contains($0.kind) }.flatMap { finding in
-            finding.plain.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
+        let isDetailed = table != nil
+        let remarked = Self.remarked.union(isDetailed ? [.events] : [])
+        let findings = page.findings.filter { !remarked.contains($0.kind) }.flatMap { finding in
+            finding.brief.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1
             }
         }
-        let results = [SummaryTable(table ?? page.table).text] + once(tables.map(\.totals))
-        let parts =
-            scores
-            + [once(tables.map(Self.newRemarks)), findings, page.mainEffects.map(Self.text(of:)), results].map
-        {
-            $0.joined(separator: "\n")
-        }
+        let results =
+            [SummaryTable(table ?? page.table, isDetailed: isDetailed).text] + once(tables.map(\.totals))
+        let remarks = once(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
+        let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
+        let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
     }
 
     private static func text(of effects: MainEffects) -> String {
         var table = ConsoleTable(["metric"], numbers: effects.components)
-        table.rows = effects.rows.map { [$0.metric.id + $0.metric.direction.arrow] + $0.cells }
+        table.rows = effects.rows.map { [$0.metric.title + $0.metric.direction.arrow] + $0.cells }
         let lines =
             "\(effects.title): \(MainEffects.definition).".wrapped() + [table.text] + effects.legend.wrapped()
         return lines.joined(separator: "\n").replacing("\u{A0}", with: " ")
     }
 
     /// The remarks that no warning has made before the videos.
-    private static func newRemarks(of tables: RunTables) -> [String] {
-        tables.remarks.filter { !ConsoleObserver.hasAnnounced($0.topic) }.map(\.text)
+    private func newRemarks(of tables: RunTables) -> [String] {
+        tables.remarks(isDetailed: table != nil).filter { !ConsoleObserver.hasAnnounced($0.topic) }.map(
+            \.text)
     }
 
     /// Each line once, after the names of its suites unless all have it.
@@ -77,17 +78,26 @@ extension ResultScreen {
 }
 
 extension OutputOptions {
-    /// The results of a run, and where its report is.
-    func text(of run: EvaluationReport, perVideo: Bool = false) -> String {
+    /// The results of a run, and where its database and its report are.
+    ///
+    /// - Parameter store: nil for the database in its folder.
+    func text(of run: EvaluationReport, store: String? = nil, perVideo: Bool = false) -> String {
+        screen(of: run, perVideo: perVideo) + "\n\n"
+            + Self.paths(of: run.folder, store: store, hasReport: run.isWritten)
+    }
+
+    private func screen(of run: EvaluationReport, perVideo: Bool) -> String {
         var screen = ResultScreen(run.report, isWhole: verbose)
         screen.listsFailures = verbose
         screen.perVideo = perVideo
-        return screen.text + "\n" + Self.lastLine(for: run.folder, hasReport: run.isWritten)
+        return screen.text
     }
 
-    private static func lastLine(for folder: URL, hasReport: Bool) -> String {
-        guard hasReport else { return "results: \(folder.relativePath)" }
-        return "report: \(folder.appendingPathComponent("report.md").relativePath)"
+    private static func paths(of folder: URL, store: String? = nil, hasReport: Bool) -> String {
+        let here = FileManager.default.currentDirectoryPath + "/"
+        let place = folder.relativePath.trimmingPrefix(here)
+        let database = store?.trimmingPrefix(here) ?? place + "/store.sqlite"
+        return "database: \(database)\n" + (hasReport ? "report: \(place)/report.md" : "results: \(place)")
     }
 
     /// Prints the first page of a sweep, and where its report and the paper's tables are.
@@ -104,7 +114,8 @@ extension OutputOptions {
         }
         try show(
             records,
-            status + text(of: sweep, perVideo: perVideo)
+            status + text(of: sweep, perVideo: perVideo) + "\n\n"
+                + Self.paths(of: sweep.folder, hasReport: sweep.runs.contains(where: \.isWritten))
                 + (sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"))
     }
 
@@ -112,12 +123,10 @@ extension OutputOptions {
         guard sweep.runs.count > 1, !verbose, let page = sweep.page else {
             return zip(sweep.names, sweep.runs).map { name, run in
                 (sweep.runs.count > 1 ? name + "\n\n" : "")
-                    + text(of: run, perVideo: perVideo)
+                    + screen(of: run, perVideo: perVideo)
             }.joined(separator: "\n\n")
         }
         let runs = zip(sweep.names, sweep.runs).map { ResultScreen.Run(name: $0, report: $1.report) }
         return ResultScreen(runs: runs, page: page, perVideo: perVideo).text
-            + "\n"
-            + Self.lastLine(for: URL(fileURLWithPath: sweep.folder.path), hasReport: sweep.runs[0].isWritten)
     }
 }

@@ -16,17 +16,27 @@ struct RunTables {
         self.listsFailures = listsFailures
     }
 
-    /// What to know about the files, the failures and the events of the run. It goes before the findings.
-    var remarks: [Notice] {
+    /// What to know about the files and the failures of the run. It goes before the table.
+    ///
+    /// - Parameter isDetailed: whether it also has the events, and counts files of which none was skipped.
+    func remarks(isDetailed: Bool) -> [Notice] {
+        let files = (content.files ?? []).flatMap { files in
+            (isDetailed || !files.leftOut.isEmpty ? ["\(files.subject): \(files.summary)"] : []) + files.notes
+        }
+        let others = (isDetailed ? events : []) + report.unlikeScores
+        return files.map(Notice.init(note:)) + notes + others.map { Notice($0) }
+    }
+
+    private var events: [String] {
         let notices = report.eventNotices
         let listed = listsFailures ? notices : Array(notices.prefix(Self.mostEventNotices))
-        let rest = notices.count - listed.count
-        let events =
-            listed.map { "\($0.title): \($0.videos)." }
-            + (rest > 0
-                ? ["Events in \(CountText.text(rest, "more variant")): see \(EventSummary.fileName)."] : [])
-        let others = events + [report.events?.gap].compactMap(\.self) + report.unlikeScores
-        return notes + others.map { Notice($0) }
+        var lines = listed.map { "\($0.title): \($0.videos)." }
+        if listed.count < notices.count {
+            lines.append(
+                "Events in \(CountText.text(notices.count - listed.count, "more variant")): see \(EventSummary.fileName)."
+            )
+        }
+        return lines + [report.events?.gap].compactMap(\.self)
     }
 
     private static let mostEventNotices = 2
@@ -85,9 +95,7 @@ struct RunTables {
     }
 
     private var notes: [Notice] {
-        let files: [String] = (content.files ?? []).flatMap { ["\($0.subject): \($0.summary)"] + $0.notes }
-        var notes = files.map(Notice.init(note:))
-        notes += content.notes.map { Notice(note: $0).prefixed("note: ") }
+        var notes = content.notes.map { Notice(note: $0).prefixed("note: ") }
         notes += unavailable.map { Notice($0) } + skips
         if let pending { notes.append(Notice(pending)) }
         return notes + failures.map { Notice($0) }

@@ -165,7 +165,8 @@ struct ExplicitNull<Value: Encodable>: Encodable {
 
 /// Writes a line to standard error, where progress, logs and messages go.
 func printToStandardError(_ line: String) {
-    FileHandle.standardError.write(Data((line.withoutControlCharacters + "\n").utf8))
+    FileHandle.standardError.write(
+        Data((line.withoutControlCharacters.fitted(to: STDERR_FILENO) + "\n").utf8))
 }
 
 extension String {

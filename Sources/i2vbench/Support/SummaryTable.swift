@@ -3,9 +3,11 @@ import I2VBenchKit
 import Reports
 import Statistics
 
-/// The main table for the terminal, with its legend. Metrics go by the ids that commands take.
+/// The main table for the terminal, with its legend.
 struct SummaryTable {
     private let main: MainTable
+    /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
+    private let isDetailed: Bool
     private let weights: WeightMarks
     /// The rows and columns of the table.
     private let measures: [MainTable.Measure]
@@ -15,6 +17,8 @@ struct SummaryTable {
 
     /// What the table shows. The first layout that fits the line is used.
     private enum Layout {
+        /// These two are for a single model.
+        case categoryColumns, categoryRows
         case withIntervals
         case named
         /// Variants are headed by their numbers; the rows of factors then tell them apart.
@@ -22,7 +26,9 @@ struct SummaryTable {
         case variantRows
     }
 
-    init(_ main: MainTable) {
+    init(_ table: MainTable, isDetailed: Bool) {
+        let main = isDetailed ? table : table.withMainDefaults
+        self.isDetailed = isDetailed
         self.main = main
         weights = WeightMarks(main.measures.map { main.report(of: $0).content })
         let listed = main.measures.filter {
@@ -36,7 +42,7 @@ struct SummaryTable {
         }
     }
 
-    /// `ucf-101, 10 videos: fvd ↓ 27.39, fid ↓ 8.30`
+    /// `ucf-101, 10 videos: FVD ↓ 27.39, FID ↓ 8.30`
     private var listing: [String] {
         listed.grouped(by: \.suite).flatMap { alike -> [String] in
             guard let system = main.report(of: alike[0]).content.systems.first(where: \.competes) else {
@@ -44,7 +50,7 @@ struct SummaryTable {
             }
             let values = alike.map { measure in
                 let cell = cell(measure, system)
-                return "\(measure.metric.id)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
+                return "\(measure.metric.title)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
                     .replacing(" ", with: "\u{A0}")
             }
             let counts = alike.compactMap { main.result($0, system)?.videos }
@@ -72,7 +78,12 @@ struct SummaryTable {
             case .status, .unlike, .failed: true
             // The other facts are among their notes.
             case .found(.wrongStart), .found(.assumedStride), .found(.assumedCut): false
+            case .found(.subset): isDetailed
             case .found: true
+            // These are left to the report.
+            case .ceiling, .smallSet, .inferenceOnly: !isDetailed
+            case .noise:
+                !isDetailed && measures.contains { $0.metric.id == caveat.metric && main.isUntested($0) }
             default: false
             }
         }
@@ -81,11 +92,15 @@ struct SummaryTable {
     private var omitted: [String] { main.omitted.map { ["\($0) in `i2vbench show`."] } ?? [] }
 
     private var tableLines: [String] {
-        var layouts: [Layout] = hasIntervals ? [.withIntervals, .named] : [.named]
+        var layouts: [Layout] = categories.isEmpty ? [] : [.categoryColumns, .categoryRows]
+        if hasIntervals, isDetailed || systems.count == 1 { layouts.append(.withIntervals) }
+        layouts.append(.named)
         if main.labels.keysIdentify(systems) { layouts.append(.numbered) }
         let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
         let text =
-            layout == .variantRows ? table(layout).text : table(layout).text(repeatingLeading: 2, trailing: 1)
+            layout == .variantRows
+            ? table(layout).text
+            : table(layout).text(repeatingLeading: isDetailed ? 2 : 1, trailing: isDetailed ? 1 : 0)
         return [text] + legend(layout).joined(separator: " ").wrapped()
     }
 
@@ -94,48 +109,109 @@ struct SummaryTable {
         }
     }
 
+    private static let mostCategories = 24
+
+    /// Those that get a column or a row; none unless there is one model.
+    private var categories: [String] {
+        guard !isDetailed, systems.count(where: \.competes) == 1,
+            let measure = measures.first(where: main.hasVideoScores)
+        else { return [] }
+        let names = main.report(of: measure).content.suite.categories.map(\.name)
+        return (2...Self.mostCategories).contains(names.count) ? names : []
+    }
+
+    /// The values of a variant or of a category, one for each measure.
+    private struct Series {
+        var title: String
+        var cells: [Cell]
+    }
+
+    private func series(_ layout: Layout) -> [Series] {
+        let isByCategory = [.categoryColumns, .categoryRows].contains(layout)
+        let headings = (isDetailed ? nil : main.headingsOfChain) ?? systems.map(main.heading)
+        return systems.enumerated().flatMap { place, system -> [Series] in
+            let cells = measures.map { cell($0, system, withInterval: layout == .withIntervals) }
+            guard isByCategory, system.competes else {
+                let title = layout == .numbered && system.competes ? "\(place + 1)" : headings[place]
+                return [
+                    Series(
+                        title: systems.count == 1 && layout != .variantRows ? "value" : title, cells: cells)
+                ]
+            }
+            let ofCategories = categories.map { category in
+                Series(title: category, cells: measures.map { cell($0, system, category: category) })
+            }
+            return [Series(title: "all", cells: cells)] + ofCategories
+        }
+    }
+
     private func table(_ layout: Layout) -> ConsoleTable {
-        guard layout != .variantRows else {
-            let titles = measures.map {
-                ($0.suite.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
-                    + $0.metric.direction.arrow
-            }
-            let columns = measures.map { measure in aligned(systems.map { cell(measure, $0) }) }
-            var table = ConsoleTable([main.labels.keys.isEmpty ? "model" : "variant"], numbers: titles)
-            table.rows = systems.indices.map { row in [main.labels[systems[row].id]] + columns.map { $0[row] }
-            }
-            return table
+        switch layout {
+        case .categoryRows: table(withRows: series(layout), headed: "category")
+        case .variantRows:
+            table(withRows: series(layout), headed: main.labels.keys.isEmpty ? "model" : "variant")
+        default:
+            table(
+                withColumns: series(layout),
+                showsLevels: layout == .numbered || main.labels.isAblation && isDetailed)
         }
-        var titles = systems.count == 1 ? ["value"] : systems.map(main.heading)
-        if layout == .numbered {
-            titles = systems.indices.map { systems[$0].competes ? "\($0 + 1)" : titles[$0] }
+    }
+
+    private func table(withRows series: [Series], headed heading: String) -> ConsoleTable {
+        let titles = measures.map {
+            ($0.suite.map { $0 + ": " } ?? "") + name($0.metric.shortTitle, of: $0)
+                + $0.metric.direction.arrow
         }
-        // The suites of a sweep need the room for their variants.
-        let hasSuites = measures.contains { $0.suite != nil }
-        var table = ConsoleTable(["metric", hasSuites ? "" : "better"], numbers: titles + ["videos"])
-        if layout == .numbered || main.labels.isAblation {
-            table.rows = main.labels.keys.map { key in
-                [key.title, ""] + systems.map { key.texts[$0.id] ?? "" } + [""]
+        let columns = measures.indices.map { column in aligned(series.map(\.cells[column])) }
+        var table = ConsoleTable([heading], numbers: titles)
+        table.rows = series.indices.map { row in [series[row].title] + columns.map { $0[row] } }
+        return table
+    }
+
+    private func table(withColumns series: [Series], showsLevels: Bool) -> ConsoleTable {
+        func row(_ name: String, arrow: String = "", _ cells: [String], videos: String = "") -> [String] {
+            isDetailed
+                ? [name, arrow.trimmingCharacters(in: .whitespaces)] + cells + [videos]
+                : [name + arrow] + cells
+        }
+        let titles = series.map(\.title)
+        var table =
+            isDetailed
+            ? ConsoleTable(["metric", "better"], numbers: titles + ["videos"])
+            : ConsoleTable([corner], numbers: titles)
+        if showsLevels {
+            table.rows = main.labels.keys.map { key in row(key.title, systems.map { key.texts[$0.id] ?? "" })
             }
         }
         table.descriptionRows = table.rows.count
-        let columns = systems.map { system in
-            aligned(measures.map { cell($0, system, withInterval: layout == .withIntervals) })
-        }
-        for (row, measure) in measures.enumerated() {
-            if let suite = measure.suite, row == 0 || measures[row - 1].suite != suite {
-                table.rows.append([suite + ":"] + [String](repeating: "", count: systems.count + 2))
+
+        let columns = series.map { aligned($0.cells) }
+        for (index, measure) in measures.enumerated() {
+            if let suite = measure.suite, index == 0 || measures[index - 1].suite != suite {
+                table.rows.append(row("\(suite) (N=\(videos(measure))):", titles.map { _ in "" }))
             }
-            let arrow = measure.metric.direction.arrow.trimmingCharacters(in: .whitespaces)
+            let metric = measure.metric
             table.rows.append(
-                [name(measure.metric.id, of: measure), arrow] + columns.map { $0[row] } + [videos(measure)])
+                row(
+                    name(isDetailed ? metric.id : metric.title, of: measure), arrow: metric.direction.arrow,
+                    columns.map { $0[index] }, videos: videos(measure)))
         }
         return table
     }
 
-    private func name(_ text: String, of measure: MainTable.Measure) -> String {
-        text + (main.isUntested(measure) ? " °" : "")
+    /// The number of videos, unless each test set has its own.
+    private var corner: String {
+        guard let first = measures.first, first.suite == nil else { return "" }
+        let usual = measures.map(videos).grouped(by: \.self).max { $0.count < $1.count }
+        return "N=\(usual?.first ?? videos(first))"
     }
+
+    private func name(_ text: String, of measure: MainTable.Measure) -> String {
+        text + (main.isUntested(measure) ? gap + "°" : "")
+    }
+
+    /// Stands before a mark.
+    private var gap: String { isDetailed ? " " : "" }
 
     private struct Cell {
         var value: String
@@ -143,15 +219,20 @@ struct SummaryTable {
         var interval = ""
     }
 
-    private func cell(_ measure: MainTable.Measure, _ system: System, withInterval: Bool = false) -> Cell {
-        guard let result = main.result(measure, system) else { return Cell(value: NumberFormat.missing) }
-        let isBest = main.cell(measure, system).emphasis == .best
+    private func cell(
+        _ measure: MainTable.Measure, _ system: System, category: String? = nil, withInterval: Bool = false
+    ) -> Cell {
+        if category != nil, !main.hasVideoScores(measure) { return Cell(value: "") }
+        guard let result = main.result(measure, system, category: category) else {
+            return Cell(value: NumberFormat.missing)
+        }
+        let isBest = marksBest && main.cell(measure, system).emphasis == .best
         var cell = Cell(value: NumberFormat.cell(result.mean, of: measure.metric))
         cell.marks = weights.mark(measure.metric, system) + (isBest ? "*" : "")
         if !main.isUntested(measure), let mark = main.mark(measure, system) {
-            cell.marks += " " + mark.rawValue
+            cell.marks += gap + mark.rawValue
         }
-        if main.systems.count > 1, result.lacksVideos { cell.marks += " (n=\(result.videos))" }
+        if main.systems.count > 1 || !isDetailed, result.lacksVideos { cell.marks += " (n=\(result.videos))" }
         if withInterval, let interval = result.interval {
             cell.interval = " " + NumberFormat.interval(interval, of: measure.metric)
         }
@@ -177,11 +258,16 @@ struct SummaryTable {
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
+    /// An ablation asks what each component does, not which variant is best.
+    private var marksBest: Bool { isDetailed || !main.labels.isAblation }
+
     private func legend(_ layout: Layout) -> [String] {
-        var sentences = main.legend(hasVariantRows: layout == .variantRows)
-        if measures.contains(where: { measure in
-            systems.contains { main.cell(measure, $0).emphasis == .best }
-        }) {
+        var sentences = main.legend(hasVariantRows: layout == .variantRows, isBrief: !isDetailed)
+        if marksBest,
+            measures.contains(where: { measure in
+                systems.contains { main.cell(measure, $0).emphasis == .best }
+            })
+        {
             sentences.append("*\u{A0}Best.")
         }
         if layout == .withIntervals, let report = measures.first.map(main.report) {
@@ -221,7 +307,7 @@ struct WeightMarks {
             let meaning =
                 kind == .synthetic
                 ? "synthetic weights: they are random, so these numbers are meaningless."
-                : "demo weights: these numbers show how i2vbench works, not how good a model is."
+                : "demo weights: not for publication."
             return (marksCells ? "\(kind.mark) " : "Computed with ") + meaning
         }
     }

@@ -7,6 +7,8 @@ package struct Notice: Sendable, Hashable {
         case skip(Reason)
         /// A note that the report has, too.
         case note(String)
+        /// The work on a test set, by its name.
+        case plan(String)
     }
 
     package var text: String

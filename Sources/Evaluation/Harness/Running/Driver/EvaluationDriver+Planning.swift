@@ -1,5 +1,7 @@
 import Benchmarks
 import Checkpoints
+import Downloads
+import Files
 import Foundation
 import Generators
 import Media
@@ -52,12 +54,40 @@ extension EvaluationDriver {
             .download(settings: context.downloads, observer: observer, interruption: interruption)
         let drafts = try requests.map { try draft($0, resolver) }
         for draft in drafts { try checkEncoder(for: draft.resolved) }
+        if drafts.contains(where: { !$0.downloads.isEmpty }) { try announceBeforeDownload(drafts, resolver) }
         try NeededWeights(joining: drafts.map(\.downloads), locator: context.locator)
             .download(settings: context.downloads, observer: observer, interruption: interruption)
         return try zip(requests, drafts).map { request, draft in
             let isFinal = !draft.hasStandInGenerator && !draft.downloads.hasArrivals
             return isFinal ? draft.resolved : try request.resolve(request.configuration, resolver)
         }
+    }
+
+    /// Nobody should wait for gigabytes to learn that the work takes days.
+    private func announceBeforeDownload(_ drafts: [Draft], _ resolver: PlanResolver) throws {
+        guard let announce, DownloadSettings.offlineVariable(in: ProcessInfo.processInfo.environment) == nil
+        else { return }
+        let store =
+            PathKind(at: context.storePath) == nil
+            ? nil : try Store(path: context.storePath, access: .readOnly)
+        var earlier = PlannedVideos()
+        for (request, draft) in zip(requests, drafts) {
+            let plan = try asIfDownloaded(draft, request, resolver)
+            let estimate = try PlanEstimate(
+                plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
+                triesDevice: !leavesDeviceToWorkers)
+            try earlier.add(plan)
+            announce(plan.plan, estimate)
+        }
+    }
+
+    private func asIfDownloaded(_ draft: Draft, _ request: Request, _ resolver: PlanResolver) throws
+        -> ResolvedPlan
+    {
+        guard !draft.downloads.metrics.isEmpty else { return draft.resolved }
+        var resolver = resolver
+        resolver.hasStandInGenerators = draft.hasStandInGenerator
+        return try request.resolve(withStandIns(request.configuration), resolver)
     }
 
     /// Without its encoder, every video would fail after it has been generated. Finished ones can still be scored.
@@ -129,10 +159,7 @@ extension EvaluationDriver {
             draft.downloads = NeededWeights(joining: [])
         }
         let awaited = draft.downloads.metrics
-        resolver.hasStandInGenerators = draft.hasStandInGenerator
-        var complete =
-            awaited.isEmpty
-            ? draft.resolved : try request.resolve(withStandIns(request.configuration), resolver)
+        var complete = try asIfDownloaded(draft, request, resolver)
         complete.spareFolders = context.spareFolders
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
         if context.isOffline, !draft.downloads.isEmpty {

@@ -9,11 +9,13 @@ import Workers
 
 extension EvaluationDriver {
     /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
-    func prepare(_ plans: inout [ResolvedPlan], in store: Store, _ observer: any RunObserver) throws
+    ///
+    /// - Parameter reuse: says which earlier videos are not used, and why.
+    func prepare(_ plans: inout [ResolvedPlan], in store: Store, reuse: [String], _ observer: any RunObserver)
+        throws
         -> [PlanEstimate]
     {
         if let upgrade = store.upgradeNote { observer.note(upgrade) }
-        noteSettings(of: plans, observer)
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
@@ -22,14 +24,22 @@ extension EvaluationDriver {
             for path in lenders where compute.device != .cpu {
                 plans[index].borrowedChecks += try plan.deviceChecks(in: Store(path: path, access: .readOnly))
             }
-            if plan.hasUnusedReference(request.configuration) {
-                observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
-            }
-            if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
             let estimate = try PlanEstimate(
                 plan, store: store, others: [], jobs: context.jobs, shared: earlier.units(sharedWith: plan),
                 triesDevice: !leavesDeviceToWorkers)
             if requests.count > 1 { try earlier.add(plan) }
+            announce?(plan.plan, estimate)
+            estimates.append(estimate)
+        }
+
+        reuse.forEach(observer.note)
+        noteSettings(of: plans, observer)
+        for (index, request) in requests.enumerated() {
+            let plan = plans[index]
+            if plan.hasUnusedReference(request.configuration) {
+                observer.note("note: \(ResolvedPlan.unusedReferenceNote)")
+            }
+            if !request.configuration.task.isGenerating { try noteChanges(in: store, plan, observer) }
             let name = requests.count > 1 ? plan.plan.reportFolder.map { "\($0): " } ?? "" : ""
             let overwritten = try OverwrittenVideos(of: plan, in: store)
             if let warning = overwritten.regenerationWarning { observer.note("warning: \(name)\(warning)") }
@@ -39,8 +49,7 @@ extension EvaluationDriver {
                     observer.report(notice.prefixed("warning: \(name)"))
                 }
             }
-            observer.plan(plan.plan, estimate)
-            estimates.append(estimate)
+            observer.plan(plan.plan, estimates[index])
         }
         let bytes = estimates.reduce(0) { $0 + $1.disk }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.note("warning: \(warning)") }
@@ -57,10 +66,9 @@ extension EvaluationDriver {
         return try ReuseDecision(work, stores: context.stores, keepsVideos: context.keepsVideos)
     }
 
-    func noteReuse(in plans: [ResolvedPlan], _ observer: any RunObserver) throws {
+    func reuseNotes(for plans: [ResolvedPlan]) throws -> [String] {
         let decision = try reuseDecision(for: plans, part: part)
-        for warning in decision.warnings { observer.note("warning: \(warning)") }
-        for note in decision.notes { observer.note("note: \(note)") }
+        return decision.warnings.map { "warning: \($0)" } + decision.notes.map { "note: \($0)" }
     }
 
     /// Which edits a merge has accepted is known only when its shards have been compared.

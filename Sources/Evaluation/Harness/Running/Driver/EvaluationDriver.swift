@@ -55,6 +55,9 @@ package struct EvaluationDriver: Sendable {
     /// Checks names against those of all plans, before the first video.
     package var checkNames: (@Sendable (NameCatalog) throws -> Void)?
 
+    /// Is told each plan with its time before anything else, and again after a download.
+    package var announce: (@Sendable (RunPlan, PlanEstimate) -> Void)?
+
     package init(_ requests: [Request], context: EvaluationContext) {
         precondition(!requests.isEmpty, "a command evaluates something")
         self.requests = requests
@@ -108,7 +111,7 @@ package struct EvaluationDriver: Sendable {
             }
             let names = try Self.firstNames(in: plans.map(\.plan))
             for index in plans.indices { plans[index].firstNames = names }
-            if part != .joined { try noteReuse(in: plans, observer) }
+            let reuse = part == .joined ? [] : try reuseNotes(for: plans)
             let store = try openStore(for: plans, observer)
             defer { try? store.close() }
             if part == .joined { noteMergedPrograms(in: &plans, observer) }
@@ -122,7 +125,7 @@ package struct EvaluationDriver: Sendable {
                 }
                 if part != .joined {
                     try takeEarlierWork(for: plans, into: store, observer)
-                    let estimates = try prepare(&plans, in: store, observer)
+                    let estimates = try prepare(&plans, in: store, reuse: reuse, observer)
                     try checkWeights(of: plans.map(\.plan), estimates, observer, interruption)
                 }
                 results = try evaluate(&plans, &wholes, of: experiment, in: store, observer, interruption)

@@ -83,6 +83,7 @@ public final class Runner {
     public func run() throws -> RunOutcome {
         let store = recorded.store
         defer { try? store.keep(FileDigests.current.takeFresh()) }
+        let before = delegate == nil ? [] : try videosOfGenerators()
         var outcome: RunOutcome
         do {
             var stillNeeded: ResolvedPlan?
@@ -100,6 +101,9 @@ public final class Runner {
             throw error
         }
         guard recordsEnd else { return outcome }
+        let videos = try videosOfGenerators()
+        outcome.videosOfGenerators = videos.count
+        outcome.newVideos = delegate == nil ? share.done.generated : videos.subtracting(before).count
         if !outcome.isInterrupted, try isSuperseded { return try runSuccessor() }
         for edit in recorded.resolved.editsSincePlanning { share.observer.note("warning: \(edit)") }
         if !outcome.isInterrupted {
@@ -110,6 +114,17 @@ public final class Runner {
         }
         try store.finish(run: recorded.id, state: state(after: outcome))
         return outcome
+    }
+
+    /// Ids of the finished ones.
+    private func videosOfGenerators() throws -> Set<Int64> {
+        let resolved = recorded.resolved
+        guard resolved.makesVideos else { return [] }
+        let units = try recorded.units().filter { unit in
+            unit.status == .finished && resolved.plan.systems[unit.system].kind != .imported
+                && resolved.selects(system: unit.system)
+        }
+        return Set(units.map(\.video))
     }
 
     private func record(_ comparison: DeviceComparison) throws {
@@ -131,6 +146,7 @@ public final class Runner {
 
         var outcome = try next.run()
         outcome.work.generated += share.done.generated
+        outcome.newVideos? += share.done.generated
         carried = next.carried
         return outcome
     }

@@ -55,6 +55,9 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     public var finishedVideos = 0
     /// Number of videos with every value that they can have; nil in outcomes of earlier versions.
     package var scoredVideos: Int?
+    /// Of the finished videos of generators: all, and those that this command has made in any of its processes.
+    package var videosOfGenerators: Int?
+    package var newVideos: Int?
     /// Number of videos that could not be generated or read.
     public var failedVideos = 0
     /// Number of values that the plan needs and this machine can compute.
